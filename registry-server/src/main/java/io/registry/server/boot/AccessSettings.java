@@ -1,9 +1,9 @@
 package io.registry.server.boot;
 
-import io.registry.server.core.access.AccessConfig;
-import io.registry.server.core.access.AccountOperator;
-import io.registry.server.core.account.SigningKey;
-import io.registry.server.core.digest.Sha256;
+import io.registry.server.auth.AccessConfig;
+import io.registry.server.auth.AccountOperator;
+import io.registry.server.codec.Sha256;
+import io.registry.server.core.persistent.SigningKey;
 import io.registry.server.health.AllowedNetworks;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.registry.server.boot;
 
-import io.registry.server.core.balance.BalanceConfig;
+import io.registry.server.cluster.BalanceConfig;
 import java.time.Duration;
 
 /** Reads how connections are moved between members. */

@@ -1,16 +1,16 @@
 package io.registry.server.boot;
 
 import io.registry.distro.model.NodeId;
-import io.registry.server.core.cluster.ClusterMember;
-import io.registry.server.core.cluster.HostPort;
-import io.registry.server.lookup.ListedMembers;
-import io.registry.server.lookup.MemberAddress;
-import io.registry.server.lookup.MemberFile;
-import io.registry.server.lookup.MemberLookup;
-import io.registry.server.lookup.MemberNames;
+import io.registry.server.cluster.ClusterMember;
+import io.registry.server.cluster.HostPort;
+import io.registry.server.cluster.ListedMembers;
+import io.registry.server.cluster.MemberAddress;
+import io.registry.server.cluster.MemberFile;
+import io.registry.server.cluster.MemberLookup;
+import io.registry.server.cluster.MemberNames;
+import io.registry.server.net.PeerSecret;
+import io.registry.server.net.SocketTls;
 import io.registry.server.raft.GroupConfig;
-import io.registry.server.secret.PeerSecret;
-import io.registry.server.sockets.SocketTls;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

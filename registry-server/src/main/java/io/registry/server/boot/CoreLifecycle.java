@@ -1,14 +1,14 @@
 package io.registry.server.boot;
 
-import io.registry.server.core.cluster.Replication;
+import io.registry.server.audit.FlightRecorder;
+import io.registry.server.cluster.Replication;
 import io.registry.server.core.persistent.PersistentLog;
-import io.registry.server.core.problem.ProblemWatch;
 import io.registry.server.core.push.HttpSubscriptions;
 import io.registry.server.core.service.EmptyServiceSweep;
 import io.registry.server.core.service.OverrideWatch;
-import io.registry.server.flight.FlightRecorder;
-import io.registry.server.node.NodeIdentity;
-import io.registry.server.node.WarmRestart;
+import io.registry.server.diagnostics.ProblemWatch;
+import io.registry.server.storage.NodeIdentity;
+import io.registry.server.storage.WarmRestart;
 import io.registry.server.udp.UdpEndpoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;

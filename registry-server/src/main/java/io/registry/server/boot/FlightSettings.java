@@ -1,6 +1,6 @@
 package io.registry.server.boot;
 
-import io.registry.server.flight.FlightConfig;
+import io.registry.server.audit.FlightConfig;
 import java.nio.file.Path;
 import org.springframework.util.unit.DataSize;
 

@@ -1,6 +1,6 @@
 package io.registry.server.boot;
 
-import io.registry.server.core.health.HealthChecks;
+import io.registry.server.health.HealthChecks;
 import io.registry.server.health.NetworkProbe;
 import org.springframework.context.SmartLifecycle;
 

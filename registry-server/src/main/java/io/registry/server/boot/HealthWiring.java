@@ -2,12 +2,12 @@ package io.registry.server.boot;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.registry.server.core.health.HealthChecks;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.Switches;
 import io.registry.server.health.AllowedNetworks;
 import io.registry.server.health.CheckHeaders;
+import io.registry.server.health.HealthChecks;
 import io.registry.server.health.NetworkProbe;
 import java.util.random.RandomGenerator;
 import org.springframework.context.annotation.Bean;

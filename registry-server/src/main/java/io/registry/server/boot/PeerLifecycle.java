@@ -1,8 +1,8 @@
 package io.registry.server.boot;
 
-import io.registry.server.core.cluster.PeerCalls;
-import io.registry.server.core.cluster.Replication;
-import io.registry.server.peer.PeerChannel;
+import io.registry.server.cluster.PeerCalls;
+import io.registry.server.cluster.Replication;
+import io.registry.server.cluster.peer.PeerChannel;
 import java.io.IOException;
 import java.time.Duration;
 import org.slf4j.Logger;

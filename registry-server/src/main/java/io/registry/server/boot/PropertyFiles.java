@@ -1,6 +1,6 @@
 package io.registry.server.boot;
 
-import io.registry.server.node.SavedText;
+import io.registry.server.codec.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;

@@ -1,6 +1,6 @@
 package io.registry.server.boot;
 
-import io.registry.server.core.operate.Readiness;
+import io.registry.server.core.command.Readiness;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 

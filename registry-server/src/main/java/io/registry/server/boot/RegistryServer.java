@@ -1,8 +1,8 @@
 package io.registry.server.boot;
 
-import io.registry.server.command.AboutCommand;
-import io.registry.server.command.BackupCommand;
-import io.registry.server.command.StatusCommand;
+import io.registry.server.cli.AboutCommand;
+import io.registry.server.cli.BackupCommand;
+import io.registry.server.cli.StatusCommand;
 import io.registry.server.grpc.SdkServer;
 import java.io.IOException;
 import org.slf4j.Logger;

@@ -1,11 +1,11 @@
 package io.registry.server.boot;
 
-import io.registry.server.access.FirstStart;
-import io.registry.server.core.balance.Rebalancer;
-import io.registry.server.core.cluster.Membership;
-import io.registry.server.core.cluster.Replication;
-import io.registry.server.core.operate.Readiness;
-import io.registry.server.node.PrivateFiles;
+import io.registry.server.auth.FirstStart;
+import io.registry.server.cluster.Membership;
+import io.registry.server.cluster.Rebalancer;
+import io.registry.server.cluster.Replication;
+import io.registry.server.core.command.Readiness;
+import io.registry.server.storage.PrivateFiles;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;

@@ -1,9 +1,9 @@
 package io.registry.server.boot;
 
-import io.registry.server.core.loop.RegistryLoop;
-import io.registry.server.sockets.MemberTls;
-import io.registry.server.sockets.PortTls;
-import io.registry.server.sockets.SocketTls;
+import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.net.MemberTls;
+import io.registry.server.net.PortTls;
+import io.registry.server.net.SocketTls;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;

@@ -10,14 +10,14 @@ import io.registry.server.core.client.BeatMonitor;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.ClientDataPort;
 import io.registry.server.core.client.ReplicaListeners;
+import io.registry.server.core.command.Readiness;
 import io.registry.server.core.event.EventBus;
 import io.registry.server.core.event.Origins;
-import io.registry.server.core.loop.RegistryLoop;
-import io.registry.server.core.loss.LossGuard;
-import io.registry.server.core.loss.LossGuardConfig;
-import io.registry.server.core.operate.Readiness;
+import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.Switches;
+import io.registry.server.core.service.LossGuard;
+import io.registry.server.core.service.LossGuardConfig;
 import io.registry.server.core.service.ServiceManager;
 
 /**

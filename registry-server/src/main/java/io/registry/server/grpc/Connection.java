@@ -4,7 +4,7 @@ import io.grpc.Attributes;
 import io.grpc.Status;
 import io.registry.distro.model.ClientId;
 import io.registry.proto.envelope.OutboundEnvelope;
-import io.registry.server.core.access.Principal;
+import io.registry.server.auth.Principal;
 import io.registry.server.core.event.Origin;
 import java.net.InetSocketAddress;
 import java.util.Objects;

@@ -16,7 +16,6 @@ import io.registry.proto.payload.ServiceListRequest;
 import io.registry.proto.payload.ServiceQueryRequest;
 import io.registry.proto.payload.SubscribeServiceRequest;
 import io.registry.server.core.event.Origin;
-import io.registry.server.grpc.call.NamingCalls;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 

@@ -1,6 +1,6 @@
 package io.registry.server.grpc;
 
-import io.registry.server.core.access.AccessPolicy;
+import io.registry.server.auth.AccessPolicy;
 import io.registry.server.core.event.RegistryEvent;
 import java.util.function.Consumer;
 

@@ -7,7 +7,6 @@ import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.push.Push;
 import io.registry.server.core.push.Pusher;
 import io.registry.server.core.service.ServicePayload;
-import io.registry.server.grpc.call.ServiceParts;
 import java.util.concurrent.atomic.LongAdder;
 
 /**

@@ -15,9 +15,9 @@ import io.registry.proto.payload.ServerCheckRequest;
 import io.registry.proto.payload.ServiceListRequest;
 import io.registry.proto.payload.ServiceQueryRequest;
 import io.registry.proto.payload.SubscribeServiceRequest;
-import io.registry.server.core.access.Credentials;
-import io.registry.server.core.access.Resource;
-import io.registry.server.core.access.Rule;
+import io.registry.server.auth.Credentials;
+import io.registry.server.auth.Resource;
+import io.registry.server.auth.Rule;
 import io.registry.server.core.push.FuzzyPattern;
 
 /**

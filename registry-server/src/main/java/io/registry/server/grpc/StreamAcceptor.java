@@ -10,7 +10,7 @@ import io.registry.proto.envelope.Envelope;
 import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.proto.payload.Ack;
 import io.registry.proto.payload.ConnectionSetupRequest;
-import io.registry.server.core.operate.ConnectionOperator;
+import io.registry.server.core.command.ConnectionOperator;
 import java.net.SocketAddress;
 import java.util.concurrent.Executor;
 import java.util.function.Function;

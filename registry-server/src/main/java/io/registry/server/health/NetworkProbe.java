@@ -24,7 +24,6 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.ScheduledFuture;
 import io.registry.distro.port.Cancellable;
 import io.registry.distro.port.DistroTimer;
-import io.registry.server.core.health.HealthProbe;
 import io.registry.server.core.persistent.HealthCheck;
 import java.net.ConnectException;
 import java.net.InetAddress;

@@ -1,4 +1,6 @@
-/** Checks over the network. */
+/**
+ * Active health checks of persistent instances: schedule, probes, and the networks that probes may reach.
+ */
 @NullMarked
 package io.registry.server.health;
 

@@ -1,6 +1,6 @@
 package io.registry.server.http;
 
-import io.registry.server.core.access.Rule;
+import io.registry.server.auth.Rule;
 import java.util.function.Predicate;
 
 /**

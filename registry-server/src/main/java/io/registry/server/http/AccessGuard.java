@@ -1,10 +1,10 @@
 package io.registry.server.http;
 
-import io.registry.server.core.access.AccessPolicy;
-import io.registry.server.core.access.Credentials;
-import io.registry.server.core.access.Principal;
-import io.registry.server.core.access.Resource;
-import io.registry.server.core.access.Rule;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Credentials;
+import io.registry.server.auth.Principal;
+import io.registry.server.auth.Resource;
+import io.registry.server.auth.Rule;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,9 +2,9 @@ package io.registry.server.http;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.access.AccessPolicy;
-import io.registry.server.core.access.Principal;
-import io.registry.server.core.access.Rule;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Principal;
+import io.registry.server.auth.Rule;
 import org.jspecify.annotations.Nullable;
 
 /**

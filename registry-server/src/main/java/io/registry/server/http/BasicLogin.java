@@ -1,6 +1,6 @@
 package io.registry.server.http;
 
-import io.registry.server.core.access.Credentials;
+import io.registry.server.auth.Credentials;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;

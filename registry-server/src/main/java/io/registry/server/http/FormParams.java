@@ -3,7 +3,7 @@ package io.registry.server.http;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
-import io.registry.server.core.operate.InstanceRef;
+import io.registry.server.core.command.InstanceRef;
 import org.jspecify.annotations.Nullable;
 
 /** The parameters of a v2 or v3 call: typed, with the words that those versions have for what is missing or malformed. */

@@ -2,7 +2,7 @@ package io.registry.server.http;
 
 import io.registry.api.check.Names;
 import io.registry.api.model.ServiceKey;
-import io.registry.server.core.operate.NodeLimits;
+import io.registry.server.core.command.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /**

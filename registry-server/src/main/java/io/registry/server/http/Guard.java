@@ -1,7 +1,7 @@
 package io.registry.server.http;
 
-import io.registry.server.core.access.AccessPolicy;
-import io.registry.server.core.access.Principal;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Principal;
 import org.jspecify.annotations.Nullable;
 
 /** Decides, before any parameter is checked, whether a caller may have a call answered. */

@@ -2,7 +2,7 @@ package io.registry.server.http;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.access.Principal;
+import io.registry.server.auth.Principal;
 import io.registry.server.core.event.Origin;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;

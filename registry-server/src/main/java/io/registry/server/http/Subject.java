@@ -2,7 +2,7 @@ package io.registry.server.http;
 
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
-import io.registry.server.core.access.Resource;
+import io.registry.server.auth.Resource;
 import java.util.function.Function;
 
 /**

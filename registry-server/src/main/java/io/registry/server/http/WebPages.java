@@ -1,7 +1,7 @@
 package io.registry.server.http;
 
-import io.registry.server.core.access.Rule;
-import io.registry.server.core.access.Verb;
+import io.registry.server.auth.Rule;
+import io.registry.server.auth.Verb;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;

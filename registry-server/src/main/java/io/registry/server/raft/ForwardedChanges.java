@@ -2,11 +2,10 @@ package io.registry.server.raft;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.cluster.ClusterChanges;
-import io.registry.server.core.loop.RegistryLoop;
-import io.registry.server.lookup.MemberAddress;
+import io.registry.server.cluster.ClusterChanges;
+import io.registry.server.cluster.MemberAddress;
+import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.raft.PeerMessages.Outcome;
-import io.registry.server.raft.peer.PeerClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

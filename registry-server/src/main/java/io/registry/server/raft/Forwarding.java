@@ -2,9 +2,8 @@ package io.registry.server.raft;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.loop.RegistryLoop;
+import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.raft.PeerMessages.Outcome;
-import io.registry.server.raft.peer.PeerClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,10 +1,9 @@
 package io.registry.server.raft;
 
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.cluster.ClusterMember;
+import io.registry.server.cluster.ClusterMember;
 import io.registry.server.raft.PeerMessages.Hello;
 import io.registry.server.raft.PeerMessages.Outcome;
-import io.registry.server.raft.peer.PeerServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.registry.server.raft;
 
-import io.registry.server.core.cluster.HostPort;
-import io.registry.server.lookup.MemberLookup;
-import io.registry.server.secret.PeerSecret;
-import io.registry.server.sockets.SocketTls;
+import io.registry.server.cluster.HostPort;
+import io.registry.server.cluster.MemberLookup;
+import io.registry.server.net.PeerSecret;
+import io.registry.server.net.SocketTls;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 

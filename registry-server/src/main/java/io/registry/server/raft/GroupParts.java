@@ -1,8 +1,7 @@
 package io.registry.server.raft;
 
-import io.registry.server.core.cluster.ClusterChanges;
-import io.registry.server.core.loop.RegistryLoop;
-import io.registry.server.raft.peer.PeerServer;
+import io.registry.server.cluster.ClusterChanges;
+import io.registry.server.core.event.RegistryLoop;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;

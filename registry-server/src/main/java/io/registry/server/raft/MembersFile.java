@@ -1,10 +1,10 @@
 package io.registry.server.raft;
 
 import io.registry.distro.model.NodeId;
-import io.registry.server.core.cluster.ClusterMember;
-import io.registry.server.node.AtomicFile;
-import io.registry.server.node.SavedText;
+import io.registry.server.cluster.ClusterMember;
+import io.registry.server.codec.SavedText;
 import io.registry.server.raft.GroupMembership.Known;
+import io.registry.server.storage.AtomicFile;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;

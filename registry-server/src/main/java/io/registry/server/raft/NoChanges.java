@@ -1,7 +1,7 @@
 package io.registry.server.raft;
 
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.cluster.ClusterChanges;
+import io.registry.server.cluster.ClusterChanges;
 
 /** Refuses all changes of the members, on a node that stands alone. */
 final class NoChanges implements ClusterChanges {

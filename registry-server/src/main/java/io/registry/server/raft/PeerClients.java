@@ -1,9 +1,8 @@
 package io.registry.server.raft;
 
-import io.registry.server.core.cluster.HostPort;
-import io.registry.server.raft.peer.PeerClient;
-import io.registry.server.secret.PeerSecret;
-import io.registry.server.sockets.SocketTls;
+import io.registry.server.cluster.HostPort;
+import io.registry.server.net.PeerSecret;
+import io.registry.server.net.SocketTls;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -2,7 +2,7 @@ package io.registry.server.raft;
 
 import io.registry.api.error.RegistryException;
 import io.registry.distro.model.NodeId;
-import io.registry.server.core.cluster.ClusterMember;
+import io.registry.server.cluster.ClusterMember;
 import io.registry.server.raft.GroupMembership.Known;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

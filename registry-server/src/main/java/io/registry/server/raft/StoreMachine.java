@@ -1,16 +1,16 @@
 package io.registry.server.raft;
 
 import io.registry.distro.model.NodeId;
-import io.registry.server.core.cluster.ClusterMember;
-import io.registry.server.core.encoding.CommandCodec;
-import io.registry.server.core.encoding.StateCodec;
-import io.registry.server.core.encoding.UnknownFormException;
-import io.registry.server.core.loop.RegistryLoop;
+import io.registry.server.cluster.ClusterMember;
+import io.registry.server.codec.UnknownFormException;
+import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
-import io.registry.server.node.AtomicFile;
+import io.registry.server.core.persistent.StateCodec;
+import io.registry.server.storage.AtomicFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

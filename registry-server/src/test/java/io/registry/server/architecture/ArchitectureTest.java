@@ -48,7 +48,7 @@ class ArchitectureTest {
     private static final Set<String> TELL_TIME = Set.of(
             SERVER + "boot.SystemClock",
             SERVER + "boot.HttpWiring",
-            SERVER + "core.loop.RegistryLoop",
+            SERVER + "core.event.RegistryLoop",
             SERVER + "http.ErrorPage",
             SERVER + "grpc.SdkServer");
 
@@ -63,17 +63,17 @@ class ArchitectureTest {
      * keys.
      */
     private static final Set<String> ROLL_DICE = Set.of(
-            SERVER + "node.NodeIdentity",
-            SERVER + "http.ops.NamespaceRoutes",
+            SERVER + "storage.NodeIdentity",
+            SERVER + "http.admin.NamespaceRoutes",
             SERVER + "raft.RaftMember",
-            SERVER + "secret.PeerSecret",
-            SERVER + "access.Secrets");
+            SERVER + "net.PeerSecret",
+            SERVER + "auth.Secrets");
 
     /** Commands of the command line, which have no log; what is shown once and must be in no log. */
     private static final Set<String> PRINT = Set.of(
-            SERVER + "command.AboutCommand",
-            SERVER + "command.BackupCommand",
-            SERVER + "command.StatusCommand",
+            SERVER + "cli.AboutCommand",
+            SERVER + "cli.BackupCommand",
+            SERVER + "cli.StatusCommand",
             SERVER + "boot.AccessWiring");
 
     private static final JavaClasses MODULE = new ClassFileImporter()
@@ -86,7 +86,7 @@ class ArchitectureTest {
                     SERVER + "http.offence",
                     SERVER + "grpc.offence",
                     SERVER + "raft.offence",
-                    SERVER + "peer.offence",
+                    SERVER + "cluster.peer.offence",
                     SERVER + "boot.offence");
 
     static Stream<ArchRule> rules() {
@@ -97,29 +97,34 @@ class ArchitectureTest {
         return Stream.of(
                 classes()
                         .that()
-                        .resideInAPackage(SERVER + "core..")
+                        .resideInAnyPackage(
+                                SERVER + "core..", SERVER + "cluster", SERVER + "codec", SERVER + "diagnostics")
                         .should()
                         .onlyDependOnClassesThat()
                         .resideInAnyPackage(
                                 SERVER + "core..",
+                                SERVER + "cluster",
+                                SERVER + "codec",
+                                SERVER + "diagnostics",
                                 "io.registry.api..",
                                 "io.registry.distro..",
                                 "io.registry.proto.json..",
                                 "java..",
+                                "javax.naming..",
                                 "org.slf4j..",
                                 "org.pcollections..",
                                 "org.jspecify..")
                         .as("the core is plain Java"),
-                onlyIn("org.springframework..", "boot..", "access.."),
-                onlyIn("io.grpc..", "grpc..", "health..", "peer..", "sockets.."),
-                onlyIn("jakarta.servlet..", "http..", "peer.http..", "boot.."),
-                onlyIn("tools.jackson..", "http..", "command.."),
+                onlyIn("org.springframework..", "boot..", "auth.."),
+                onlyIn("io.grpc..", "grpc..", "health..", "cluster.peer..", "net.."),
+                onlyIn("jakarta.servlet..", "http..", "cluster.peer.http..", "boot.."),
+                onlyIn("tools.jackson..", "http..", "cli.."),
                 onlyIn("io.micrometer..", "metrics..", "boot.."),
                 onlyIn("org.apache.ratis..", "raft.."),
                 onlyIn(SERVER + "raft..", "raft..", "boot.."),
                 onlyIn(SERVER + "boot..", "boot.."),
                 onlyIn(SERVER + "grpc..", "grpc..", "boot.."),
-                onlyIn(SERVER + "peer..", "peer..", "boot.."),
+                onlyIn(SERVER + "cluster.peer..", "cluster.peer..", "boot.."),
                 onlyIn(SERVER + "http..", "http..", "boot.."),
                 slices().matching("io.registry.server.(**)").should().beFreeOfCycles());
     }

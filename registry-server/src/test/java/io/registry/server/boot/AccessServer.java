@@ -2,7 +2,7 @@ package io.registry.server.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.access.Logins;
+import io.registry.server.auth.Logins;
 import io.registry.server.boot.AccessTable.Caller;
 import io.registry.server.boot.AccessTable.Grant;
 import io.registry.server.boot.AccessTable.Mode;

@@ -2,7 +2,7 @@ package io.registry.server.core;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.loop.RegistryLoop;
+import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;

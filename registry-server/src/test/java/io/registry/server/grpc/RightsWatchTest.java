@@ -2,13 +2,13 @@ package io.registry.server.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.auth.AccessConfig;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Authenticator;
+import io.registry.server.auth.Principal;
+import io.registry.server.auth.RefusalReport;
 import io.registry.server.core.CoreFixture;
-import io.registry.server.core.access.AccessConfig;
-import io.registry.server.core.access.AccessPolicy;
-import io.registry.server.core.access.Authenticator;
-import io.registry.server.core.access.Principal;
-import io.registry.server.core.access.RefusalReport;
-import io.registry.server.core.account.Account;
+import io.registry.server.core.persistent.Account;
 import io.registry.server.core.persistent.PersistentCommand;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,6 @@ package io.registry.server.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.core.health.HealthProbe;
 import io.registry.server.core.persistent.HealthCheck;
 import java.io.IOException;
 import java.net.InetAddress;

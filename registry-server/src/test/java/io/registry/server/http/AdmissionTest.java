@@ -3,10 +3,10 @@ package io.registry.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.api.error.ErrorCode;
-import io.registry.server.core.access.AccessConfig;
-import io.registry.server.core.access.AccessPolicy;
-import io.registry.server.core.access.Authenticator;
-import io.registry.server.core.access.RefusalReport;
+import io.registry.server.auth.AccessConfig;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Authenticator;
+import io.registry.server.auth.RefusalReport;
 import io.registry.server.core.persistent.PersistentStore;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.access.AccessPolicy;
-import io.registry.server.core.access.Principal;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Principal;
 import io.registry.server.testkit.Await;
 import java.io.IOException;
 import java.io.InputStream;

@@ -5,13 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.api.error.RegistryException;
 import io.registry.distro.model.NodeId;
-import io.registry.server.core.cluster.ClusterMember;
-import io.registry.server.core.encoding.CommandCodec;
-import io.registry.server.core.loop.RegistryLoop;
+import io.registry.server.cluster.ClusterMember;
+import io.registry.server.cluster.ListedMembers;
+import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.PersistentStore;
-import io.registry.server.lookup.ListedMembers;
-import io.registry.server.raft.peer.PeerServer;
-import io.registry.server.secret.PeerSecret;
+import io.registry.server.net.PeerSecret;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Ports;
 import java.io.IOException;

@@ -3,10 +3,10 @@ package io.registry.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.distro.model.NodeId;
-import io.registry.server.core.cluster.ClusterMember;
-import io.registry.server.core.loop.RegistryLoop;
-import io.registry.server.lookup.ListedMembers;
-import io.registry.server.secret.PeerSecret;
+import io.registry.server.cluster.ClusterMember;
+import io.registry.server.cluster.ListedMembers;
+import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.net.PeerSecret;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -5,7 +5,7 @@ import io.registry.distro.model.ClientId;
 import io.registry.distro.model.Sum;
 import io.registry.distro.sim.engine.Chance;
 import io.registry.server.core.CoreFixture;
-import io.registry.server.core.operate.ConnectionOperator;
+import io.registry.server.core.command.ConnectionOperator;
 import io.registry.server.core.service.ServiceAnswer;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

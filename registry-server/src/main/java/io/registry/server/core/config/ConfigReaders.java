@@ -2,12 +2,12 @@ package io.registry.server.core.config;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.cluster.ClusterMember;
-import io.registry.server.core.cluster.Membership;
-import io.registry.server.core.cluster.PeerCalls;
-import io.registry.server.core.cluster.PeerCommand;
-import io.registry.server.core.encoding.PeerCommandCodec;
-import io.registry.server.core.loop.Failures;
+import io.registry.server.cluster.ClusterMember;
+import io.registry.server.cluster.Membership;
+import io.registry.server.cluster.PeerCalls;
+import io.registry.server.cluster.PeerCommand;
+import io.registry.server.cluster.PeerCommandCodec;
+import io.registry.server.core.event.Failures;
 import io.registry.server.core.persistent.PersistentStore;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.registry.server.core.event;
 
 import io.registry.distro.model.NodeId;
-import io.registry.server.core.account.Account;
+import io.registry.server.core.persistent.Account;
 import org.jspecify.annotations.Nullable;
 
 /**

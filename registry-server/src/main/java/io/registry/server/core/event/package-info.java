@@ -1,5 +1,5 @@
 /**
- * Facts that happened, delivered in order on the loop. Carries values only, never a live object.
+ * The loop on which all naming state is written, and the events that it delivers in order after each turn.
  */
 @NullMarked
 package io.registry.server.core.event;

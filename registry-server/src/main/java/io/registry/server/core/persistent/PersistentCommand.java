@@ -3,8 +3,6 @@ package io.registry.server.core.persistent;
 import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
-import io.registry.server.core.account.Permission;
-import io.registry.server.core.account.SigningKey;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,6 @@ package io.registry.server.core.persistent;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
-import io.registry.server.core.account.Accounts;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;

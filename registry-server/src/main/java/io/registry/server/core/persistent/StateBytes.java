@@ -2,10 +2,6 @@ package io.registry.server.core.persistent;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
-import io.registry.server.core.account.Account;
-import io.registry.server.core.account.Accounts;
-import io.registry.server.core.account.Permission;
-import io.registry.server.core.account.SigningKey;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

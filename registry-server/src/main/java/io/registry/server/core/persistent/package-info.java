@@ -1,5 +1,6 @@
 /**
- * What must not be lost: the deterministic store of persistent state, its commands, and the port to the log.
+ * The state that Raft replicates: its values, commands and encodings ({@code persistent.proto}), and the port to the
+ * Raft log.
  */
 @NullMarked
 package io.registry.server.core.persistent;

@@ -2,7 +2,7 @@ package io.registry.server.core.push;
 
 import io.registry.distro.model.ClientId;
 import io.registry.server.core.event.RegistryEvent;
-import io.registry.server.core.loop.RegistryLoop;
+import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.ConfigKey;
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -6,7 +6,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
 import io.registry.server.core.event.RegistryEvent;
-import io.registry.server.core.loop.RegistryLoop;
+import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.service.ServiceManager;
 import java.util.ArrayList;
 import java.util.Collection;

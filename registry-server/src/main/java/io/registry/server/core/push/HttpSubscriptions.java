@@ -3,7 +3,7 @@ package io.registry.server.core.push;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.port.DistroClock;
-import io.registry.server.core.loop.RegistryLoop;
+import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.service.ServiceAnswer;
 import java.time.Duration;
 import java.util.ArrayList;

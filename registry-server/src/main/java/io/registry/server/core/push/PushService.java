@@ -6,7 +6,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.core.event.RegistryEvent;
-import io.registry.server.core.loop.RegistryLoop;
+import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.service.ReferenceTime;
 import io.registry.server.core.service.ServiceAnswer;
 import io.registry.server.core.service.ServiceDelta;

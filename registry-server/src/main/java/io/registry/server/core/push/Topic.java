@@ -1,7 +1,7 @@
 package io.registry.server.core.push;
 
 import io.registry.api.model.ServiceKey;
-import io.registry.server.core.loop.RegistryLoop;
+import io.registry.server.core.event.RegistryLoop;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;

@@ -2,7 +2,7 @@ package io.registry.server.core.service;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.port.DistroClock;
-import io.registry.server.core.loop.RegistryLoop;
+import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.PersistentStore;
 import java.time.Duration;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.distro.port.Cancellable;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.core.event.RegistryEvent;
-import io.registry.server.core.loop.RegistryLoop;
+import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.InstanceOverride;
 import io.registry.server.core.persistent.OverrideTarget;
 import io.registry.server.core.persistent.PersistentCommand;

@@ -20,7 +20,6 @@ import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.Origins;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.Source;
-import io.registry.server.core.loss.LossGuard;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;

@@ -1,5 +1,6 @@
 /**
- * What each service looks like: the index over all publications, its immutable views and their bytes.
+ * The index of services over all publications: immutable views and their bytes, operator overrides, and mass-loss
+ * protection.
  */
 @NullMarked
 package io.registry.server.core.service;

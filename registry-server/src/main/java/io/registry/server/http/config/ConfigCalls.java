@@ -2,7 +2,7 @@ package io.registry.server.http.config;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.access.Resource;
+import io.registry.server.auth.Resource;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.event.RegistryEvent;

@@ -3,7 +3,7 @@ package io.registry.server.http.config;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.codec.ConfigAnswers;
 import io.registry.proto.json.Utf8Json;
-import io.registry.server.core.access.Glob;
+import io.registry.server.auth.Glob;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.ConfigEntry;

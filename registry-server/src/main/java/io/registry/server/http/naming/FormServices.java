@@ -3,7 +3,7 @@ package io.registry.server.http.naming;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.Utf8Json;
-import io.registry.server.core.operate.ServiceOperator;
+import io.registry.server.core.command.ServiceOperator;
 import io.registry.server.core.persistent.ClusterConfig;
 import io.registry.server.core.persistent.HealthCheck;
 import io.registry.server.core.persistent.ServiceMetadata;

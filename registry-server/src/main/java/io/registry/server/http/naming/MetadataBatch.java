@@ -6,7 +6,7 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.Utf8Json;
-import io.registry.server.core.operate.InstanceOperator;
+import io.registry.server.core.command.InstanceOperator;
 import io.registry.server.http.Answer;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.JsonText;

@@ -1,9 +1,9 @@
 package io.registry.server.http.naming;
 
 import io.registry.api.model.ServiceKey;
-import io.registry.server.core.cluster.Subscription;
-import io.registry.server.core.cluster.SubscriptionFilter;
-import io.registry.server.core.operate.SubscriberSearch;
+import io.registry.server.cluster.Subscription;
+import io.registry.server.cluster.SubscriptionFilter;
+import io.registry.server.core.command.SubscriberSearch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

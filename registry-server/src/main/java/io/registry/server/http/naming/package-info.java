@@ -1,6 +1,5 @@
 /**
- * What the versions of the naming calls share: reading instances, services and selectors from parameters, and the bodies
- * that show them. Knows no path and no version.
+ * The naming API over HTTP: the route tables of v1, v2 and v3, and the parameters and response bodies that they share.
  */
 @NullMarked
 package io.registry.server.http.naming;

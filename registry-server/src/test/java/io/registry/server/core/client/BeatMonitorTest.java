@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
 import io.registry.server.core.ManualTime;
-import io.registry.server.core.loop.RegistryLoop;
+import io.registry.server.core.event.RegistryLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -16,7 +16,7 @@ import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.model.Stamp;
 import io.registry.server.core.CoreFixture;
-import io.registry.server.core.operate.BeatAnswer;
+import io.registry.server.core.command.BeatAnswer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.LateLog;
-import io.registry.server.core.account.SigningKey;
-import io.registry.server.core.encoding.RandomCommands;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -17,7 +17,7 @@ import io.registry.proto.payload.HostList;
 import io.registry.proto.payload.ServerPush;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.service.ServiceAnswer;
-import io.registry.server.grpc.call.ServiceParts;
+import io.registry.server.grpc.ServiceParts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.distro.model.ClientId;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.client.ConnectionDetails;
-import io.registry.server.core.operate.ConnectionOperator;
+import io.registry.server.core.command.ConnectionOperator;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,0 +1,138 @@
+package io.registry.server.audit;
+
+import io.registry.api.model.Instance;
+import io.registry.api.model.ServiceKey;
+import io.registry.distro.port.DistroTimer;
+import io.registry.server.core.event.RegistryEvent;
+import io.registry.server.core.event.Source;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes one line, with its cause, for each instance that comes, goes, or changes its health, and for each loss that is held
+ * or let go.
+ *
+ * <p>Lines are written a moment later by another thread, so that no registration waits for the log. When more instances
+ * move within that moment than it keeps, the others are counted, and one line says how many they were: the log is
+ * bounded whatever clients do.
+ *
+ * <p><b>Threading</b>: on the loop, except for the writing.
+ */
+public final class InstanceJournal implements Consumer<RegistryEvent> {
+
+    private static final Duration MOMENT = Duration.ofMillis(200);
+
+    /** How many lines one moment may have: 1,000 a second are as many as anybody reads. */
+    private static final int LINES_MAX = 200;
+
+    private static final Logger LOG = LoggerFactory.getLogger(InstanceJournal.class);
+
+    private final DistroTimer timer;
+    private final Consumer<Runnable> writer;
+    private List<RegistryEvent> lines = new ArrayList<>();
+    private List<RegistryEvent> losses = new ArrayList<>();
+    private int more;
+    private boolean armed;
+
+    /**
+     * Makes a journal.
+     *
+     * @param writer runs what writes the lines, on a thread that may block
+     */
+    public InstanceJournal(DistroTimer timer, Consumer<Runnable> writer) {
+        this.timer = timer;
+        this.writer = writer;
+    }
+
+    @Override
+    public void accept(RegistryEvent event) {
+        if (event instanceof RegistryEvent.InstanceMoved || isOfHealth(event)) {
+            if (lines.size() < LINES_MAX) {
+                lines.add(event);
+            } else {
+                more++;
+            }
+        } else if (event instanceof RegistryEvent.LossHeld || event instanceof RegistryEvent.LossLetGo) {
+            // Beside the lines of instances, which a great loss has many of.
+            if (losses.size() < LINES_MAX) {
+                losses.add(event);
+            } else {
+                more++;
+            }
+        } else {
+            return;
+        }
+        if (!armed) {
+            armed = true;
+            timer.after(MOMENT, this::flush);
+        }
+    }
+
+    private static boolean isOfHealth(RegistryEvent event) {
+        return event instanceof RegistryEvent.InstanceChanged changed
+                && changed.before().healthy() != changed.now().healthy();
+    }
+
+    private void flush() {
+        armed = false;
+        List<RegistryEvent> written = lines;
+        List<RegistryEvent> writtenLosses = losses;
+        int counted = more;
+        lines = new ArrayList<>();
+        losses = new ArrayList<>();
+        more = 0;
+        writer.accept(() -> {
+            write(written, counted);
+            writtenLosses.forEach(InstanceJournal::write);
+        });
+    }
+
+    private static void write(RegistryEvent loss) {
+        if (loss instanceof RegistryEvent.LossHeld held) {
+            LOG.warn(
+                    "loss held, what was lost is shown until it is back or time is over: service={} lost={} living={}"
+                            + " addresses={} cause={}",
+                    held.service(),
+                    held.lost(),
+                    held.living(),
+                    held.addresses(),
+                    held.cause());
+        } else if (loss instanceof RegistryEvent.LossLetGo over) {
+            LOG.info(
+                    "loss held no longer: service={} gone={} cause={}",
+                    over.service(),
+                    over.gone().size(),
+                    over.why());
+        }
+    }
+
+    private static void write(List<RegistryEvent> lines, int more) {
+        for (RegistryEvent event : lines) {
+            if (event instanceof RegistryEvent.InstanceMoved moved) {
+                write(moved.came() ? "came" : "gone", moved.service(), moved.instance(), moved.source());
+            } else if (event instanceof RegistryEvent.InstanceChanged changed) {
+                String health = changed.now().healthy() ? "healthy again" : "unhealthy";
+                write(health, changed.service(), changed.now(), changed.source());
+            }
+        }
+        if (more > 0) {
+            LOG.info("instances came, went or changed their health: {} more within {} ms", more, MOMENT.toMillis());
+        }
+    }
+
+    private static void write(String what, ServiceKey service, Instance instance, Source source) {
+        LOG.info(
+                "instance {}: service={} instance={}:{} cluster={} client={} cause={}",
+                what,
+                service,
+                instance.ip(),
+                instance.port(),
+                instance.cluster(),
+                source.client().value(),
+                source.cause());
+    }
+}

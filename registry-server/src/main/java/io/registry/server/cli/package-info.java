@@ -1,0 +1,8 @@
+/**
+ * The commands of the jar other than serving: help, version, status, backup. They call a running server over HTTP and
+ * start no part of it.
+ */
+@NullMarked
+package io.registry.server.cli;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,72 @@
+package io.registry.server.codec;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/** Text as people save it: in UTF-8 or UTF-16, with a byte-order mark, which is no part of it, or without. */
+public final class SavedText {
+
+    private static final char MARK = '\ufeff';
+
+    private SavedText() {}
+
+    /**
+     * Returns the text of a file.
+     *
+     * @throws IOException where it cannot be read, or is no text
+     */
+    public static String read(Path file) throws IOException {
+        byte[] content = Files.readAllBytes(file);
+        try {
+            return unmarked(charset(content)
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(content))
+                    .toString());
+        } catch (CharacterCodingException e) {
+            throw new IOException(file + ": neither UTF-8 nor UTF-16 (expected: text)", e);
+        }
+    }
+
+    /** Returns the text that bytes hold. What is neither UTF-8 nor UTF-16 in it becomes U+FFFD; lines stay as they are. */
+    public static String of(byte[] content) {
+        return unmarked(new String(content, charset(content)));
+    }
+
+    private static String unmarked(String text) {
+        return text.isEmpty() || text.charAt(0) != MARK ? text : text.substring(1);
+    }
+
+    private static Charset charset(byte[] content) {
+        Charset wide = wide(content);
+        return wide == null ? StandardCharsets.UTF_8 : wide;
+    }
+
+    /** Returns whether the bytes themselves say how they are to be read. */
+    public static boolean isMarked(byte[] content) {
+        return wide(content) != null
+                || (content.length >= 3 && at(content, 0) == 0xEF && at(content, 1) == 0xBB && at(content, 2) == 0xBF);
+    }
+
+    /** Returns which UTF-16 it is, by the mark or by the half of the first letter that is zero; null for none. */
+    private static @Nullable Charset wide(byte[] content) {
+        if (content.length < 2) {
+            return null;
+        }
+        int first = at(content, 0);
+        int second = at(content, 1);
+        if ((first == 0xFE && second == 0xFF) || (first == 0 && second != 0)) {
+            return StandardCharsets.UTF_16BE;
+        }
+        return (first == 0xFF && second == 0xFE) || (first != 0 && second == 0) ? StandardCharsets.UTF_16LE : null;
+    }
+
+    private static int at(byte[] content, int index) {
+        return content[index] & 0xFF;
+    }
+}

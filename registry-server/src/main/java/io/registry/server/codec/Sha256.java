@@ -1,0 +1,24 @@
+package io.registry.server.codec;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/** SHA-256, which every Java runtime has. */
+public final class Sha256 {
+
+    private Sha256() {}
+
+    /** Begins a digest. */
+    public static MessageDigest begin() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("SHA-256: missing (expected: in every Java runtime)", e);
+        }
+    }
+
+    /** Returns the digest of bytes. */
+    public static byte[] of(byte[] bytes) {
+        return begin().digest(bytes);
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * Encodings that several packages share: the wire format of Protocol Buffers, SHA-256, and text files in any common
+ * encoding.
+ */
+@NullMarked
+package io.registry.server.codec;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,226 @@
+package io.registry.server.core.command;
+
+import io.registry.distro.port.DistroClock;
+import io.registry.server.cluster.ClusterMember;
+import io.registry.server.cluster.Membership;
+import io.registry.server.cluster.PeerCalls;
+import io.registry.server.cluster.PeerCommand;
+import io.registry.server.cluster.PeerCommandCodec;
+import io.registry.server.cluster.PeerReply;
+import io.registry.server.cluster.Subscription;
+import io.registry.server.cluster.SubscriptionFilter;
+import io.registry.server.cluster.Subscriptions;
+import io.registry.server.core.client.ClientManager;
+import io.registry.server.core.push.HttpSubscriptions;
+import io.registry.server.core.push.PushService;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who subscribes, over HTTP or on a connection, on this node or on all members, for operators. Each member is asked for some
+ * after the others, so that no list is held as a whole, whatever its length.
+ *
+ * <p><b>Threading</b>: from any thread; never blocks. It looks, and hands over what it finds, on a thread of its own.
+ */
+public final class SubscriberSearch {
+
+    /** Of this node, more are taken at once than another one tells: they hold little that is not there anyway. */
+    private static final int HERE_MAX = 200_000;
+
+    /** How long members are asked again and again, in all: less than callers over HTTP are kept waiting. */
+    private static final Duration PATIENCE = Duration.ofSeconds(6);
+
+    private final DistroClock clock;
+    private final ClientManager clients;
+    private final PushService pushes;
+    private final HttpSubscriptions http;
+    private final Membership membership;
+    private final PeerCalls peers;
+    private final Executor thread;
+
+    /**
+     * Makes the search.
+     *
+     * @param thread where it looks through everything; one task at a time
+     */
+    public SubscriberSearch(
+            DistroClock clock,
+            ClientManager clients,
+            PushService pushes,
+            HttpSubscriptions http,
+            Membership membership,
+            PeerCalls peers,
+            Executor thread) {
+        this.clock = clock;
+        this.clients = clients;
+        this.pushes = pushes;
+        this.http = http;
+        this.membership = membership;
+        this.peers = peers;
+        this.thread = thread;
+    }
+
+    /**
+     * Finds subscriptions.
+     *
+     * @param everywhere whether the other members are asked, too
+     * @param each is given what is found, in order, before the answer is there
+     * @return the HTTP addresses of the members that could not be asked, or have not told all, in order; failed where
+     *     {@code each} fails
+     */
+    public CompletableFuture<List<String>> find(
+            SubscriptionFilter filter, boolean everywhere, Consumer<Subscription> each) {
+        List<Source> sources = new ArrayList<>(List.of(new Source(null)));
+        if (everywhere) {
+            membership.others().forEach(member -> sources.add(new Source(member)));
+        }
+        return new Search(filter, sources, each, clock.monotonicMillis() + PATIENCE.toMillis()).next();
+    }
+
+    /** Answers what another member asks. */
+    CompletableFuture<PeerReply> here(PeerCommand.ListSubscriptions command) {
+        return CompletableFuture.supplyAsync(
+                () -> PeerReply.of(here(command.filter(), command.after(), Subscriptions.TOLD_MAX)
+                        .told()),
+                thread);
+    }
+
+    private Subscriptions here(SubscriptionFilter filter, @Nullable Subscription after, int max) {
+        Subscriptions.First first = new Subscriptions.First(after, max);
+        for (HttpSubscriptions.Subscription subscription : http.all()) {
+            HttpSubscriptions.Endpoint endpoint = subscription.endpoint();
+            if (filter.takes(endpoint.address(), subscription.service())) {
+                first.add(new Subscription(
+                        endpoint.address(),
+                        false,
+                        subscription.service(),
+                        subscription.clusters(),
+                        endpoint.ip(),
+                        endpoint.port(),
+                        endpoint.agent(),
+                        endpoint.app()));
+            }
+        }
+        clients.connections()
+                .forEach((client, details) -> pushes.subscriptions(client).forEach((service, filters) -> {
+                    if (filter.takes(client.value(), service)) {
+                        filters.forEach(clusters -> first.add(new Subscription(
+                                client.value(),
+                                true,
+                                service,
+                                clusters,
+                                details.remoteIp(),
+                                details.remotePort(),
+                                details.version(),
+                                details.appName())));
+                    }
+                }));
+        return first.toSubscriptions();
+    }
+
+    /** What a member has told and nobody has taken yet; this node has no member. */
+    private static final class Source {
+
+        private final @Nullable ClusterMember member;
+        private final Queue<Subscription> told = new ArrayDeque<>();
+        private @Nullable Subscription last;
+        private boolean more = true;
+
+        Source(@Nullable ClusterMember member) {
+            this.member = member;
+        }
+
+        void take(Subscriptions found) {
+            told.addAll(found.entries());
+            more = found.more() && !found.entries().isEmpty();
+            last = found.entries().isEmpty()
+                    ? last
+                    : found.entries().get(found.entries().size() - 1);
+        }
+    }
+
+    /** Joins what the members tell into one order. */
+    private final class Search {
+
+        private final SubscriptionFilter filter;
+        private final List<Source> sources;
+        private final Consumer<Subscription> each;
+        private final long untilMillis;
+        private final List<String> unreachable = new ArrayList<>();
+
+        Search(SubscriptionFilter filter, List<Source> sources, Consumer<Subscription> each, long untilMillis) {
+            this.filter = filter;
+            this.sources = sources;
+            this.each = each;
+            this.untilMillis = untilMillis;
+        }
+
+        /** Asks those of whom nothing is left, all at once, and goes on when they have answered. */
+        CompletableFuture<List<String>> next() {
+            CompletableFuture<?>[] asked = sources.stream()
+                    .filter(source -> source.told.isEmpty() && source.more)
+                    .map(this::ask)
+                    .toArray(CompletableFuture[]::new);
+            return CompletableFuture.allOf(asked)
+                    .thenComposeAsync(
+                            all -> isDone()
+                                    ? CompletableFuture.completedFuture(
+                                            unreachable.stream().sorted().toList())
+                                    : next(),
+                            thread);
+        }
+
+        private CompletableFuture<?> ask(Source source) {
+            ClusterMember member = source.member;
+            if (member == null) {
+                return CompletableFuture.runAsync(() -> source.take(here(filter, source.last, HERE_MAX)), thread);
+            }
+            byte[] question = PeerCommandCodec.encode(new PeerCommand.ListSubscriptions(filter, source.last));
+            long left = Math.max(0, untilMillis - clock.monotonicMillis());
+            Duration deadline = Duration.ofMillis(Math.min(left, PeerCalls.DEADLINE.toMillis()));
+            return peers.ask(member.id(), question, deadline)
+                    .thenApplyAsync(bytes -> PeerCommandCodec.carriedOut(bytes).subscriptions(), thread)
+                    .handleAsync(
+                            (found, failure) -> {
+                                if (found == null) {
+                                    source.more = false;
+                                    unreachable.add(member.http());
+                                } else {
+                                    source.take(found);
+                                }
+                                return true;
+                            },
+                            thread);
+        }
+
+        /** Hands over what comes next as long as it is known; returns whether that was all. */
+        private boolean isDone() {
+            while (true) {
+                Source first = null;
+                Subscription next = null;
+                for (Source source : sources) {
+                    Subscription head = source.told.peek();
+                    if (head == null && source.more) {
+                        return false;
+                    }
+                    if (head != null && (next == null || head.compareTo(next) < 0)) {
+                        first = source;
+                        next = head;
+                    }
+                }
+                if (first == null || next == null) {
+                    return true;
+                }
+                first.told.remove();
+                each.accept(next);
+            }
+        }
+    }
+}

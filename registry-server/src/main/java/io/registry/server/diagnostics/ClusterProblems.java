@@ -1,0 +1,115 @@
+package io.registry.server.diagnostics;
+
+import io.registry.distro.port.DistroClock;
+import io.registry.server.cluster.ClusterMember;
+import io.registry.server.cluster.Membership;
+import io.registry.server.cluster.PeerCallException;
+import io.registry.server.cluster.PeerCalls;
+import io.registry.server.cluster.PeerCommand;
+import io.registry.server.cluster.PeerCommandCodec;
+import io.registry.server.cluster.Problem;
+import io.registry.server.core.event.Failures;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * What is wrong in the whole cluster: what each member says, and who says nothing.
+ *
+ * <p><b>Threading</b>: from any thread; never blocks.
+ */
+public final class ClusterProblems {
+
+    private final Membership membership;
+    private final PeerCalls peers;
+    private final ProblemWatch here;
+    private final String address;
+    private final DistroClock clock;
+
+    /**
+     * A problem, and who sees it.
+     *
+     * @param members their HTTP addresses
+     */
+    public record Seen(Problem problem, List<String> members) {
+
+        private static final Comparator<Seen> WORST_FIRST =
+                Comparator.comparing(Seen::problem, ProblemWatch.WORST_FIRST);
+
+        private Seen plus(Seen other) {
+            List<String> all = new ArrayList<>(members);
+            other.members.stream().filter(member -> !members.contains(member)).forEach(all::add);
+            // The worse one has more to say; it has been so since the first of them saw it.
+            Problem worse = other.problem.severity().compareTo(problem.severity()) < 0 ? other.problem : problem;
+            return new Seen(
+                    worse.since(Math.min(problem.sinceMillis(), other.problem.sinceMillis())), List.copyOf(all));
+        }
+    }
+
+    private record Id(Problem.Kind kind, String subject) {}
+
+    /**
+     * Makes it.
+     *
+     * @param address how operators know this node
+     */
+    public ClusterProblems(
+            Membership membership, PeerCalls peers, ProblemWatch here, String address, DistroClock clock) {
+        this.membership = membership;
+        this.peers = peers;
+        this.here = here;
+        this.address = address;
+        this.clock = clock;
+    }
+
+    /** Asks every member, and returns what is wrong, the worst first. */
+    public CompletionStage<List<Seen>> everywhere() {
+        CompletableFuture<List<Seen>> all = CompletableFuture.completedFuture(seen(here.now(), address));
+        for (ClusterMember member : membership.others()) {
+            all = all.thenCombine(of(member), ClusterProblems::joined);
+        }
+        return all.thenApply(ClusterProblems::merged);
+    }
+
+    private CompletableFuture<List<Seen>> of(ClusterMember member) {
+        return peers.ask(member.id(), PeerCommandCodec.encode(new PeerCommand.Problems()), PeerCalls.DEADLINE)
+                .thenApply(answer -> seen(PeerCommandCodec.carriedOut(answer).problems(), member.http()))
+                .exceptionally(failure -> seen(List.of(silent(member, Failures.cause(failure))), address));
+    }
+
+    private Problem silent(ClusterMember member, Throwable why) {
+        boolean older = why instanceof PeerCallException call
+                && String.valueOf(call.getMessage()).contains("kind of command");
+        return new Problem(
+                older ? Problem.Kind.MEMBER_OLDER : Problem.Kind.MEMBER_DOWN,
+                older ? Problem.Severity.NOTICE : Problem.Severity.WARNING,
+                member.http(),
+                "Member " + member.http() + " could not be asked what is wrong there: " + why.getMessage() + ".",
+                older ? "Update it as the others." : "Look whether it runs, and at the network to it.",
+                clock.wallMillis());
+    }
+
+    private static List<Seen> seen(List<Problem> problems, String member) {
+        return problems.stream()
+                .map(problem -> new Seen(problem, List.of(member)))
+                .toList();
+    }
+
+    private static List<Seen> joined(List<Seen> some, List<Seen> more) {
+        List<Seen> all = new ArrayList<>(some);
+        all.addAll(more);
+        return all;
+    }
+
+    private static List<Seen> merged(List<Seen> all) {
+        Map<Id, Seen> byId = new LinkedHashMap<>();
+        for (Seen seen : all) {
+            byId.merge(new Id(seen.problem().kind(), seen.problem().subject()), seen, Seen::plus);
+        }
+        return byId.values().stream().sorted(Seen.WORST_FIRST).toList();
+    }
+}

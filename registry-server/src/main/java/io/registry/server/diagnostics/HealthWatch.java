@@ -1,0 +1,121 @@
+package io.registry.server.diagnostics;
+
+import io.registry.api.model.Instance;
+import io.registry.api.model.ServiceKey;
+import io.registry.distro.model.ClientId;
+import io.registry.distro.port.DistroClock;
+import io.registry.server.cluster.Problem;
+import io.registry.server.cluster.Problem.Kind;
+import io.registry.server.cluster.Problem.Severity;
+import io.registry.server.core.event.RegistryEvent;
+import io.registry.server.core.service.ServiceManager;
+import io.registry.server.core.service.ServiceView;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Knows which instances are unhealthy, and since when, from what happens to them.
+ *
+ * <p><b>Threading</b>: on the loop, but for {@link #size}.
+ */
+public final class HealthWatch implements Consumer<RegistryEvent>, ProblemSource {
+
+    /** Of so many services it is told, those first that have been so for longest: who looks must not hold up the loop. */
+    private static final int TOLD_MAX = 1_000;
+
+    /** So many are named. */
+    private static final int NAMED_MAX = 5;
+
+    private record Id(ClientId client, String ip, int port, String cluster) {}
+
+    private final ServiceManager services;
+    private final DistroClock clock;
+    private final Map<ServiceKey, Map<Id, Long>> unhealthy = new LinkedHashMap<>();
+    private volatile int size;
+
+    /** Makes a watch that knows of none. */
+    public HealthWatch(ServiceManager services, DistroClock clock) {
+        this.services = services;
+        this.clock = clock;
+    }
+
+    @Override
+    public void accept(RegistryEvent event) {
+        if (event instanceof RegistryEvent.InstanceMoved moved) {
+            note(
+                    moved.service(),
+                    moved.source().client(),
+                    moved.instance(),
+                    !moved.came() || moved.instance().healthy());
+        } else if (event instanceof RegistryEvent.InstanceChanged changed) {
+            note(
+                    changed.service(),
+                    changed.source().client(),
+                    changed.now(),
+                    changed.now().healthy());
+        }
+    }
+
+    private void note(ServiceKey service, ClientId client, Instance instance, boolean well) {
+        Map<Id, Long> known = unhealthy.get(service);
+        if (known == null && well) {
+            return;
+        }
+        Id id = new Id(client, instance.ip(), instance.port(), instance.cluster());
+        Map<Id, Long> ofService = known == null ? new LinkedHashMap<>() : known;
+        if (well) {
+            size = size() - (ofService.remove(id) == null ? 0 : 1);
+        } else {
+            size = size() + (ofService.putIfAbsent(id, clock.wallMillis()) == null ? 1 : 0);
+        }
+        if (ofService.isEmpty()) {
+            unhealthy.remove(service);
+        } else {
+            unhealthy.put(service, ofService);
+        }
+    }
+
+    /** Returns how many instances are unhealthy. From any thread. */
+    public int size() {
+        return size;
+    }
+
+    @Override
+    public void look(Consumer<Problem> found) {
+        unhealthy.entrySet().stream().limit(TOLD_MAX).forEach(each -> {
+            ServiceView view = services.view(each.getKey());
+            if (view != null) {
+                look(view, each.getValue(), found);
+            }
+        });
+    }
+
+    private static void look(ServiceView view, Map<Id, Long> since, Consumer<Problem> found) {
+        int all = view.size();
+        int ill = since.size();
+        List<String> named = since.keySet().stream()
+                .limit(NAMED_MAX)
+                .map(id -> id.ip() + ":" + id.port())
+                .toList();
+        String names = String.join(", ", named) + (ill > named.size() ? " and others" : "");
+        String why = view.ephemeral()
+                ? "No heartbeats come, or its client says so."
+                : "Health checks fail, or somebody has set it so.";
+        found.accept(new Problem(
+                Kind.UNHEALTHY,
+                ill >= all ? Severity.WARNING : Severity.NOTICE,
+                view.key().toString(),
+                share(ill, all) + view.key() + (all == 1 ? " is" : " are") + " unhealthy: " + names + ". " + why,
+                "Look whether they run, and whether the registry can reach them.",
+                since.values().iterator().next()));
+    }
+
+    private static String share(int ill, int all) {
+        if (all == 1) {
+            return "The only instance of ";
+        }
+        return (ill >= all ? "All " + all : ill + " of " + all) + " instances of ";
+    }
+}

@@ -1,0 +1,37 @@
+package io.registry.server.diagnostics;
+
+import io.registry.server.cluster.Problem;
+import io.registry.server.cluster.Problem.Kind;
+import io.registry.server.cluster.Problem.Severity;
+import io.registry.server.core.service.Hold;
+import io.registry.server.core.service.LossGuard;
+import java.util.function.Consumer;
+
+/** The losses that are held back. On the loop. */
+public final class LossProblems implements ProblemSource {
+
+    private final LossGuard guard;
+
+    /** Makes the source. */
+    public LossProblems(LossGuard guard) {
+        this.guard = guard;
+    }
+
+    @Override
+    public void look(Consumer<Problem> found) {
+        for (Hold hold : guard.list()) {
+            int lost = hold.lost().size();
+            found.accept(new Problem(
+                    Kind.LOSS_HELD,
+                    Severity.WARNING,
+                    hold.service().toString(),
+                    lost + " of " + (lost + hold.living()) + " instances of " + hold.service()
+                            + " were lost at once, from " + hold.addresses()
+                            + " addresses. Consumers are still shown them, for " + hold.endsInMillis() / 1000
+                            + " s at most.",
+                    "Find out whether they have died, or cannot reach the registry. If they are gone, end it with DELETE"
+                            + " /nacos/v3/admin/ns/hold.",
+                    hold.sinceMillis()));
+        }
+    }
+}

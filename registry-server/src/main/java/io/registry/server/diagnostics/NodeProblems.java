@@ -1,0 +1,69 @@
+package io.registry.server.diagnostics;
+
+import io.registry.server.cluster.Problem;
+import io.registry.server.cluster.Problem.Kind;
+import io.registry.server.cluster.Problem.Severity;
+import io.registry.server.core.command.Readiness;
+import io.registry.server.core.persistent.Switches;
+import java.util.function.Consumer;
+
+/** What is wrong with this node itself, or was switched off by somebody. From any thread. */
+public final class NodeProblems implements ProblemSource {
+
+    private final String address;
+    private final Readiness readiness;
+    private final Switches switches;
+
+    /**
+     * Makes the source.
+     *
+     * @param address how operators know this node
+     */
+    public NodeProblems(String address, Readiness readiness, Switches switches) {
+        this.address = address;
+        this.readiness = readiness;
+        this.switches = switches;
+    }
+
+    @Override
+    public void look(Consumer<Problem> found) {
+        String set = switches.overriddenServerStatus();
+        if (set != null && !set.equals("UP")) {
+            off(
+                    found,
+                    "Somebody has set the status of this member to " + set + ", so no client comes.",
+                    "entry=" + Switches.OVERRIDDEN_SERVER_STATUS + "&value=null");
+        } else if (readiness.phase() == Readiness.Phase.OUTSIDE) {
+            notServing(
+                    found,
+                    "This server is no longer a member of its cluster.",
+                    "Stop it, or start it with an empty data directory and add it again.");
+        } else if (readiness.isBehind()) {
+            notServing(
+                    found,
+                    "This member stood still for a while, and is asking the others what has happened.",
+                    "Wait some seconds. If it comes again, look for pauses of the machine or of the garbage collector.");
+        }
+        if (!switches.pushEnabled()) {
+            off(
+                    found,
+                    "Somebody has switched off pushes: consumers hear of changes late.",
+                    "entry=" + Switches.PUSH_ENABLED + "&value=true");
+        }
+        if (!switches.truth(Switches.CHECK, true)) {
+            off(
+                    found,
+                    "Somebody has switched off health checks: what dies stays healthy.",
+                    "entry=" + Switches.CHECK + "&value=true");
+        }
+    }
+
+    private void notServing(Consumer<Problem> found, String text, String advice) {
+        found.accept(new Problem(Kind.NOT_SERVING, Severity.CRITICAL, address, text, advice, 0));
+    }
+
+    private static void off(Consumer<Problem> found, String text, String how) {
+        String advice = "Undo it with PUT /nacos/v1/ns/operator/switches?" + how + ".";
+        found.accept(new Problem(Kind.SWITCHED_OFF, Severity.WARNING, how, text, advice, 0));
+    }
+}

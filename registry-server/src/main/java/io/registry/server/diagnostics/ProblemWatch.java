@@ -1,0 +1,173 @@
+package io.registry.server.diagnostics;
+
+import io.registry.distro.port.DistroClock;
+import io.registry.server.cluster.Problem;
+import io.registry.server.core.event.RegistryLoop;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks every few seconds at what is wrong on this node, and remembers since when.
+ *
+ * <p><b>Threading</b>: from any thread; sources are asked on the loop, or aside where they may block.
+ */
+public final class ProblemWatch {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProblemWatch.class);
+
+    private static final Duration EVERY = Duration.ofSeconds(5);
+    private static final Duration HANGS_AFTER = Duration.ofSeconds(20);
+
+    /** Of one kind no more are told one by one: nobody reads more, and others have to take them in. */
+    private static final int OF_A_KIND_MAX = 20;
+
+    static final Comparator<Problem> WORST_FIRST = Comparator.comparing(Problem::severity)
+            .thenComparing(Problem::kind)
+            .thenComparing(Problem::sinceMillis)
+            .thenComparing(Problem::subject);
+
+    private record Id(Problem.Kind kind, String subject) {}
+
+    private final RegistryLoop loop;
+    private final DistroClock clock;
+    private final Executor aside;
+    private final List<ProblemSource> sources;
+    private final List<ProblemSource> blocking;
+    private final Set<ProblemSource> failing = ConcurrentHashMap.newKeySet();
+    private final Problem hanging;
+    private Map<Id, Long> sinceMillis = new HashMap<>();
+
+    /** What was found aside when it was looked last, and whether somebody is looking there now, since when. */
+    private List<Problem> foundAside = List.of();
+
+    private boolean isAside;
+    private long asideMillis;
+    private volatile List<Problem> now = List.of();
+
+    /**
+     * Makes a watch that has not looked yet.
+     *
+     * @param aside runs what may block
+     * @param sources asked on the loop
+     * @param blocking asked aside
+     * @param hanging what is wrong where these do not come back
+     */
+    public ProblemWatch(
+            RegistryLoop loop,
+            DistroClock clock,
+            Executor aside,
+            List<ProblemSource> sources,
+            List<ProblemSource> blocking,
+            Problem hanging) {
+        this.loop = loop;
+        this.clock = clock;
+        this.aside = aside;
+        this.sources = List.copyOf(sources);
+        this.blocking = List.copyOf(blocking);
+        this.hanging = hanging;
+    }
+
+    /** Looks now, and every few seconds from then on. */
+    public void start() {
+        loop.post(this::look);
+    }
+
+    private void look() {
+        try {
+            List<Problem> found = new ArrayList<>(foundAside);
+            if (!isAside) {
+                isAside = true;
+                asideMillis = clock.monotonicMillis();
+                aside.execute(this::lookAside);
+            } else if (clock.monotonicMillis() - asideMillis > HANGS_AFTER.toMillis()) {
+                found.add(hanging);
+            }
+            ask(sources, found);
+            take(found);
+        } finally {
+            var unused = loop.after(EVERY, this::look);
+        }
+    }
+
+    private void lookAside() {
+        List<Problem> found = new ArrayList<>();
+        try {
+            ask(blocking, found);
+        } finally {
+            loop.post(() -> {
+                foundAside = found;
+                isAside = false;
+            });
+        }
+    }
+
+    /** Asks each; one that fails is no reason to say nothing of the others. */
+    private void ask(List<ProblemSource> each, List<Problem> found) {
+        for (ProblemSource source : each) {
+            try {
+                source.look(found::add);
+            } catch (RuntimeException e) {
+                if (failing.add(source)) {
+                    LOG.error("cannot say what is wrong of one kind", e);
+                }
+            }
+        }
+    }
+
+    private void take(List<Problem> found) {
+        Map<Id, Long> known = sinceMillis;
+        Map<Id, Long> next = new HashMap<>();
+        List<Problem> all = new ArrayList<>();
+        for (Problem problem : found) {
+            Id id = new Id(problem.kind(), problem.subject());
+            long since = problem.sinceMillis() > 0 ? problem.sinceMillis() : known.getOrDefault(id, clock.wallMillis());
+            if (next.put(id, since) == null) {
+                all.add(problem.since(since));
+            }
+        }
+        sinceMillis = next;
+        all.sort(WORST_FIRST);
+        now = few(all);
+    }
+
+    /** Returns the first ones of each kind, and how many more there are. */
+    private static List<Problem> few(List<Problem> all) {
+        Map<Problem.Kind, Integer> counts = new HashMap<>();
+        all.forEach(problem -> counts.merge(problem.kind(), 1, Integer::sum));
+        Map<Problem.Kind, Integer> taken = new HashMap<>();
+        List<Problem> few = new ArrayList<>();
+        for (Problem problem : all) {
+            int place = taken.merge(problem.kind(), 1, Integer::sum);
+            if (place < OF_A_KIND_MAX) {
+                few.add(problem);
+            } else if (place == OF_A_KIND_MAX) {
+                int more = counts.getOrDefault(problem.kind(), 0) - OF_A_KIND_MAX;
+                few.add(more == 0 ? problem : more(problem, more));
+            }
+        }
+        return List.copyOf(few);
+    }
+
+    private static Problem more(Problem last, int more) {
+        return last.with(" And " + more + " more of this kind.");
+    }
+
+    /** Returns what was wrong when it was looked last, the worst first. */
+    public List<Problem> now() {
+        return now;
+    }
+
+    /** Returns how many there are of a kind, up to a bound. */
+    public int count(Problem.Kind kind) {
+        return (int) now.stream().filter(problem -> problem.kind() == kind).count();
+    }
+}

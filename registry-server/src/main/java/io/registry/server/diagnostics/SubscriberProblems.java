@@ -1,0 +1,64 @@
+package io.registry.server.diagnostics;
+
+import io.registry.distro.model.ClientId;
+import io.registry.distro.port.DistroClock;
+import io.registry.server.cluster.Problem;
+import io.registry.server.cluster.Problem.Kind;
+import io.registry.server.cluster.Problem.Severity;
+import io.registry.server.core.client.ClientManager;
+import io.registry.server.core.client.ConnectionDetails;
+import io.registry.server.core.event.StrangersText;
+import io.registry.server.core.push.Behind;
+import io.registry.server.core.push.PushService;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** The subscribers that may call somebody who has gone, since they do not acknowledge what they are told. On the loop. */
+public final class SubscriberProblems implements ProblemSource {
+
+    /** A client that pauses for a moment is told again, and takes it. */
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    private final PushService pushes;
+    private final ClientManager clients;
+    private final DistroClock clock;
+
+    /** Makes the source. */
+    public SubscriberProblems(PushService pushes, ClientManager clients, DistroClock clock) {
+        this.pushes = pushes;
+        this.clients = clients;
+        this.clock = clock;
+    }
+
+    @Override
+    public void look(Consumer<Problem> found) {
+        long before = clock.wallMillis() - PATIENCE.toMillis();
+        Map<ClientId, List<Behind>> byClient = pushes.behind().stream()
+                .filter(behind -> behind.sinceMillis() <= before)
+                .collect(Collectors.groupingBy(Behind::client, LinkedHashMap::new, Collectors.toList()));
+        byClient.forEach((client, behind) -> {
+            String who = shown(client);
+            found.accept(new Problem(
+                    Kind.SUBSCRIBER_BEHIND,
+                    Severity.WARNING,
+                    who,
+                    "Subscriber " + who + " does not acknowledge changes of "
+                            + behind.get(0).service()
+                            + (behind.size() == 1 ? "" : " and " + (behind.size() - 1) + " more services")
+                            + ". It may still call instances that have gone.",
+                    "Look whether the application hangs, or is short of memory or CPU.",
+                    behind.get(0).sinceMillis()));
+        });
+    }
+
+    private String shown(ClientId client) {
+        ConnectionDetails details = clients.details(client);
+        return details == null
+                ? client.value()
+                : StrangersText.shown(details.appName()) + " at " + details.remoteIp() + ":" + details.remotePort();
+    }
+}

@@ -1,0 +1,50 @@
+package io.registry.server.http.admin;
+
+import io.registry.proto.json.Utf8Json;
+import io.registry.server.cluster.Problem;
+import io.registry.server.diagnostics.ClusterProblems;
+import io.registry.server.http.Access;
+import io.registry.server.http.Answer;
+import io.registry.server.http.Dialect;
+import io.registry.server.http.Envelope;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Routes;
+import io.registry.server.http.Subject;
+import java.util.List;
+
+/** {@code /v3/admin/core/state/problems}: what is wrong in the cluster now. The path is this project's own. */
+public final class ProblemRoutes {
+
+    private final ClusterProblems problems;
+
+    /** Makes the handler. */
+    public ProblemRoutes(ClusterProblems problems) {
+        this.problems = problems;
+    }
+
+    /** Adds the route to a table. */
+    public void addTo(Routes routes) {
+        routes.add(
+                "GET", "/v3/admin/core/state/problems", Access.inspect(Subject.ALL), Dialect.ENVELOPE, this::problems);
+    }
+
+    private Answer problems(HttpCall call) {
+        List<ClusterProblems.Seen> all = call.await(problems.everywhere());
+        Utf8Json body = new Utf8Json(1024).beginArray();
+        for (ClusterProblems.Seen seen : all) {
+            Problem problem = seen.problem();
+            body.beginObject()
+                    .field("severity", problem.severity().word())
+                    .field("kind", problem.kind().word())
+                    .field("subject", problem.subject())
+                    .field("text", problem.text())
+                    .field("advice", problem.advice())
+                    .field("sinceMillis", problem.sinceMillis())
+                    .name("members")
+                    .beginArray();
+            seen.members().forEach(body::value);
+            body.endArray().endObject();
+        }
+        return Envelope.success(body.endArray());
+    }
+}

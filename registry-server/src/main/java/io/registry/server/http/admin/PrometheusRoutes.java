@@ -1,0 +1,152 @@
+package io.registry.server.http.admin;
+
+import io.registry.api.model.Instance;
+import io.registry.api.model.ServiceKey;
+import io.registry.proto.json.Utf8Json;
+import io.registry.server.auth.Resource;
+import io.registry.server.core.service.ServiceManager;
+import io.registry.server.core.service.ServiceView;
+import io.registry.server.http.Access;
+import io.registry.server.http.Answer;
+import io.registry.server.http.Dialect;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.PageBody;
+import io.registry.server.http.Routes;
+import io.registry.server.http.Subject;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Service discovery for Prometheus over HTTP: every instance as a target, the unhealthy and disabled ones too. */
+public final class PrometheusRoutes {
+
+    private static final String PREFIX = "__meta_registry_";
+    private static final Pattern ODD = Pattern.compile("[^a-zA-Z0-9_]");
+
+    /** Of keys that become one name, the one that is it already keeps it; the same keys have the same names everywhere. */
+    private static final Comparator<String> NAMES_FIRST =
+            Comparator.comparing((String key) -> ODD.matcher(key).find()).thenComparing(Comparator.naturalOrder());
+
+    /** What says which scrape a series is of. */
+    private static final Set<String> OF_PROMETHEUS = Set.of("job", "instance");
+
+    private static final String NAMESPACE = "/prometheus/namespaceId/{}";
+
+    private final ServiceManager services;
+    private final long bytesMax;
+
+    /**
+     * Makes the handlers.
+     *
+     * @param bytesMax how long a list may be: Prometheus takes no pages
+     */
+    public PrometheusRoutes(ServiceManager services, long bytesMax) {
+        this.services = services;
+        this.bytesMax = bytesMax;
+    }
+
+    /** Adds the routes to a table. */
+    public void addTo(Routes routes) {
+        routes.add(
+                        "GET",
+                        "/prometheus",
+                        Access.discover(Subject.ALL),
+                        Dialect.CONSOLE_V1,
+                        routes.fewAtATime(call -> targets(null, key -> true)))
+                .add(
+                        "GET",
+                        NAMESPACE,
+                        Access.discover(PrometheusRoutes::namespace),
+                        Dialect.CONSOLE_V1,
+                        routes.fewAtATime(call -> targets(call.segment(2), key -> true)))
+                .add(
+                        "GET",
+                        NAMESPACE + "/service/{}",
+                        Access.discover(PrometheusRoutes::service),
+                        Dialect.CONSOLE_V1,
+                        routes.fewAtATime(call -> {
+                            String name = call.segment(4);
+                            return targets(call.segment(2), key -> key.name().equals(name));
+                        }));
+    }
+
+    private static Resource namespace(HttpCall call) {
+        return Resource.namespace(call.segment(2));
+    }
+
+    private static Resource service(HttpCall call) {
+        return new Resource(call.segment(2), Resource.ALL, call.segment(4));
+    }
+
+    private Answer targets(@Nullable String namespace, Predicate<ServiceKey> wanted) {
+        Collection<ServiceKey> keys = namespace == null
+                ? services.services()
+                : services.services(namespace).keySet();
+        Utf8Json body = new Utf8Json(4096).beginArray();
+        for (ServiceKey key : keys) {
+            ServiceView view = wanted.test(key) ? services.view(key) : null;
+            if (view != null) {
+                for (Instance instance : view.instances()) {
+                    PageBody.checkRoom(body, bytesMax, "by namespaceId in the path");
+                    target(key, instance, body);
+                }
+            }
+        }
+        return Answer.jsonUtf8(body.endArray().toBytes());
+    }
+
+    private static void target(ServiceKey service, Instance instance, Utf8Json body) {
+        String ip = instance.ip();
+        body.beginObject()
+                .name("targets")
+                .beginArray()
+                .value((ip.indexOf(':') >= 0 && !ip.startsWith("[") ? "[" + ip + "]" : ip) + ":" + instance.port())
+                .endArray()
+                .field("labels", labels(service, instance))
+                .endObject();
+    }
+
+    private static Map<String, String> labels(ServiceKey service, Instance instance) {
+        Map<String, String> labels = new LinkedHashMap<>();
+        labels.put("__meta_clusterName", instance.cluster());
+        labels.put(PREFIX + "namespace", service.namespace());
+        labels.put(PREFIX + "group", service.group());
+        labels.put(PREFIX + "service", service.name());
+        labels.put(PREFIX + "cluster", instance.cluster());
+        labels.put(PREFIX + "healthy", String.valueOf(instance.healthy()));
+        labels.put(PREFIX + "enabled", String.valueOf(instance.enabled()));
+        Map<String, String> metadata = new TreeMap<>(NAMES_FIRST);
+        metadata.putAll(instance.metadata());
+        // How many keys have had a name: looking from the first on each time would take the square of their number.
+        Map<String, Integer> counts = new HashMap<>();
+        metadata.forEach((key, value) -> {
+            String name = PREFIX + "metadata_" + letters(key);
+            int count = counts.merge(name, 1, Integer::sum);
+            String free = count == 1 ? name : name + "_" + count;
+            while (labels.containsKey(free)) {
+                free = name + "_" + counts.merge(name, 1, Integer::sum);
+            }
+            labels.put(free, value);
+        });
+        // Each without the prefix, too, where that is a label of its own: of two keys that become one, the later wins.
+        instance.metadata().forEach((key, value) -> {
+            String name = letters(key);
+            if (!name.isEmpty() && !name.startsWith("__") && !OF_PROMETHEUS.contains(name)) {
+                labels.put(Character.isDigit(name.charAt(0)) ? "_" + name : name, value);
+            }
+        });
+        return labels;
+    }
+
+    /** Returns a key with what all versions of Prometheus take in the name of a label. */
+    private static String letters(String key) {
+        return ODD.matcher(key).replaceAll("_");
+    }
+}

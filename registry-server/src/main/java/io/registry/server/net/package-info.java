@@ -1,0 +1,8 @@
+/**
+ * What the ports share below their protocols: TLS, event loops, limits on accepted sockets, and the cluster secret
+ * that authenticates frames.
+ */
+@NullMarked
+package io.registry.server.net;
+
+import org.jspecify.annotations.NullMarked;

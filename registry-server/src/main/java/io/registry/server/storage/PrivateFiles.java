@@ -1,0 +1,220 @@
+package io.registry.server.storage;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Files and directories that only the user of this process may look into, whatever the umask: they hold the hashes of
+ * passwords and the keys that sign tokens. Where a file system knows no such rights, they are made without.
+ */
+public final class PrivateFiles {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PrivateFiles.class);
+
+    private static final String MODE = "unix:mode";
+    private static final int RIGHTS = 07777;
+    private static final int OF_GROUP_AND_OTHERS = 077;
+    private static final int OF_OTHERS = 07;
+
+    /** On a directory: what is made in it belongs to its group. So somebody has given it to one, as Kubernetes does. */
+    private static final int FOR_A_GROUP = 02000;
+
+    /** What nodes write into their directory. */
+    private static final Pattern OURS = Pattern.compile(
+            "lock|raft|flight|admin-password|(node|cluster)\\.properties|ephemeral\\.snapshot.*|.*\\.tmp");
+
+    /** What of it nodes read at their start. */
+    private static final List<String> NEEDED = List.of("raft", "cluster.properties", "ephemeral.snapshot");
+
+    /** What else may be there, and is no sign of anybody else. */
+    private static final Set<String> BESIDE = Set.of("cluster.conf", "lost+found");
+
+    private PrivateFiles() {}
+
+    /** Makes a directory, and those above it that are missing. One that is there stays as it is. */
+    public static void makeDirectory(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            Path above = directory.toAbsolutePath().getParent();
+            if (above != null) {
+                Files.createDirectories(above);
+            }
+            Files.createDirectories(directory, rights(directory, "rwx------"));
+        }
+    }
+
+    /**
+     * Checks that this process may use what it cannot do without: after a start by another user, as by root in a container,
+     * it may not.
+     */
+    static void checkUsable(Path directory) throws AccessDeniedException {
+        for (String name : NEEDED) {
+            Path entry = directory.resolve(name);
+            if (Files.exists(entry) && !(Files.isReadable(entry) && Files.isWritable(entry))) {
+                throw new AccessDeniedException(entry.toString());
+            }
+        }
+    }
+
+    /** Opens a new file for writing, in the place of one that is there. */
+    public static FileChannel create(Path file) throws IOException {
+        Files.deleteIfExists(file);
+        return FileChannel.open(
+                file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), rights(file, "rw-------"));
+    }
+
+    /** Returns what is wrong with which file; the message of most of these is the file's name alone. */
+    static String reason(FileSystemException failure) {
+        String why = failure.getReason();
+        if (why == null) {
+            why = failure instanceof AccessDeniedException
+                    ? "permission denied"
+                    : failure instanceof FileAlreadyExistsException
+                            ? "not a directory"
+                            : failure.getClass().getSimpleName();
+        }
+        return failure.getFile() + ": " + why;
+    }
+
+    private static FileAttribute<?>[] rights(Path file, String rights) {
+        return knowsRights(file)
+                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(rights))}
+                : new FileAttribute<?>[0];
+    }
+
+    private static boolean knowsRights(Path file) {
+        return file.getFileSystem().supportedFileAttributeViews().contains("unix");
+    }
+
+    /**
+     * Closes a data directory and what nodes have written there to others. A directory that is somebody else's, or has
+     * something else in it, stays as it is, with a line in the log where others may look into it.
+     *
+     * @param written a file in it that this process has made
+     */
+    static void closeDirectory(Path directory, Path written) throws IOException {
+        if (!knowsRights(directory)) {
+            return;
+        }
+        IOException open = close(directory);
+        if (open != null) {
+            LOG.warn("others may read files of the data directory: cause={}", open.toString());
+        }
+        boolean shared = (mode(directory) & FOR_A_GROUP) != 0;
+        boolean own = Files.getAttribute(directory, "unix:uid").equals(Files.getAttribute(written, "unix:uid"));
+        IOException problem = own && holdsNothingElse(directory)
+                ? restrict(directory, shared ? OF_OTHERS : OF_GROUP_AND_OTHERS)
+                : null;
+        int mode = mode(directory);
+        if ((mode & OF_GROUP_AND_OTHERS) != 0 && !shared) {
+            LOG.warn(
+                    "others may look into the data directory, though not into what the node writes there: directory={}"
+                            + " mode={} (expected: 700, and nothing else in it){}",
+                    directory,
+                    Integer.toOctalString(mode),
+                    problem == null ? "" : " cause=" + problem);
+        }
+    }
+
+    /** Closes what nodes have written into a data directory to others, whoever has made the files. */
+    public static void closeContents(Path directory) {
+        IOException problem = knowsRights(directory) ? close(directory) : null;
+        if (problem != null) {
+            LOG.debug("others may read files of the data directory, as was said at the start", problem);
+        }
+    }
+
+    /** Returns why others may still read something, or null. */
+    private static @Nullable IOException close(Path directory) {
+        Closing closing = new Closing();
+        try {
+            for (Path entry : entries(directory)) {
+                if (OURS.matcher(entry.getFileName().toString()).matches()) {
+                    Files.walkFileTree(entry, closing);
+                }
+            }
+        } catch (IOException e) {
+            return e;
+        }
+        return closing.problem;
+    }
+
+    private static boolean holdsNothingElse(Path directory) throws IOException {
+        return entries(directory).stream()
+                .map(entry -> entry.getFileName().toString())
+                .allMatch(name -> OURS.matcher(name).matches() || BESIDE.contains(name));
+    }
+
+    private static List<Path> entries(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.toList();
+        }
+    }
+
+    private static int mode(Path file) throws IOException {
+        return (int) Files.getAttribute(file, MODE) & RIGHTS;
+    }
+
+    /** Takes rights away; returns why they are still there, or null. */
+    private static @Nullable IOException restrict(Path file, int rights) {
+        int mode = OF_OTHERS;
+        try {
+            mode = mode(file);
+            if ((mode & rights) != 0) {
+                Files.setAttribute(file, MODE, mode & ~rights);
+            }
+            return null;
+        } catch (NoSuchFileException e) {
+            // The log renames and deletes files of its own all the time.
+            return null;
+        } catch (IOException e) {
+            // Of another user in our group, as when a volume is taken over, it may stay the group's.
+            return (mode & OF_OTHERS) == 0 ? null : e;
+        }
+    }
+
+    private static final class Closing extends SimpleFileVisitor<Path> {
+
+        private @Nullable IOException problem;
+
+        @Override
+        public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
+            return close(directory);
+        }
+
+        @Override
+        public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+            return close(file);
+        }
+
+        @Override
+        public FileVisitResult visitFileFailed(Path file, IOException e) {
+            problem = e instanceof NoSuchFileException ? problem : e;
+            return FileVisitResult.CONTINUE;
+        }
+
+        private FileVisitResult close(Path file) {
+            IOException left = restrict(file, OF_GROUP_AND_OTHERS);
+            problem = left == null ? problem : left;
+            return FileVisitResult.CONTINUE;
+        }
+    }
+}

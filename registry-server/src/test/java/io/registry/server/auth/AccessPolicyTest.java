@@ -1,0 +1,23 @@
+package io.registry.server.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.core.persistent.PersistentStore;
+import org.junit.jupiter.api.Test;
+
+class AccessPolicyTest {
+
+    @Test
+    void whereThereAreNoAccountsNobodyMayDoAnything() {
+        AccessPolicy policy = new AccessPolicy(
+                new PersistentStore(),
+                credentials -> Authenticator.Identity.of(Principal.user("bob")),
+                new AccessConfig(AccessConfig.Login.REQUIRED, AccessConfig.Login.REQUIRED, AccessConfig.Login.OPEN),
+                new RefusalReport(() -> 0));
+
+        AccessPolicy.Decision decision =
+                policy.decide(Rule.DISCOVER, Credentials.of("a token", "127.0.0.1"), Resource.EVERYTHING);
+
+        assertThat(decision.refusal()).isEqualTo(AccessPolicy.NOT_ALLOWED);
+    }
+}

@@ -1,0 +1,4 @@
+package io.registry.server.cluster.peer.offence;
+
+/** Is named by the core. */
+public final class PeerOffender {}

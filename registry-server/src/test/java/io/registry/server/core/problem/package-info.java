@@ -1,4 +1,0 @@
-@NullMarked
-package io.registry.server.core.problem;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,141 @@
+package io.registry.server.diagnostics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.cluster.Problem;
+import io.registry.server.cluster.Problem.Kind;
+import io.registry.server.cluster.Problem.Severity;
+import io.registry.server.core.ManualTime;
+import io.registry.server.core.event.RegistryLoop;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import org.junit.jupiter.api.Test;
+
+/** What is wrong is kept with the time since when, and ends with its cause. */
+class ProblemWatchTest {
+
+    private static final Duration LATER = Duration.ofSeconds(11);
+    private static final Problem HANGING = problem(Kind.CHANGES_REFUSED, Severity.CRITICAL, "disk");
+
+    private final ManualTime time = new ManualTime();
+    private final RegistryLoop loop = new RegistryLoop(time, 1000);
+    private final List<Problem> wrong = new ArrayList<>();
+    private final List<Problem> wrongAside = new ArrayList<>();
+    private Executor aside = Runnable::run;
+
+    private ProblemWatch watch(ProblemSource... more) {
+        List<ProblemSource> sources = new ArrayList<>(List.of(more));
+        sources.add(found -> wrong.forEach(found));
+        ProblemWatch watch =
+                new ProblemWatch(loop, time, aside, sources, List.of(found -> wrongAside.forEach(found)), HANGING);
+        watch.start();
+        time.advance(Duration.ZERO);
+        return watch;
+    }
+
+    private static Problem problem(Kind kind, Severity severity, String subject) {
+        return new Problem(kind, severity, subject, "it is wrong", "mend it", 0);
+    }
+
+    @Test
+    void whatStaysWrongIsSoSinceItWasSeenFirstAndWhatIsMendedGoes() {
+        wrong.add(problem(Kind.CLOCK, Severity.WARNING, "a"));
+        long since = time.wallMillis();
+        ProblemWatch watch = watch();
+
+        time.advance(LATER);
+        wrong.add(problem(Kind.CLOCK, Severity.WARNING, "b"));
+        time.advance(LATER);
+
+        assertThat(watch.now()).extracting(Problem::subject).containsExactly("a", "b");
+        assertThat(watch.now().get(0).sinceMillis()).isEqualTo(since);
+        assertThat(watch.now().get(1).sinceMillis()).isGreaterThan(since);
+        assertThat(watch.count(Kind.CLOCK)).isEqualTo(2);
+
+        wrong.clear();
+        time.advance(LATER);
+        assertThat(watch.now()).isEmpty();
+
+        wrong.add(problem(Kind.CLOCK, Severity.WARNING, "a"));
+        time.advance(LATER);
+        assertThat(watch.now().get(0).sinceMillis()).as("a new one").isGreaterThan(since + LATER.toMillis());
+    }
+
+    @Test
+    void theWorstComesFirstWhereverItWasLookedFor() {
+        wrong.add(problem(Kind.REFUSED, Severity.NOTICE, "c"));
+        wrong.add(problem(Kind.MEMBER_DOWN, Severity.WARNING, "b"));
+        wrongAside.add(problem(Kind.CHANGES_REFUSED, Severity.CRITICAL, "a"));
+
+        ProblemWatch watch = watch();
+        time.advance(LATER);
+
+        assertThat(watch.now()).extracting(Problem::subject).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void aDiskThatHangsIsWrongAndHidesNothing() {
+        aside = task -> {};
+        wrong.add(problem(Kind.CLOCK, Severity.WARNING, "a"));
+
+        ProblemWatch watch = watch();
+        assertThat(watch.now()).extracting(Problem::subject).containsExactly("a");
+        time.advance(Duration.ofSeconds(30));
+
+        assertThat(watch.now()).extracting(Problem::subject).containsExactly("disk", "a");
+    }
+
+    @Test
+    void aSourceThatFailsHidesNothingOfTheOthersAndIsAskedAgain() {
+        List<Integer> asked = new ArrayList<>();
+        wrong.add(problem(Kind.CLOCK, Severity.WARNING, "a"));
+
+        ProblemWatch watch = watch(found -> {
+            asked.add(1);
+            throw new IllegalStateException("on purpose");
+        });
+        time.advance(LATER);
+
+        assertThat(watch.now()).hasSize(1);
+        assertThat(asked).hasSizeGreaterThan(1);
+    }
+
+    @Test
+    void ofManyThatAreAlikeSomeAreToldAndTheOthersCounted() {
+        for (int i = 0; i < 1000; i++) {
+            wrong.add(problem(Kind.UNHEALTHY, Severity.NOTICE, "service " + i));
+        }
+        wrong.add(problem(Kind.REFUSED, Severity.NOTICE, "somebody"));
+
+        List<Problem> now = watch().now();
+
+        assertThat(now).hasSize(21);
+        assertThat(now.get(19).text()).endsWith("And 980 more of this kind.");
+        assertThat(now.get(20).subject()).isEqualTo("somebody");
+    }
+
+    @Test
+    void aCountThatHasRisenIsShownForAnHour() {
+        long[] count = {0};
+        ProblemWatch watch = watch(new LatelyRisen(
+                () -> count[0],
+                time,
+                (more, since) -> new Problem(Kind.OWN_MISTAKES, Severity.WARNING, "", more + " mistakes", "", since)));
+        assertThat(watch.now()).isEmpty();
+
+        count[0] = 2;
+        time.advance(LATER);
+        count[0] = 5;
+        time.advance(LATER);
+        assertThat(watch.now()).extracting(Problem::text).containsExactly("5 mistakes");
+
+        time.advance(Duration.ofMinutes(61));
+        assertThat(watch.now()).isEmpty();
+
+        count[0] = 6;
+        time.advance(LATER);
+        assertThat(watch.now()).extracting(Problem::text).containsExactly("1 mistakes");
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.registry.server.diagnostics;
+
+import org.jspecify.annotations.NullMarked;

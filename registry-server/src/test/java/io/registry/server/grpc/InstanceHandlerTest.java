@@ -1,0 +1,60 @@
+package io.registry.server.grpc;
+
+import static io.registry.server.core.CoreFixture.CALLER;
+import static io.registry.server.core.CoreFixture.instance;
+import static io.registry.server.core.CoreFixture.service;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.registry.api.error.RegistryException;
+import io.registry.api.model.Instance;
+import io.registry.api.model.ServiceKey;
+import io.registry.proto.payload.InstanceRequest;
+import io.registry.proto.payload.WireInstance;
+import io.registry.server.core.CoreFixture;
+import io.registry.server.core.persistent.PersistentCommand;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class InstanceHandlerTest {
+
+    private final CoreFixture core = new CoreFixture();
+    private final ServiceKey orders = service("orders");
+    private final CoreFixture.Receiver client = core.connect("1");
+    private final InstanceHandler handler =
+            new InstanceHandler(core.operators.connections(), core.operators.instances());
+
+    @Test
+    void whatAClientHasPublishedGoesThoughThePersistentKindHidesIt() {
+        core.operators
+                .connections()
+                .register(CALLER, client.client, orders, instance("10.0.0.1", 80))
+                .toCompletableFuture()
+                .join();
+        Instance other = new Instance("", "10.0.0.9", 90, 1, true, true, false, "DEFAULT", Map.of());
+        core.services.changed(core.store.apply(new PersistentCommand.PutInstance(orders, other)));
+        assertThat(core.services.hidden(orders)).containsOnlyKeys(client.client);
+
+        handler.handle(CALLER, client.client, leaving("10.0.0.1"))
+                .toCompletableFuture()
+                .join();
+
+        assertThat(core.services.hidden(orders)).isEmpty();
+        assertThat(core.shown(orders)).containsExactly("10.0.0.9:90");
+    }
+
+    @Test
+    void whatIsNoAddressComesNotIntoTheLog() {
+        Instance there = new Instance("", "10.0.0.9", 90, 1, true, true, false, "DEFAULT", Map.of());
+        core.services.changed(core.store.apply(new PersistentCommand.PutInstance(orders, there)));
+
+        assertThatThrownBy(() -> handler.handle(CALLER, client.client, leaving("1".repeat(100_000))))
+                .isInstanceOf(RegistryException.class)
+                .hasMessageContaining("Param 'ip' is illegal");
+    }
+
+    private static InstanceRequest leaving(String ip) {
+        WireInstance named = new WireInstance(null, ip, 80, 1, true, true, true, "DEFAULT", null, Map.of());
+        return new InstanceRequest("public", "orders", "DEFAULT_GROUP", InstanceRequest.DEREGISTER, named);
+    }
+}

@@ -1,0 +1,31 @@
+package io.registry.server.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.netty.shaded.io.netty.channel.DefaultEventLoop;
+import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import io.registry.server.testkit.Await;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class TransportThreadTest {
+
+    @Test
+    void anErrorOfOneTaskLeavesTheOthersTheirTurn() {
+        EventLoop loop = new DefaultEventLoop();
+        TransportThread thread = new TransportThread(loop);
+        CountDownLatch done = new CountDownLatch(2);
+
+        thread.execute(() -> {
+            thread.execute(done::countDown);
+            throw new InternalError("no memory outside the heap");
+        });
+        thread.execute(done::countDown);
+
+        Await.until("the others", Duration.ofSeconds(20), () -> done.getCount() == 0);
+        assertThat(loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(20, TimeUnit.SECONDS))
+                .isTrue();
+    }
+}

@@ -1,2 +1,0 @@
-/** What members ask each other for the log, by real sockets. */
-package io.registry.server.raft.peer;

@@ -1,5 +1,0 @@
-/** Tests of what the ports need beneath what is said on them. */
-@NullMarked
-package io.registry.server.sockets;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,108 @@
+package io.registry.server.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.api.model.Instance;
+import io.registry.api.model.ServiceKey;
+import io.registry.distro.Kept;
+import io.registry.distro.model.Cause;
+import io.registry.distro.model.ClientId;
+import io.registry.distro.model.ClientKind;
+import io.registry.distro.model.DistroRecord;
+import io.registry.distro.model.NodeId;
+import io.registry.distro.model.Stamp;
+import io.registry.server.core.client.BeatIds;
+import io.registry.server.core.client.ClientData;
+import io.registry.server.core.client.InstanceBytes;
+import io.registry.server.core.client.Publication;
+import io.registry.server.testkit.RandomText;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class SnapshotCodecTest {
+
+    private static final NodeId NODE = new NodeId("n");
+    private static final ServiceKey SERVICE = new ServiceKey("public", "DEFAULT_GROUP", "orders");
+
+    /** Notes the longest piece that is written at once: so much of a snapshot is in memory beside the records. */
+    private static final class Pieces extends ByteArrayOutputStream {
+
+        private int longest;
+
+        @Override
+        public synchronized void write(byte[] bytes, int offset, int length) {
+            longest = Math.max(longest, length);
+            super.write(bytes, offset, length);
+        }
+    }
+
+    @Test
+    void aLongSnapshotIsWrittenInShortPiecesAndReadAsItWas() throws IOException {
+        List<Kept<ClientData>> records = new ArrayList<>();
+        for (int i = 0; i < 2_000; i++) {
+            records.add(new Kept<>(record(i), Duration.ofSeconds(i)));
+        }
+        Pieces written = new Pieces();
+
+        SnapshotCodec.encode(7, records, written);
+
+        assertThat(written.size()).isGreaterThan(1_000_000);
+        assertThat(written.longest).isLessThanOrEqualTo(1 << 16);
+        byte[] bytes = written.toByteArray();
+        assertThat(SnapshotCodec.writtenMillis(new DataInputStream(new ByteArrayInputStream(bytes))))
+                .isEqualTo(7);
+        List<Kept<ClientData>> read = SnapshotCodec.decode(bytes);
+        assertThat(read)
+                .extracting(kept -> kept.record().client())
+                .containsExactlyElementsOf(
+                        records.stream().map(kept -> kept.record().client()).toList());
+    }
+
+    @Test
+    void everyRecordIsReadAsItWasWritten() throws IOException {
+        Random random = new Random(1);
+        List<Kept<ClientData>> records = new ArrayList<>();
+        for (int i = 0; i < 300; i++) {
+            records.add(new Kept<>(record(random), Duration.ofSeconds(i)));
+        }
+        ByteArrayOutputStream written = new ByteArrayOutputStream();
+
+        SnapshotCodec.encode(7, records, written);
+
+        List<Kept<ClientData>> read = SnapshotCodec.decode(written.toByteArray());
+        assertThat(read).isEqualTo(records);
+        assertThat(read.toString()).as("instances and orders too").isEqualTo(records.toString());
+    }
+
+    private static DistroRecord<ClientData> record(Random random) {
+        ServiceKey service = new ServiceKey("public", "G", "s" + RandomText.whole(random));
+        Instance instance = Instance.builder(RandomText.whole(random), random.nextInt(65_536))
+                .metadata(RandomText.whole(random), RandomText.whole(random))
+                .build();
+        return new DistroRecord<>(
+                BeatIds.of(service, instance.ip(), instance.port()),
+                ClientKind.BEAT,
+                NODE,
+                1,
+                new Stamp(1, 2, 0, NODE, 1),
+                ClientData.EMPTY.with(service, InstanceBytes.of(instance, service)),
+                Cause.PUBLISHED);
+    }
+
+    private static DistroRecord<ClientData> record(int number) {
+        Instance instance = new Instance(
+                "", "10.0.0.1", number + 1, 1, true, true, true, "DEFAULT", Map.of("text", "x".repeat(600)));
+        ClientData data = ClientData.EMPTY.with(SERVICE, Publication.of(List.of(InstanceBytes.of(instance, SERVICE))));
+        ClientId client = new ClientId("c" + number);
+        Stamp stamp = new Stamp(number, number, 0, NODE, 1);
+        return new DistroRecord<>(client, ClientKind.CONNECTION, NODE, 1, stamp, data, Cause.PUBLISHED);
+    }
+}

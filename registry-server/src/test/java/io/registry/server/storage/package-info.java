@@ -1,0 +1,5 @@
+/** Tests of backups. */
+@NullMarked
+package io.registry.server.storage;
+
+import org.jspecify.annotations.NullMarked;
