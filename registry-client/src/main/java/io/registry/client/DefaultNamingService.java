@@ -58,7 +58,7 @@ final class DefaultNamingService implements NamingService {
     @Override
     public void registerInstance(String serviceName, String groupName, Instance instance) {
         ServiceKey service = service(serviceName, groupName);
-        Instance checked = DoorChecks.registrable(instance);
+        Instance checked = RequestValidator.registrable(instance);
         await(() -> checked.ephemeral()
                 ? core.proxy().register(this, service, checked)
                 : core.proxy().registerPersistent(service, checked));
@@ -67,7 +67,7 @@ final class DefaultNamingService implements NamingService {
     @Override
     public void batchRegisterInstance(String serviceName, String groupName, List<Instance> instances) {
         ServiceKey service = service(serviceName, groupName);
-        List<Instance> checked = DoorChecks.batch(instances);
+        List<Instance> checked = RequestValidator.batch(instances);
         await(() -> core.proxy().registerBatch(this, service, checked));
     }
 
@@ -84,7 +84,7 @@ final class DefaultNamingService implements NamingService {
         if (instance.ephemeral()) {
             await(() -> core.proxy().deregister(this, service, List.of(instance.key())));
         } else {
-            Instance checked = DoorChecks.instance(instance);
+            Instance checked = RequestValidator.instance(instance);
             await(() -> core.proxy().deregisterPersistent(service, checked));
         }
     }
@@ -92,7 +92,7 @@ final class DefaultNamingService implements NamingService {
     @Override
     public Departure deregisterAndAwait(String serviceName, String groupName, Instance instance, Duration timeout) {
         ServiceKey service = service(serviceName, groupName);
-        DoorChecks.timeout("timeout", timeout, Duration.ofMillis(AwaitSubscribersRequest.TIMEOUT_MILLIS_MAX));
+        RequestValidator.timeout("timeout", timeout, Duration.ofMillis(AwaitSubscribersRequest.TIMEOUT_MILLIS_MAX));
         deregisterInstance(serviceName, groupName, instance);
         return await(() -> core.proxy().awaitSubscribers(service, timeout), timeout.plus(core.callMax()));
     }
@@ -216,8 +216,8 @@ final class DefaultNamingService implements NamingService {
     public CompletableFuture<Set<ServiceKey>> fuzzyWatch(
             String servicePattern, String groupPattern, FuzzyWatcher watcher) {
         checkOpen();
-        DoorChecks.pattern("servicePattern", servicePattern);
-        DoorChecks.pattern("groupPattern", groupPattern);
+        RequestValidator.pattern("servicePattern", servicePattern);
+        RequestValidator.pattern("groupPattern", groupPattern);
         if (!core.overGrpc()) {
             return CompletableFuture.failedFuture(
                     new RegistryException(ErrorCode.UNSUPPORTED, "fuzzy watches need the transport grpc"));
@@ -238,8 +238,8 @@ final class DefaultNamingService implements NamingService {
 
     @Override
     public ServicePage getServicesOfServer(int pageNo, int pageSize, String groupName) {
-        DoorChecks.page(pageNo, pageSize);
-        String group = DoorChecks.group(groupName);
+        RequestValidator.page(pageNo, pageSize);
+        String group = RequestValidator.group(groupName);
         return await(() -> core.proxy().services(pageNo, pageSize, group));
     }
 
@@ -295,7 +295,7 @@ final class DefaultNamingService implements NamingService {
     }
 
     private ServiceKey service(String serviceName, String groupName) {
-        return DoorChecks.service(options.namespace(), serviceName, groupName);
+        return RequestValidator.service(options.namespace(), serviceName, groupName);
     }
 
     private void checkOpen() {

@@ -2,7 +2,7 @@ package io.registry.distro;
 
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.DistroRecord;
-import io.registry.distro.model.Stamp;
+import io.registry.distro.model.Version;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -24,14 +24,14 @@ final class ChangeLogs<K> {
 
     private final Map<ClientId, Log<K>> logs = new TreeMap<>();
 
-    private record Change<K>(Stamp stamp, Collection<K> keys) {}
+    private record Change<K>(Version stamp, Collection<K> keys) {}
 
     private static final class Log<K> {
         private final Deque<Change<K>> changes = new ArrayDeque<>();
-        private Stamp base;
+        private Version base;
         private int keys;
 
-        Log(Stamp base) {
+        Log(Version base) {
             this.base = base;
         }
     }
@@ -43,8 +43,8 @@ final class ChangeLogs<K> {
      * @param keys what the write changed
      * @param keysMax how many keys the log may hold; the oldest changes go
      */
-    void written(DistroRecord<?> before, Stamp stamp, Collection<K> keys, int keysMax) {
-        Log<K> log = logs.computeIfAbsent(before.client(), client -> new Log<>(before.stamp()));
+    void written(DistroRecord<?> before, Version stamp, Collection<K> keys, int keysMax) {
+        Log<K> log = logs.computeIfAbsent(before.client(), client -> new Log<>(before.version()));
         log.changes.addLast(new Change<>(stamp, keys));
         log.keys += keys.size();
         while (log.keys > keysMax && !log.changes.isEmpty()) {
@@ -61,7 +61,7 @@ final class ChangeLogs<K> {
 
     /** Returns which keys were changed after a write; null where the log does not reach back to it. */
     @Nullable
-    Collection<K> since(ClientId client, Stamp base) {
+    Collection<K> since(ClientId client, Version base) {
         Log<K> log = logs.get(client);
         if (log == null || log.base.isAfter(base)) {
             return null;

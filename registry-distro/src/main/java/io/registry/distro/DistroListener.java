@@ -33,13 +33,13 @@ public interface DistroListener<K, D> {
      * Takes note that another node had registered other content for a client that beats, of which this node holds what is
      * later: the client knows better, and is to be asked to register.
      */
-    default void doubtful(ClientId client) {}
+    default void onConflict(ClientId client) {}
 
     /**
      * Takes note of a tombstone of a client that was not there any more: nothing has changed, but whoever still has a use
      * for what it published should know.
      */
-    default void buried(DistroRecord<D> tombstone) {}
+    default void onTombstone(DistroRecord<D> tombstone) {}
 
     /**
      * Takes note that a peer cannot take what a client publishes: this node tells it no more of that until it changes. The

@@ -4,8 +4,8 @@ import io.registry.distro.port.DataPort;
 import io.registry.distro.port.DistroClock;
 import io.registry.distro.port.DistroTimer;
 import io.registry.distro.port.DistroTransport;
-import io.registry.distro.port.Evidence;
 import io.registry.distro.port.Jitter;
+import io.registry.distro.port.Liveness;
 
 /**
  * All that replication sees of the world.
@@ -25,4 +25,4 @@ public record DistroPorts<K, D>(
         DistroClock clock,
         DistroTimer timer,
         Jitter jitter,
-        Evidence evidence) {}
+        Liveness evidence) {}

@@ -9,9 +9,9 @@ import io.registry.distro.model.Cause;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
+import io.registry.distro.model.HybridClock;
 import io.registry.distro.model.NodeId;
-import io.registry.distro.model.Stamp;
-import io.registry.distro.model.StampClock;
+import io.registry.distro.model.Version;
 import io.registry.distro.store.ReplicaStore;
 import java.time.Duration;
 import java.util.Collection;
@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
  * The replicated records of ephemeral clients, as one node knows them: what clients of this node say is written here,
  * what other nodes say is received here, and every change leaves through one listener.
  *
- * <p>Each write carries a {@link Stamp}, and of two records of a client the one with the greater stamp is kept. Three
+ * <p>Each write carries a {@link Version}, and of two records of a client the one with the greater stamp is kept. Three
  * kinds of writes differ in what they know: that somebody said <i>what is so</i> ({@link #publish}, {@link #withdraw}),
- * that somebody said <i>that it lives</i> ({@link #heard}, {@link #revive}, {@link #createdByBeat}), and that nobody
- * said anything ({@link #lapse}, {@link #expire}). A greater certainty is never overruled by a lesser one.
+ * that somebody said <i>that it lives</i> ({@link #renew}, {@link #revive}, {@link #createdByBeat}), and that nobody
+ * said anything ({@link #heartbeatTimedOut}, {@link #expire}). A greater certainty is never overruled by a lesser one.
  *
  * <p>Only its owner writes a record. The record of a connection belongs to the node that holds the connection; that of a
  * client which beats belongs to whichever node heard it last. A record that nobody speaks for is an <i>orphan</i>: it
@@ -46,12 +46,12 @@ import org.jspecify.annotations.Nullable;
 public final class DistroProtocol<K, D> {
 
     private final LocalNode<K, D> node;
-    private final Stamps stamps;
+    private final Versioning stamps;
     private final Replica<K, D> replica;
     private final ReplicaStore<D> store;
     private final Outbox<K, D> outbox;
     private final Peers<K, D> peers;
-    private final Loading<D> loading;
+    private final Bootstrap<D> loading;
     private final Departures<K, D> departures;
 
     /**
@@ -78,14 +78,15 @@ public final class DistroProtocol<K, D> {
             DistroListener<K, D> listener,
             Set<Rule> rules) {
         this.node = new LocalNode<>(self, incarnation, config, ports, rules);
-        this.stamps = new Stamps(self, incarnation, new StampClock(ports.clock()::wallMillis), config.driftAlarm());
+        this.stamps =
+                new Versioning(self, incarnation, new HybridClock(ports.clock()::wallMillis), config.driftAlarm());
         MemberTable members =
                 new MemberTable(self, config.sync().memberDownAfter().toMillis());
         GuardedListener<K, D> guarded = new GuardedListener<>(listener);
         this.replica = new Replica<>(node, guarded, members, this::endOrphan);
         this.store = replica.store();
-        this.loading = new Loading<>(config, ports.clock());
-        Voices<K, D> voices = new Voices<>(node, replica, members);
+        this.loading = new Bootstrap<>(config, ports.clock());
+        Ownership<K, D> voices = new Ownership<>(node, replica, members);
         this.outbox = new Outbox<>(node, stamps, replica, voices, guarded);
         this.peers = new Peers<>(node, stamps, replica, members, voices, outbox, loading, guarded);
         this.departures = new Departures<>(node, replica, peers);
@@ -101,7 +102,7 @@ public final class DistroProtocol<K, D> {
      *     tombstone, so that an owner that lives can restore it. A record older than what is known of its client is left
      *     out, and so are tombstones
      */
-    public void start(Collection<NodeId> members, Collection<Kept<D>> kept) {
+    public void start(Collection<NodeId> members, Collection<SavedRecord<D>> kept) {
         loading.keep(kept);
         peers.start(members);
     }
@@ -147,7 +148,7 @@ public final class DistroProtocol<K, D> {
      *
      * @return who was asked
      */
-    public List<NodeId> askAgain(Buckets buckets) {
+    public List<NodeId> requestResync(Buckets buckets) {
         return peers.askAgain(buckets);
     }
 
@@ -226,7 +227,7 @@ public final class DistroProtocol<K, D> {
      *
      * @return false where no living record is known, or it is a connection's that is not ours to speak for
      */
-    public boolean heard(ClientId client) {
+    public boolean renew(ClientId client) {
         DistroRecord<D> alive = store.find(client);
         if (alive == null || alive.data() == null || !mayWrite(alive)) {
             return false;
@@ -246,7 +247,7 @@ public final class DistroProtocol<K, D> {
         return alive != null
                 && alive.kind() == ClientKind.BEAT
                 && (!isOurs(alive) || isOrphan(client))
-                && heard(client);
+                && renew(client);
     }
 
     /**
@@ -280,7 +281,7 @@ public final class DistroProtocol<K, D> {
      *
      * @return false where this node does not own a living record of it
      */
-    public boolean lapse(ClientId client, D data, Collection<K> changedKeys) {
+    public boolean heartbeatTimedOut(ClientId client, D data, Collection<K> changedKeys) {
         DistroRecord<D> alive = store.find(client);
         if (alive == null || !isOurs(alive)) {
             return false;
@@ -301,7 +302,7 @@ public final class DistroProtocol<K, D> {
     /**
      * A connection ended, and its client had not said that what it publishes is gone. As {@link #withdraw}, but for the
      * cause that all nodes are told. Where this process stood still just before, the client has more likely gone elsewhere
-     * for that, and what it published stays as if it were {@link #drained}.
+     * for that, and what it published stays as if it were {@link #connectionMoved}.
      *
      * @return whether it was there
      */
@@ -328,7 +329,7 @@ public final class DistroProtocol<K, D> {
      *
      * @return false where this node does not own a living record of it, or it is drained already
      */
-    public boolean drained(ClientId client) {
+    public boolean connectionMoved(ClientId client) {
         return node.keeps(Rule.DRAIN_GRACE) ? departures.drained(client) : withdraw(client);
     }
 
@@ -353,7 +354,7 @@ public final class DistroProtocol<K, D> {
      * @param changedKeys the parts that differ
      * @return false where the client is no orphan: nothing was changed
      */
-    public boolean trim(ClientId client, @Nullable D data, Collection<K> changedKeys) {
+    public boolean removeOrphanedInstance(ClientId client, @Nullable D data, Collection<K> changedKeys) {
         DistroRecord<D> alive = store.find(client);
         Orphan orphan = replica.orphan(client);
         if (alive == null || orphan == null) {
@@ -381,7 +382,7 @@ public final class DistroProtocol<K, D> {
      *
      * @param left how long it stays from now
      */
-    public void hasten(ClientId client, Duration left) {
+    public void shortenGracePeriod(ClientId client, Duration left) {
         Orphan orphan = replica.orphan(client);
         long deadlineMillis = node.nowMillis() + left.toMillis();
         if (orphan != null && deadlineMillis < orphan.deadlineMillis()) {
@@ -471,7 +472,7 @@ public final class DistroProtocol<K, D> {
     private boolean write(
             ClientId client,
             ClientKind kind,
-            Stamp stamp,
+            Version stamp,
             @Nullable D data,
             Cause cause,
             @Nullable Collection<K> changedKeys) {
@@ -487,11 +488,11 @@ public final class DistroProtocol<K, D> {
         return true;
     }
 
-    private Stamp lapsed(DistroRecord<D> alive) {
+    private Version lapsed(DistroRecord<D> alive) {
         return node.keeps(Rule.LAPSES_ARE_NO_EVIDENCE) ? stamps.lapsed(alive) : stamps.told(alive);
     }
 
-    private DistroRecord<D> own(ClientId client, ClientKind kind, Stamp stamp, @Nullable D data, Cause cause) {
+    private DistroRecord<D> own(ClientId client, ClientKind kind, Version stamp, @Nullable D data, Cause cause) {
         return new DistroRecord<>(client, kind, node.id(), node.incarnation(), stamp, data, cause);
     }
 

@@ -24,13 +24,13 @@ record GuardedListener<K, D>(DistroListener<K, D> listener) implements DistroLis
     }
 
     @Override
-    public void doubtful(ClientId client) {
-        guard(client, () -> listener.doubtful(client));
+    public void onConflict(ClientId client) {
+        guard(client, () -> listener.onConflict(client));
     }
 
     @Override
-    public void buried(DistroRecord<D> tombstone) {
-        guard(tombstone.client(), () -> listener.buried(tombstone));
+    public void onTombstone(DistroRecord<D> tombstone) {
+        guard(tombstone.client(), () -> listener.onTombstone(tombstone));
     }
 
     @Override

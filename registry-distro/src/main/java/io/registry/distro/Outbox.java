@@ -13,7 +13,7 @@ import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
-import io.registry.distro.model.Stamp;
+import io.registry.distro.model.Version;
 import io.registry.distro.task.DelayTaskEngine;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,9 +35,9 @@ final class Outbox<K, D> {
     private static final int TASKS_MAX = 4_096;
 
     private final LocalNode<K, D> node;
-    private final Stamps stamps;
+    private final Versioning stamps;
     private final Replica<K, D> replica;
-    private final Voices<K, D> voices;
+    private final Ownership<K, D> voices;
     private final GuardedListener<K, D> listener;
     private final ChangeLogs<K> logs = new ChangeLogs<>();
     private final Updates<K, D> updates;
@@ -48,9 +48,9 @@ final class Outbox<K, D> {
 
     Outbox(
             LocalNode<K, D> node,
-            Stamps stamps,
+            Versioning stamps,
             Replica<K, D> replica,
-            Voices<K, D> voices,
+            Ownership<K, D> voices,
             GuardedListener<K, D> listener) {
         this.node = node;
         this.stamps = stamps;
@@ -104,7 +104,7 @@ final class Outbox<K, D> {
         if (before == null || keys == null || !node.owns(before) || !updates.isLarge(before) || after.data() == null) {
             logs.drop(after.client());
         } else {
-            logs.written(before, after.stamp(), keys, node.data().size(after.data()) / 2);
+            logs.written(before, after.version(), keys, node.data().size(after.data()) / 2);
         }
     }
 
@@ -178,7 +178,7 @@ final class Outbox<K, D> {
      *
      * @param held the write that the peer holds; null where that is not known
      */
-    List<RecordUpdate<K, D>> updatesOf(DistroRecord<D> record, @Nullable Stamp held) {
+    List<RecordUpdate<K, D>> updatesOf(DistroRecord<D> record, @Nullable Version held) {
         List<RecordUpdate<K, D>> made = new ArrayList<>();
         listener.guard(record.client(), () -> made.addAll(updates.of(record, held)));
         return made;

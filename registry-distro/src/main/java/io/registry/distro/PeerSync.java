@@ -3,17 +3,17 @@ package io.registry.distro;
 import io.registry.distro.message.DistroMessage;
 import io.registry.distro.message.DistroMessage.BucketPart;
 import io.registry.distro.message.DistroMessage.BucketSync;
+import io.registry.distro.message.DistroMessage.RecordRequest;
 import io.registry.distro.message.DistroMessage.SyncAck;
-import io.registry.distro.message.DistroMessage.Want;
 import io.registry.distro.message.RecordUpdate;
-import io.registry.distro.message.RecordUpdate.Mention;
-import io.registry.distro.message.RecordUpdate.Piece;
+import io.registry.distro.message.RecordUpdate.Chunk;
+import io.registry.distro.message.RecordUpdate.Reference;
 import io.registry.distro.message.RecordUpdate.Whole;
 import io.registry.distro.model.Buckets;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
-import io.registry.distro.model.Stamp;
+import io.registry.distro.model.Version;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ final class PeerSync<K, D> {
     private final Map<ClientId, Long> dirty = new LinkedHashMap<>();
     private final Deque<RecordUpdate<K, D>> pieces = new ArrayDeque<>();
     private final Deque<BucketPart<K, D>> parts = new ArrayDeque<>();
-    private final Map<ClientId, Stamp> held = new TreeMap<>();
+    private final Map<ClientId, Version> held = new TreeMap<>();
     private final Quarantine quarantine = new Quarantine();
     private final int[] busyDigests = new int[Buckets.COUNT];
     private Buckets wanted = Buckets.NONE;
@@ -122,11 +122,11 @@ final class PeerSync<K, D> {
             return;
         }
         underWay = null;
-        quarantine.taken(clients(sent.updates().stream().filter(update -> !(update instanceof Mention))));
+        quarantine.taken(clients(sent.updates().stream().filter(update -> !(update instanceof Reference))));
         for (RecordUpdate<K, D> update : sent.updates()) {
             holds(update);
         }
-        for (Want want : ack.wants()) {
+        for (RecordRequest want : ack.wants()) {
             if (want.held() == null) {
                 held.remove(want.client());
             } else {
@@ -196,7 +196,7 @@ final class PeerSync<K, D> {
     }
 
     /** See {@link Quarantine#failed}. */
-    private void blame(List<ClientId> clients, @Nullable Stamp stamp) {
+    private void blame(List<ClientId> clients, @Nullable Version stamp) {
         ClientId blamed = quarantine.failed(clients, stamp, outbox.nowMillis());
         if (blamed != null) {
             outbox.setAside(peer, blamed);
@@ -315,7 +315,7 @@ final class PeerSync<K, D> {
             List<RecordUpdate<K, D>> updates = outbox.updatesOf(record, held.get(client));
             if (updates.isEmpty()) {
                 changed.remove();
-                blame(List.of(client), record.stamp());
+                blame(List.of(client), record.version());
                 continue;
             }
             if (!batch.takes(updates.get(0))) {
@@ -401,7 +401,7 @@ final class PeerSync<K, D> {
 
     private void holds(RecordUpdate<K, D> update) {
         boolean whole = update instanceof Whole<K, D> record && outbox.updates().isLarge(record.record());
-        boolean lastPiece = update instanceof Piece<K, D> piece && piece.index() == piece.count() - 1;
+        boolean lastPiece = update instanceof Chunk<K, D> piece && piece.index() == piece.count() - 1;
         if (whole || lastPiece) {
             held.put(update.client(), update.stamp());
         } else if (update instanceof Whole<K, D>) {

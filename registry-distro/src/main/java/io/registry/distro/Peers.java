@@ -10,12 +10,12 @@ import io.registry.distro.message.DistroMessage.BucketPart;
 import io.registry.distro.message.DistroMessage.BucketSync;
 import io.registry.distro.message.DistroMessage.Digest;
 import io.registry.distro.message.DistroMessage.Orphaned;
+import io.registry.distro.message.DistroMessage.RecordRequest;
 import io.registry.distro.message.DistroMessage.Resync;
 import io.registry.distro.message.DistroMessage.Sync;
 import io.registry.distro.message.DistroMessage.SyncAck;
-import io.registry.distro.message.DistroMessage.Want;
 import io.registry.distro.message.RecordUpdate;
-import io.registry.distro.message.RecordUpdate.Mention;
+import io.registry.distro.message.RecordUpdate.Reference;
 import io.registry.distro.message.RecordUpdate.Whole;
 import io.registry.distro.model.Buckets;
 import io.registry.distro.model.Cause;
@@ -47,13 +47,13 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
     private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
 
     private final LocalNode<K, D> node;
-    private final Stamps stamps;
+    private final Versioning stamps;
     private final Replica<K, D> replica;
     private final MemberTable members;
-    private final Voices<K, D> voices;
+    private final Ownership<K, D> voices;
     private final Outbox<K, D> outbox;
     private final Receiver<K, D> receiver;
-    private final Loading<D> loading;
+    private final Bootstrap<D> loading;
     private final GuardedListener<K, D> listener;
     private final Map<NodeId, PeerView<K, D>> views = new TreeMap<>();
     private List<NodeId> taking;
@@ -65,12 +65,12 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
 
     Peers(
             LocalNode<K, D> node,
-            Stamps stamps,
+            Versioning stamps,
             Replica<K, D> replica,
             MemberTable members,
-            Voices<K, D> voices,
+            Ownership<K, D> voices,
             Outbox<K, D> outbox,
-            Loading<D> loading,
+            Bootstrap<D> loading,
             GuardedListener<K, D> listener) {
         this.node = node;
         this.stamps = stamps;
@@ -237,7 +237,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
     public void bucketSync(BucketSync<K, D> sync) {
         NodeId from = sync.sender();
         PeerView<K, D> view = view(from);
-        List<Want> wants = new ArrayList<>();
+        List<RecordRequest> wants = new ArrayList<>();
         sync.empty().forEach(bucket -> {
             omitted(from, sync.incarnation(), bucket, sync.asOf(), Collections.emptySet());
             view.empty(bucket, now());
@@ -266,7 +266,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
     @Override
     public void sync(Sync<K, D> sync) {
         PeerView<K, D> view = view(sync.sender());
-        List<Want> wants = new ArrayList<>();
+        List<RecordRequest> wants = new ArrayList<>();
         for (RecordUpdate<K, D> update : sync.updates()) {
             take(view, sync.sender(), update, false, wants);
         }
@@ -312,22 +312,23 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
     }
 
     /** Takes an update in. One that throws costs neither the others nor the acknowledgement. */
-    private void take(PeerView<K, D> view, NodeId from, RecordUpdate<K, D> update, boolean ofBucket, List<Want> wants) {
+    private void take(
+            PeerView<K, D> view, NodeId from, RecordUpdate<K, D> update, boolean ofBucket, List<RecordRequest> wants) {
         listener.guard(update.client(), () -> takeIn(view, from, update, ofBucket, wants));
     }
 
     private void takeIn(
-            PeerView<K, D> view, NodeId from, RecordUpdate<K, D> update, boolean ofBucket, List<Want> wants) {
-        Want want = receiver.take(from, update, ofBucket);
+            PeerView<K, D> view, NodeId from, RecordUpdate<K, D> update, boolean ofBucket, List<RecordRequest> wants) {
+        RecordRequest want = receiver.take(from, update, ofBucket);
         if (want != null) {
             wants.add(want);
         }
         if (want != null
-                && update instanceof Mention<K, D> mention
+                && update instanceof Reference<K, D> mention
                 && voices.speaksFor(from, mention.owner(), mention.ownerIncarnation())) {
             view.awaits(update.client());
         } else if (replica.store().known(update.client()) != null
-                || (update instanceof Mention<K, D> mention && mention.setAside())) {
+                || (update instanceof Reference<K, D> mention && mention.setAside())) {
             view.came(update.client());
         }
     }
@@ -352,14 +353,15 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
             DistroRecord<D> record = whole.record();
             return record.kind() == ClientKind.BEAT || !voices.isHeard(record.owner(), record.ownerIncarnation());
         }
-        return update instanceof Mention<K, D> mention && !voices.isHeard(mention.owner(), mention.ownerIncarnation());
+        return update instanceof Reference<K, D> mention
+                && !voices.isHeard(mention.owner(), mention.ownerIncarnation());
     }
 
     private void ask(NodeId peer, Buckets buckets) {
         node.ports().transport().send(peer, new Resync<>(node.id(), node.incarnation(), buckets, !loading.isReady()));
     }
 
-    private void acknowledge(NodeId to, long ofIncarnation, long sequence, List<Want> wants) {
+    private void acknowledge(NodeId to, long ofIncarnation, long sequence, List<RecordRequest> wants) {
         node.ports()
                 .transport()
                 .send(to, new SyncAck<>(node.id(), node.incarnation(), ofIncarnation, sequence, wants, false));
@@ -432,7 +434,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         boolean loaded = pictures.stream()
                 .filter(Member::up)
                 .allMatch(member -> view(member.id()).isLoaded());
-        for (Kept<D> kept : loading.restoreNow(now(), allHeard, settledPeer)) {
+        for (SavedRecord<D> kept : loading.restoreNow(now(), allHeard, settledPeer)) {
             listener.guard(kept.record().client(), () -> restore(kept));
         }
         if (loading.readyNow(now(), allHeard, settledPeer, loaded || !node.keeps(Rule.LOAD_BEFORE_READY))) {
@@ -462,7 +464,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         }
     }
 
-    private void restore(Kept<D> kept) {
+    private void restore(SavedRecord<D> kept) {
         Duration lease = kept.lease();
         if (lease.isNegative() || lease.isZero() || kept.record().isTombstone() || !stamps.believe(kept.record())) {
             return;

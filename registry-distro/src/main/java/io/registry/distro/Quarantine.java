@@ -2,7 +2,7 @@ package io.registry.distro;
 
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.DistroRecord;
-import io.registry.distro.model.Stamp;
+import io.registry.distro.model.Version;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
@@ -53,7 +53,7 @@ final class Quarantine {
      * @param untilMillis until when it is not tried again
      * @param silences how often it was set aside for silence
      */
-    private record Aside(@Nullable Stamp stamp, long untilMillis, int silences) {}
+    private record Aside(@Nullable Version stamp, long untilMillis, int silences) {}
 
     /** Whether a record is not to be sent now. */
     boolean holds(DistroRecord<?> record, long nowMillis) {
@@ -61,7 +61,7 @@ final class Quarantine {
         if (known == null) {
             return false;
         }
-        boolean tried = known.stamp() == null || known.stamp().equals(record.stamp());
+        boolean tried = known.stamp() == null || known.stamp().equals(record.version());
         return tried && nowMillis < known.untilMillis();
     }
 
@@ -139,7 +139,7 @@ final class Quarantine {
      * @return the client that is set aside from now on; null where there is none, or it was before
      */
     @Nullable
-    ClientId failed(List<ClientId> clients, @Nullable Stamp stamp, long nowMillis) {
+    ClientId failed(List<ClientId> clients, @Nullable Version stamp, long nowMillis) {
         if (clients.size() > 1) {
             int each = (clients.size() + PARTS - 1) / PARTS;
             for (int to = clients.size(); to > 0; to -= each) {

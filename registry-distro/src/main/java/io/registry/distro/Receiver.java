@@ -2,17 +2,17 @@ package io.registry.distro;
 
 import io.registry.distro.Orphans.Orphan;
 import io.registry.distro.Orphans.Why;
-import io.registry.distro.message.DistroMessage.Want;
+import io.registry.distro.message.DistroMessage.RecordRequest;
 import io.registry.distro.message.RecordUpdate;
-import io.registry.distro.message.RecordUpdate.Mention;
-import io.registry.distro.message.RecordUpdate.Piece;
+import io.registry.distro.message.RecordUpdate.Chunk;
+import io.registry.distro.message.RecordUpdate.Reference;
 import io.registry.distro.message.RecordUpdate.Whole;
 import io.registry.distro.model.Cause;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
-import io.registry.distro.model.Stamp;
+import io.registry.distro.model.Version;
 import io.registry.distro.port.DataPort;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -29,18 +29,18 @@ import org.jspecify.annotations.Nullable;
 final class Receiver<K, D> {
 
     private final LocalNode<K, D> node;
-    private final Stamps stamps;
+    private final Versioning stamps;
     private final Replica<K, D> replica;
-    private final Voices<K, D> voices;
+    private final Ownership<K, D> voices;
     private final Outbox<K, D> outbox;
     private final DistroListener<K, D> listener;
-    private final Pieces<K, D> pieces;
+    private final ChunkAssembler<K, D> pieces;
 
     Receiver(
             LocalNode<K, D> node,
-            Stamps stamps,
+            Versioning stamps,
             Replica<K, D> replica,
-            Voices<K, D> voices,
+            Ownership<K, D> voices,
             Outbox<K, D> outbox,
             DistroListener<K, D> listener) {
         this.node = node;
@@ -49,7 +49,7 @@ final class Receiver<K, D> {
         this.voices = voices;
         this.outbox = outbox;
         this.listener = listener;
-        this.pieces = new Pieces<>(node.keeps(Rule.PIECES_OF_ONE_WRITE));
+        this.pieces = new ChunkAssembler<>(node.keeps(Rule.PIECES_OF_ONE_WRITE));
     }
 
     /**
@@ -58,16 +58,16 @@ final class Receiver<K, D> {
      * @return what has to be asked for, since the update did not fit; null where nothing has
      */
     @Nullable
-    Want take(NodeId from, RecordUpdate<K, D> update, boolean ofBucket) {
+    RecordRequest take(NodeId from, RecordUpdate<K, D> update, boolean ofBucket) {
         if (update instanceof Whole<K, D> whole) {
             receive(from, whole.record(), null, ofBucket);
             return null;
         }
-        if (update instanceof Piece<K, D> piece) {
+        if (update instanceof Chunk<K, D> piece) {
             return takePiece(from, piece);
         }
-        Mention<K, D> mention = (Mention<K, D>) update;
-        Want want = takeMention(from, mention);
+        Reference<K, D> mention = (Reference<K, D>) update;
+        RecordRequest want = takeMention(from, mention);
         return mention.setAside() ? null : want;
     }
 
@@ -82,7 +82,7 @@ final class Receiver<K, D> {
             return;
         }
         DistroRecord<D> known = replica.store().known(record.client());
-        int order = known == null ? 1 : record.stamp().compareTo(known.stamp());
+        int order = known == null ? 1 : record.version().compareTo(known.version());
         if (order > 0 || (order < 0 && !node.keeps(Rule.GREATER_STAMP_WINS))) {
             if (known != null && isToBeDefended(known, record)) {
                 defend(known, record);
@@ -143,7 +143,7 @@ final class Receiver<K, D> {
             }
         }
         if (node.keeps(Rule.CONTENT_IN_DOUBT) && different && node.owns(known)) {
-            listener.doubtful(known.client());
+            listener.onConflict(known.client());
         }
     }
 
@@ -151,10 +151,10 @@ final class Receiver<K, D> {
         return known.data() != null && node.data().contentSum(known.data()) != sum;
     }
 
-    private @Nullable Want takePiece(NodeId from, Piece<K, D> piece) {
+    private @Nullable RecordRequest takePiece(NodeId from, Chunk<K, D> piece) {
         DistroRecord<D> known = replica.store().known(piece.client());
-        if (known != null && !piece.stamp().isAfter(known.stamp())) {
-            if (!piece.stamp().equals(known.stamp())) {
+        if (known != null && !piece.stamp().isAfter(known.version())) {
+            if (!piece.stamp().equals(known.version())) {
                 answerOlder(from, known, differs(known, piece.sum()), false);
                 return null;
             }
@@ -168,27 +168,27 @@ final class Receiver<K, D> {
                 return null;
             }
         }
-        Iterable<Piece<K, D>> all = pieces.add(piece, node.nowMillis());
+        Iterable<Chunk<K, D>> all = pieces.add(piece, node.nowMillis());
         if (all == null) {
             return null;
         }
         D before = null;
         if (piece.base() != null) {
             if (node.keeps(Rule.DELTA_BASE) && !holdsBase(known, piece, piece.base())) {
-                return new Want(piece.client(), heldOf(known, piece.owner(), piece.ownerIncarnation()));
+                return new RecordRequest(piece.client(), heldOf(known, piece.owner(), piece.ownerIncarnation()));
             }
             before = known == null ? null : known.data();
         }
         DataPort<K, D> port = node.data();
         D after = before;
         Collection<K> keys = new LinkedHashSet<>();
-        for (Piece<K, D> each : all) {
+        for (Chunk<K, D> each : all) {
             after = port.patched(after, each.puts(), each.removed());
             keys.addAll(port.keys(each.puts()));
             keys.addAll(each.removed());
         }
         if (after == null || (node.keeps(Rule.DELTA_SUM) && port.contentSum(after) != piece.sum())) {
-            return new Want(piece.client(), null);
+            return new RecordRequest(piece.client(), null);
         }
         Collection<K> changed = before == null ? null : port.changed(port.only(before, keys), port.only(after, keys));
         receive(
@@ -207,17 +207,17 @@ final class Receiver<K, D> {
     }
 
     /** Whether a change may be applied to what is held: of the same owner's life, from its base on. */
-    private static boolean holdsBase(@Nullable DistroRecord<?> known, Piece<?, ?> piece, Stamp base) {
+    private static boolean holdsBase(@Nullable DistroRecord<?> known, Chunk<?, ?> piece, Version base) {
         return known != null
                 && !known.isTombstone()
                 && known.isOwnedBy(piece.owner(), piece.ownerIncarnation())
-                && !base.isAfter(known.stamp());
+                && !base.isAfter(known.version());
     }
 
-    private @Nullable Want takeMention(NodeId from, Mention<K, D> mention) {
+    private @Nullable RecordRequest takeMention(NodeId from, Reference<K, D> mention) {
         DistroRecord<D> known = replica.store().known(mention.client());
         if (known != null) {
-            int order = mention.stamp().compareTo(known.stamp());
+            int order = mention.stamp().compareTo(known.version());
             boolean same = known.data() != null && node.data().contentSum(known.data()) == mention.sum();
             if (order == 0 && same) {
                 if (voices.speaksFor(from, mention.owner(), mention.ownerIncarnation())) {
@@ -230,14 +230,16 @@ final class Receiver<K, D> {
                 return null;
             }
             if (order == 0) {
-                return new Want(mention.client(), null);
+                return new RecordRequest(mention.client(), null);
             }
         }
-        return new Want(mention.client(), heldOf(known, mention.owner(), mention.ownerIncarnation()));
+        return new RecordRequest(mention.client(), heldOf(known, mention.owner(), mention.ownerIncarnation()));
     }
 
-    private static @Nullable Stamp heldOf(@Nullable DistroRecord<?> known, NodeId owner, long ownerIncarnation) {
-        return known != null && !known.isTombstone() && known.isOwnedBy(owner, ownerIncarnation) ? known.stamp() : null;
+    private static @Nullable Version heldOf(@Nullable DistroRecord<?> known, NodeId owner, long ownerIncarnation) {
+        return known != null && !known.isTombstone() && known.isOwnedBy(owner, ownerIncarnation)
+                ? known.version()
+                : null;
     }
 
     /** Drops the pieces of an owner whose life is over. */
@@ -251,7 +253,7 @@ final class Receiver<K, D> {
                 && !known.isTombstone()
                 && known.kind() == ClientKind.BEAT
                 && node.owns(known)
-                && node.ports().evidence().heardLately(known.client());
+                && node.ports().evidence().isAlive(known.client());
     }
 
     /**
@@ -259,7 +261,8 @@ final class Receiver<K, D> {
      * then the content is in doubt, but not that the client lives.
      */
     private void defend(DistroRecord<D> known, DistroRecord<D> tombstone) {
-        boolean laterContent = tombstone.stamp().told() > known.stamp().told();
+        boolean laterContent =
+                tombstone.version().contentTime() > known.version().contentTime();
         DistroRecord<D> again = new DistroRecord<>(
                 known.client(),
                 known.kind(),
@@ -271,7 +274,7 @@ final class Receiver<K, D> {
         replica.apply(again, List.of(), Cause.HEARD, null);
         outbox.written(known, again, List.of());
         if (laterContent && node.keeps(Rule.CONTENT_IN_DOUBT)) {
-            listener.doubtful(known.client());
+            listener.onConflict(known.client());
         }
     }
 
@@ -285,10 +288,10 @@ final class Receiver<K, D> {
                 && node.owns(known)
                 && known.data() != null
                 && record.data() != null
-                && record.stamp().told() > known.stamp().told()
+                && record.version().contentTime() > known.version().contentTime()
                 && !record.owner().equals(node.id())
                 && node.data().contentSum(known.data()) != node.data().contentSum(record.data())
-                && node.ports().evidence().heardLately(known.client());
+                && node.ports().evidence().isAlive(known.client());
     }
 
     /**
@@ -306,17 +309,17 @@ final class Receiver<K, D> {
                 Cause.HEARD);
         replica.apply(taken, null, Cause.HEARD, null);
         outbox.written(known, taken, null);
-        listener.doubtful(known.client());
+        listener.onConflict(known.client());
     }
 
     /** What an owner's complete bucket did not list is gone, or for another node to speak for. */
     void omitted(DistroRecord<D> record, long asOf) {
         ClientId client = record.client();
-        if (record.stamp().latest() > asOf) {
+        if (record.version().latest() > asOf) {
             return;
         }
         if (record.kind() == ClientKind.CONNECTION) {
-            Stamp stamp = new Stamp(asOf, asOf, 0, record.owner(), record.ownerIncarnation());
+            Version stamp = new Version(asOf, asOf, 0, record.owner(), record.ownerIncarnation());
             outbox.foreign(client);
             replica.apply(
                     new DistroRecord<>(

@@ -138,7 +138,7 @@ final class Replica<K, D> {
         if (before != null || !record.isTombstone()) {
             listener.changed(new DistroChange<>(client, before, record, keys, cause));
         } else {
-            listener.buried(record);
+            listener.onTombstone(record);
         }
     }
 

@@ -3,11 +3,11 @@ package io.registry.distro;
 import static java.util.Objects.requireNonNull;
 
 import io.registry.distro.message.RecordUpdate;
-import io.registry.distro.message.RecordUpdate.Mention;
-import io.registry.distro.message.RecordUpdate.Piece;
+import io.registry.distro.message.RecordUpdate.Chunk;
+import io.registry.distro.message.RecordUpdate.Reference;
 import io.registry.distro.message.RecordUpdate.Whole;
 import io.registry.distro.model.DistroRecord;
-import io.registry.distro.model.Stamp;
+import io.registry.distro.model.Version;
 import io.registry.distro.port.DataPort;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -48,12 +48,12 @@ final class Updates<K, D> {
      *
      * @param held the write that the peer holds; null where that is not known
      */
-    List<RecordUpdate<K, D>> of(DistroRecord<D> record, @Nullable Stamp held) {
+    List<RecordUpdate<K, D>> of(DistroRecord<D> record, @Nullable Version held) {
         D data = record.data();
         if (data == null || !isLarge(record)) {
             return List.of(new Whole<>(record));
         }
-        if (held != null && record.stamp().isAfter(held)) {
+        if (held != null && record.version().isAfter(held)) {
             Collection<K> keys = logs.since(record.client(), held);
             if (keys != null && keys.size() * 2 < port.size(data)) {
                 return pieces(record, data, held, keys);
@@ -74,11 +74,11 @@ final class Updates<K, D> {
 
     /** Returns the word that a living record is there, and whether it is not to be had. */
     RecordUpdate<K, D> mention(DistroRecord<D> record, boolean setAside) {
-        return new Mention<>(
+        return new Reference<>(
                 record.client(),
                 record.owner(),
                 record.ownerIncarnation(),
-                record.stamp(),
+                record.version(),
                 port.contentSum(requireNonNull(record.data())),
                 setAside);
     }
@@ -88,7 +88,7 @@ final class Updates<K, D> {
         if (update instanceof Whole<K, D> whole) {
             return bytes(whole.record(), Integer.MAX_VALUE);
         }
-        if (update instanceof Piece<K, D> piece) {
+        if (update instanceof Chunk<K, D> piece) {
             int bytes = FRAME_BYTES + piece.removed().size() * FRAME_BYTES;
             for (K key : port.keys(piece.puts())) {
                 bytes += port.bytes(piece.puts(), key);
@@ -142,7 +142,8 @@ final class Updates<K, D> {
         return bytes;
     }
 
-    private List<RecordUpdate<K, D>> pieces(DistroRecord<D> record, D data, @Nullable Stamp base, Collection<K> keys) {
+    private List<RecordUpdate<K, D>> pieces(
+            DistroRecord<D> record, D data, @Nullable Version base, Collection<K> keys) {
         // A record whose stamp alone is new has one piece, with nothing in it.
         List<List<K>> groups =
                 keys.isEmpty() ? List.of(List.of()) : messages(keys, key -> port.bytes(data, key), FRAME_BYTES);
@@ -158,12 +159,12 @@ final class Updates<K, D> {
                     }
                 }
             }
-            pieces.add(new Piece<>(
+            pieces.add(new Chunk<>(
                     record.client(),
                     record.kind(),
                     record.owner(),
                     record.ownerIncarnation(),
-                    record.stamp(),
+                    record.version(),
                     record.cause(),
                     base,
                     pieces.size(),

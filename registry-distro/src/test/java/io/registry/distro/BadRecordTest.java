@@ -8,7 +8,7 @@ import io.registry.distro.model.Cause;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
-import io.registry.distro.model.Stamp;
+import io.registry.distro.model.Version;
 import io.registry.distro.port.DataPort;
 import io.registry.distro.testkit.Parts;
 import io.registry.distro.testkit.PartsPort;
@@ -58,14 +58,14 @@ class BadRecordTest {
         assertThat(node.record(new ClientId("3"))).isNotNull();
     }
 
-    private static Kept<Parts> kept(String client, Parts data) {
-        return new Kept<>(
+    private static SavedRecord<Parts> kept(String client, Parts data) {
+        return new SavedRecord<>(
                 new DistroRecord<>(
                         new ClientId(client),
                         ClientKind.CONNECTION,
                         A,
                         1,
-                        new Stamp(1, 1, 0, A, 1),
+                        new Version(1, 1, 0, A, 1),
                         data,
                         Cause.PUBLISHED),
                 Duration.ofSeconds(60));

@@ -12,7 +12,7 @@ import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.model.NodeState;
-import io.registry.distro.model.Stamp;
+import io.registry.distro.model.Version;
 import io.registry.distro.testkit.Parts;
 import io.registry.distro.testkit.PartsPort;
 import io.registry.distro.testkit.VirtualTime;
@@ -72,8 +72,8 @@ final class DistroFixture {
         return requireNonNull(node.known(client), () -> "nothing known of " + client);
     }
 
-    Stamp stamp(ClientId client) {
-        return known(client).stamp();
+    Version stamp(ClientId client) {
+        return known(client).version();
     }
 
     DistroChange<String, Parts> last() {
@@ -95,7 +95,7 @@ final class DistroFixture {
         started = true;
         node.start(
                 List.of(A),
-                records.stream().map(each -> new Kept<>(each, lease)).toList());
+                records.stream().map(each -> new SavedRecord<>(each, lease)).toList());
     }
 
     /** The other node says something of a record; returns whether that changed what is known. */
@@ -115,7 +115,8 @@ final class DistroFixture {
     }
 
     /** A record as another node would send it. */
-    static DistroRecord<Parts> fromB(ClientId client, ClientKind kind, Stamp stamp, @Nullable Parts data, Cause cause) {
+    static DistroRecord<Parts> fromB(
+            ClientId client, ClientKind kind, Version stamp, @Nullable Parts data, Cause cause) {
         return new DistroRecord<>(client, kind, B, 1, stamp, data, cause);
     }
 }

@@ -12,7 +12,7 @@ import io.registry.distro.model.Cause;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
-import io.registry.distro.model.Stamp;
+import io.registry.distro.model.Version;
 import io.registry.distro.testkit.Parts;
 import java.time.Duration;
 import java.util.List;
@@ -27,11 +27,11 @@ class DistroOrphanTest {
     @Test
     void aDrainedConnectionStaysForTheGraceAndGoesInSilence() {
         a.register(LINK, ClientKind.CONNECTION);
-        Stamp before = a.stamp(LINK);
+        Version before = a.stamp(LINK);
         a.forgetWhatWasTold();
 
-        assertThat(a.node.drained(LINK)).isTrue();
-        assertThat(a.node.drained(LINK)).isFalse();
+        assertThat(a.node.connectionMoved(LINK)).isTrue();
+        assertThat(a.node.connectionMoved(LINK)).isFalse();
 
         a.time.pass(Duration.ofMillis(29_999));
         assertThat(a.told).isEmpty();
@@ -39,14 +39,14 @@ class DistroOrphanTest {
         a.time.pass(Duration.ofMillis(1));
         assertThat(a.last().cause()).isEqualTo(Cause.SILENCE);
         assertThat(a.node.record(LINK)).isNull();
-        assertThat(a.stamp(LINK).told()).isEqualTo(before.told());
+        assertThat(a.stamp(LINK).contentTime()).isEqualTo(before.contentTime());
         assertThat(a.node.isOrphan(LINK)).isFalse();
     }
 
     @Test
     void aDrainedConnectionCannotPublish() {
         a.register(LINK, ClientKind.CONNECTION);
-        a.node.drained(LINK);
+        a.node.connectionMoved(LINK);
 
         assertThat(a.node.publish(LINK, ClientKind.CONNECTION, BOTH, ORDERS)).isFalse();
         assertThat(a.record(LINK).data()).isEqualTo(UP);
@@ -55,7 +55,7 @@ class DistroOrphanTest {
     @Test
     void aDrainedConnectionCanBeWithdrawnAtOnce() {
         a.register(LINK, ClientKind.CONNECTION);
-        a.node.drained(LINK);
+        a.node.connectionMoved(LINK);
 
         assertThat(a.node.withdraw(LINK)).isTrue();
 
@@ -88,14 +88,14 @@ class DistroOrphanTest {
     @Test
     void aRestoredBeatRecordIsTakenOverByABeatAndStays() {
         DistroFixture b = restartedWith(BEAT, ClientKind.BEAT);
-        long told = b.stamp(BEAT).told();
+        long told = b.stamp(BEAT).contentTime();
 
         assertThat(b.node.adopt(BEAT)).isTrue();
 
         assertThat(b.node.isOrphan(BEAT)).isFalse();
         assertThat(b.node.owns(BEAT)).isTrue();
-        assertThat(b.stamp(BEAT).told()).isEqualTo(told);
-        assertThat(b.stamp(BEAT).heard()).isGreaterThan(told);
+        assertThat(b.stamp(BEAT).contentTime()).isEqualTo(told);
+        assertThat(b.stamp(BEAT).renewedTime()).isGreaterThan(told);
         b.time.pass(Duration.ofSeconds(61));
         assertThat(b.node.record(BEAT)).isNotNull();
     }
@@ -124,9 +124,9 @@ class DistroOrphanTest {
     void anOrphanIsNotTimedAsIfItWereOwned() {
         DistroFixture b = restartedWith(BEAT, ClientKind.BEAT);
 
-        assertThat(b.node.lapse(BEAT, BOTH, ORDERS)).isFalse();
+        assertThat(b.node.heartbeatTimedOut(BEAT, BOTH, ORDERS)).isFalse();
         assertThat(b.node.expire(BEAT)).isFalse();
-        assertThat(b.node.drained(BEAT)).isFalse();
+        assertThat(b.node.connectionMoved(BEAT)).isFalse();
         assertThat(b.record(BEAT).data()).isEqualTo(UP);
     }
 
@@ -156,9 +156,9 @@ class DistroOrphanTest {
     @Test
     void aLaterWriteOfAnotherNodeEndsTheOrphan() {
         DistroFixture b = restartedWith(BEAT, ClientKind.BEAT);
-        long later = b.stamp(BEAT).told() + 1;
+        long later = b.stamp(BEAT).contentTime() + 1;
 
-        b.receive(fromB(BEAT, ClientKind.BEAT, new Stamp(later, later, 0, B, 1), BOTH, Cause.PUBLISHED));
+        b.receive(fromB(BEAT, ClientKind.BEAT, new Version(later, later, 0, B, 1), BOTH, Cause.PUBLISHED));
 
         assertThat(b.node.isOrphan(BEAT)).isFalse();
         for (int second = 0; second < 61; second++) {
@@ -172,7 +172,8 @@ class DistroOrphanTest {
     void whatThisNodeHadGivenUpAndIsHandedBackGoesUnlessItIsHeard() {
         a.register(BEAT, ClientKind.BEAT);
         DistroRecord<Parts> own = a.record(BEAT);
-        Stamp later = new Stamp(own.stamp().told() + 1, own.stamp().told() + 1, 0, B, 1);
+        Version later =
+                new Version(own.version().contentTime() + 1, own.version().contentTime() + 1, 0, B, 1);
         a.receive(fromB(BEAT, ClientKind.BEAT, later, UP, Cause.PUBLISHED));
         a.time.pass(Duration.ofSeconds(31));
         assertThat(a.node.record(BEAT)).isNull();
@@ -235,7 +236,7 @@ class DistroOrphanTest {
         a.register(LINK, ClientKind.CONNECTION);
         assertThat(a.node.restoredLeaseLeft(LINK)).isNull();
 
-        a.node.drained(LINK);
+        a.node.connectionMoved(LINK);
 
         assertThat(a.node.restoredLeaseLeft(LINK)).isNull();
     }
@@ -245,15 +246,15 @@ class DistroOrphanTest {
         a.node.publish(LINK, ClientKind.CONNECTION, BOTH, List.of("orders", "stock"));
         DistroFixture b = a.restarted(2);
         b.restore(a.snapshot(), DistroConfig.defaults().ownerLease());
-        Stamp restored = b.stamp(LINK);
+        Version restored = b.stamp(LINK);
 
-        assertThat(b.node.trim(LINK, UP, List.of("stock"))).isTrue();
+        assertThat(b.node.removeOrphanedInstance(LINK, UP, List.of("stock"))).isTrue();
 
         assertThat(b.record(LINK).data()).isEqualTo(UP);
         assertThat(b.stamp(LINK)).isEqualTo(restored);
         assertThat(b.last().cause()).isEqualTo(Cause.WITHDRAWN);
         assertThat(b.node.isOrphan(LINK)).isTrue();
-        assertThat(b.node.trim(LINK, null, ORDERS)).isTrue();
+        assertThat(b.node.removeOrphanedInstance(LINK, null, ORDERS)).isTrue();
         assertThat(b.node.known(LINK)).isNull();
         assertThat(b.last().cause()).isEqualTo(Cause.WITHDRAWN);
     }
@@ -261,11 +262,11 @@ class DistroOrphanTest {
     @Test
     void whatASuccessorWithdrewIsTrimmedFromADrainedConnectionBelowTheSuccessorsStamp() {
         a.node.publish(LINK, ClientKind.CONNECTION, BOTH, List.of("orders", "stock"));
-        a.node.drained(LINK);
+        a.node.connectionMoved(LINK);
         ClientId successor = new ClientId("successor");
         a.register(successor, ClientKind.CONNECTION);
 
-        assertThat(a.node.trim(LINK, UP, List.of("stock"))).isTrue();
+        assertThat(a.node.removeOrphanedInstance(LINK, UP, List.of("stock"))).isTrue();
 
         assertThat(a.record(LINK).data()).isEqualTo(UP);
         assertThat(a.stamp(LINK)).isLessThan(a.stamp(successor));
@@ -277,9 +278,9 @@ class DistroOrphanTest {
     @Test
     void aDrainedConnectionOfWhichNothingIsLeftIsWithdrawn() {
         a.register(LINK, ClientKind.CONNECTION);
-        a.node.drained(LINK);
+        a.node.connectionMoved(LINK);
 
-        assertThat(a.node.trim(LINK, null, ORDERS)).isTrue();
+        assertThat(a.node.removeOrphanedInstance(LINK, null, ORDERS)).isTrue();
 
         assertThat(a.known(LINK).cause()).isEqualTo(Cause.WITHDRAWN);
         assertThat(a.node.orphanCount()).isZero();
@@ -288,12 +289,12 @@ class DistroOrphanTest {
     @Test
     void anOrphanThatIsHastenedGoesSoonerAndNeverLater() {
         a.register(LINK, ClientKind.CONNECTION);
-        a.node.drained(LINK);
+        a.node.connectionMoved(LINK);
         a.forgetWhatWasTold();
 
-        a.node.hasten(LINK, Duration.ofSeconds(10));
+        a.node.shortenGracePeriod(LINK, Duration.ofSeconds(10));
         a.time.pass(Duration.ofSeconds(9));
-        a.node.hasten(LINK, Duration.ofSeconds(10));
+        a.node.shortenGracePeriod(LINK, Duration.ofSeconds(10));
         assertThat(a.told).isEmpty();
         a.time.pass(Duration.ofSeconds(1));
 
@@ -306,7 +307,7 @@ class DistroOrphanTest {
     void aClientThatIsNoOrphanIsNotHastened() {
         a.register(LINK, ClientKind.CONNECTION);
 
-        a.node.hasten(LINK, Duration.ofSeconds(10));
+        a.node.shortenGracePeriod(LINK, Duration.ofSeconds(10));
         a.time.pass(Duration.ofSeconds(60));
 
         assertThat(a.record(LINK).data()).isEqualTo(UP);
@@ -317,7 +318,7 @@ class DistroOrphanTest {
     void aClientThatIsNoOrphanCannotBeTrimmed() {
         a.register(LINK, ClientKind.CONNECTION);
 
-        assertThat(a.node.trim(LINK, null, ORDERS)).isFalse();
+        assertThat(a.node.removeOrphanedInstance(LINK, null, ORDERS)).isFalse();
         assertThat(a.record(LINK).data()).isEqualTo(UP);
     }
 

@@ -15,8 +15,8 @@ import io.registry.distro.model.Cause;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
-import io.registry.distro.model.Stamp;
-import io.registry.distro.model.StampClock;
+import io.registry.distro.model.HybridClock;
+import io.registry.distro.model.Version;
 import io.registry.distro.testkit.Parts;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,10 +33,10 @@ class DistroProtocolTest {
         assertThat(node.publish(LINK, ClientKind.CONNECTION, UP, ORDERS)).isTrue();
 
         DistroRecord<Parts> record = a.record(LINK);
-        long now = StampClock.hybridOf(a.time.wallMillis(), 0);
+        long now = HybridClock.hybridOf(a.time.wallMillis(), 0);
         assertThat(record)
                 .isEqualTo(new DistroRecord<>(
-                        LINK, ClientKind.CONNECTION, A, 1, new Stamp(now, now, 0, A, 1), UP, Cause.PUBLISHED));
+                        LINK, ClientKind.CONNECTION, A, 1, new Version(now, now, 0, A, 1), UP, Cause.PUBLISHED));
         assertThat(a.told).containsExactly(new DistroChange<>(LINK, null, record, ORDERS, Cause.PUBLISHED));
         assertThat(node.owns(LINK)).isTrue();
     }
@@ -54,7 +54,7 @@ class DistroProtocolTest {
     @Test
     void theNextPublicationHasAGreaterStampEvenWhenTheWallClockGoesBack() {
         a.register(LINK, ClientKind.CONNECTION);
-        Stamp first = a.stamp(LINK);
+        Version first = a.stamp(LINK);
         a.time.jumpWall(Duration.ofHours(-1));
 
         a.register(LINK, ClientKind.CONNECTION);
@@ -82,15 +82,15 @@ class DistroProtocolTest {
 
     @Test
     void aConnectionOfAnotherNodeIsNotOursToWrite() {
-        a.receive(fromB(LINK, ClientKind.CONNECTION, new Stamp(5, 5, 0, B, 1), UP, Cause.PUBLISHED));
+        a.receive(fromB(LINK, ClientKind.CONNECTION, new Version(5, 5, 0, B, 1), UP, Cause.PUBLISHED));
 
         assertThat(node.publish(LINK, ClientKind.CONNECTION, DOWN, ORDERS)).isFalse();
-        assertThat(node.heard(LINK)).isFalse();
+        assertThat(node.renew(LINK)).isFalse();
         assertThat(node.revive(LINK, DOWN, ORDERS)).isFalse();
-        assertThat(node.lapse(LINK, DOWN, ORDERS)).isFalse();
+        assertThat(node.heartbeatTimedOut(LINK, DOWN, ORDERS)).isFalse();
         assertThat(node.adopt(LINK)).isFalse();
         assertThat(node.withdraw(LINK)).isFalse();
-        assertThat(node.drained(LINK)).isFalse();
+        assertThat(node.connectionMoved(LINK)).isFalse();
         assertThat(node.expire(LINK)).isFalse();
         assertThat(a.record(LINK).data()).isEqualTo(UP);
     }
@@ -112,12 +112,12 @@ class DistroProtocolTest {
         assertThat(node.record(BEAT)).isNull();
         assertThat(a.last()).isEqualTo(new DistroChange<>(BEAT, before, a.known(BEAT), ORDERS, Cause.WITHDRAWN));
         assertThat(a.last().isGone()).isTrue();
-        assertThat(a.stamp(BEAT).told()).isGreaterThan(before.stamp().told());
+        assertThat(a.stamp(BEAT).contentTime()).isGreaterThan(before.version().contentTime());
     }
 
     @Test
     void aWithdrawalOfAnUnknownClientLeavesATombstoneThatHoldsOffItsLateRegistration() {
-        Stamp early = new Stamp(5, 5, 0, B, 1);
+        Version early = new Version(5, 5, 0, B, 1);
 
         assertThat(node.withdraw(BEAT)).isFalse();
 
@@ -159,12 +159,12 @@ class DistroProtocolTest {
     @Test
     void aLapseKeepsTheTimesAndRaisesTheCount() {
         a.register(BEAT, ClientKind.BEAT);
-        Stamp registered = a.stamp(BEAT);
+        Version registered = a.stamp(BEAT);
         a.time.pass(Duration.ofSeconds(15));
 
-        assertThat(node.lapse(BEAT, DOWN, ORDERS)).isTrue();
+        assertThat(node.heartbeatTimedOut(BEAT, DOWN, ORDERS)).isTrue();
 
-        assertThat(a.stamp(BEAT)).isEqualTo(new Stamp(registered.told(), registered.heard(), 1, A, 1));
+        assertThat(a.stamp(BEAT)).isEqualTo(new Version(registered.contentTime(), registered.renewedTime(), 1, A, 1));
         assertThat(a.last().cause()).isEqualTo(Cause.LAPSED);
         assertThat(a.record(BEAT).data()).isEqualTo(DOWN);
     }
@@ -172,12 +172,12 @@ class DistroProtocolTest {
     @Test
     void anExpiryIsALapseWithATombstone() {
         a.register(BEAT, ClientKind.BEAT);
-        Stamp registered = a.stamp(BEAT);
-        node.lapse(BEAT, DOWN, ORDERS);
+        Version registered = a.stamp(BEAT);
+        node.heartbeatTimedOut(BEAT, DOWN, ORDERS);
 
         assertThat(node.expire(BEAT)).isTrue();
 
-        assertThat(a.stamp(BEAT)).isEqualTo(new Stamp(registered.told(), registered.heard(), 2, A, 1));
+        assertThat(a.stamp(BEAT)).isEqualTo(new Version(registered.contentTime(), registered.renewedTime(), 2, A, 1));
         assertThat(a.known(BEAT).cause()).isEqualTo(Cause.SILENCE);
         assertThat(node.expire(BEAT)).isFalse();
     }
@@ -185,30 +185,30 @@ class DistroProtocolTest {
     @Test
     void aBeatThatRevivesKeepsWhenItWasTold() {
         a.register(BEAT, ClientKind.BEAT);
-        Stamp registered = a.stamp(BEAT);
-        node.lapse(BEAT, DOWN, ORDERS);
+        Version registered = a.stamp(BEAT);
+        node.heartbeatTimedOut(BEAT, DOWN, ORDERS);
         a.time.pass(Duration.ofSeconds(20));
 
         assertThat(node.revive(BEAT, UP, ORDERS)).isTrue();
 
-        long now = StampClock.hybridOf(a.time.wallMillis(), 0);
-        assertThat(a.stamp(BEAT)).isEqualTo(new Stamp(registered.told(), now, 0, A, 1));
+        long now = HybridClock.hybridOf(a.time.wallMillis(), 0);
+        assertThat(a.stamp(BEAT)).isEqualTo(new Version(registered.contentTime(), now, 0, A, 1));
         assertThat(a.last().cause()).isEqualTo(Cause.HEARD);
     }
 
     @Test
     void aBeatCannotReviveWhatIsGone() {
         assertThat(node.revive(BEAT, UP, ORDERS)).isFalse();
-        assertThat(node.heard(BEAT)).isFalse();
+        assertThat(node.renew(BEAT)).isFalse();
     }
 
     @Test
     void whatABeatCreatesGivesWayToAnyRegistration() {
         assertThat(node.createdByBeat(BEAT, UP, ORDERS)).isTrue();
-        assertThat(a.stamp(BEAT).told()).isZero();
+        assertThat(a.stamp(BEAT).contentTime()).isZero();
         assertThat(node.createdByBeat(BEAT, DOWN, ORDERS)).isFalse();
 
-        Stamp earlier = new Stamp(1, 1, 0, B, 1);
+        Version earlier = new Version(1, 1, 0, B, 1);
         assertThat(a.receive(fromB(BEAT, ClientKind.BEAT, earlier, DOWN, Cause.PUBLISHED)))
                 .isTrue();
         assertThat(a.record(BEAT).data()).isEqualTo(DOWN);
@@ -217,19 +217,19 @@ class DistroProtocolTest {
     @Test
     void aBeatBringsBackWhatExpired() {
         a.register(BEAT, ClientKind.BEAT);
-        long told = a.stamp(BEAT).told();
+        long told = a.stamp(BEAT).contentTime();
         node.expire(BEAT);
 
         assertThat(node.createdByBeat(BEAT, UP, ORDERS)).isTrue();
 
         assertThat(a.record(BEAT).data()).isEqualTo(UP);
-        assertThat(a.stamp(BEAT).told()).isEqualTo(told);
+        assertThat(a.stamp(BEAT).contentTime()).isEqualTo(told);
     }
 
     @Test
     void aRecordOfAnotherNodeTakesTheSamePath() {
-        Stamp first = new Stamp(10, 10, 0, B, 1);
-        Stamp second = new Stamp(20, 20, 0, B, 1);
+        Version first = new Version(10, 10, 0, B, 1);
+        Version second = new Version(20, 20, 0, B, 1);
         Parts more = Parts.of("orders", "up", "stock", "up");
         var one = fromB(BEAT, ClientKind.BEAT, first, UP, Cause.PUBLISHED);
         var two = fromB(BEAT, ClientKind.BEAT, second, more, Cause.PUBLISHED);
@@ -245,8 +245,8 @@ class DistroProtocolTest {
 
     @Test
     void olderAndRepeatedRecordsChangeNothing() {
-        var older = fromB(BEAT, ClientKind.BEAT, new Stamp(10, 10, 0, B, 1), DOWN, Cause.PUBLISHED);
-        var newer = fromB(BEAT, ClientKind.BEAT, new Stamp(20, 20, 0, B, 1), UP, Cause.PUBLISHED);
+        var older = fromB(BEAT, ClientKind.BEAT, new Version(10, 10, 0, B, 1), DOWN, Cause.PUBLISHED);
+        var newer = fromB(BEAT, ClientKind.BEAT, new Version(20, 20, 0, B, 1), UP, Cause.PUBLISHED);
         a.receive(newer);
         a.forgetWhatWasTold();
 
@@ -259,9 +259,9 @@ class DistroProtocolTest {
     @Test
     void aNodeThatDidNotHearCannotOutvoteOneThatDid() {
         a.register(BEAT, ClientKind.BEAT);
-        Stamp registered = a.stamp(BEAT);
-        node.heard(BEAT);
-        Stamp lapsed = new Stamp(registered.told(), registered.heard(), 2, B, 1);
+        Version registered = a.stamp(BEAT);
+        node.renew(BEAT);
+        Version lapsed = new Version(registered.contentTime(), registered.renewedTime(), 2, B, 1);
 
         assertThat(a.receive(fromB(BEAT, ClientKind.BEAT, lapsed, null, Cause.SILENCE)))
                 .isFalse();
@@ -270,13 +270,13 @@ class DistroProtocolTest {
 
     @Test
     void aBeatTakesARecordOverFromAnotherNodeOnce() {
-        Stamp stamp = new Stamp(10, 10, 0, B, 1);
+        Version stamp = new Version(10, 10, 0, B, 1);
         a.receive(fromB(BEAT, ClientKind.BEAT, stamp, UP, Cause.PUBLISHED));
 
         assertThat(node.adopt(BEAT)).isTrue();
 
         assertThat(node.owns(BEAT)).isTrue();
-        assertThat(a.stamp(BEAT).told()).isEqualTo(10);
+        assertThat(a.stamp(BEAT).contentTime()).isEqualTo(10);
         assertThat(a.last().keys()).isEmpty();
         assertThat(node.adopt(BEAT)).isFalse();
     }
@@ -284,21 +284,21 @@ class DistroProtocolTest {
     @Test
     void aClockFarAheadIsFollowedAndShown() {
         long ahead =
-                StampClock.hybridOf(a.time.wallMillis() + Duration.ofDays(30).toMillis(), 0);
-        a.receive(fromB(BEAT, ClientKind.BEAT, new Stamp(ahead, ahead, 0, B, 1), DOWN, Cause.PUBLISHED));
+                HybridClock.hybridOf(a.time.wallMillis() + Duration.ofDays(30).toMillis(), 0);
+        a.receive(fromB(BEAT, ClientKind.BEAT, new Version(ahead, ahead, 0, B, 1), DOWN, Cause.PUBLISHED));
 
         a.register(BEAT, ClientKind.BEAT);
 
-        assertThat(a.stamp(BEAT).told()).isEqualTo(ahead + 1);
+        assertThat(a.stamp(BEAT).contentTime()).isEqualTo(ahead + 1);
         assertThat(node.driftMillis()).isEqualTo(Duration.ofDays(30).toMillis());
-        assertThat(node.hybridMillis()).isEqualTo(StampClock.millisOf(ahead));
+        assertThat(node.hybridMillis()).isEqualTo(HybridClock.millisOf(ahead));
     }
 
     @Test
     void aStampBeyondAnyClockIsRefusedAndLeavesTheClockAlone() {
         long before = node.hybridMillis();
-        Stamp absurd = new Stamp(Long.MAX_VALUE - 1, 0, 0, B, 1);
-        Stamp endless = new Stamp(1, 1, Integer.MAX_VALUE, B, 1);
+        Version absurd = new Version(Long.MAX_VALUE - 1, 0, 0, B, 1);
+        Version endless = new Version(1, 1, Integer.MAX_VALUE, B, 1);
 
         assertThat(a.receive(fromB(BEAT, ClientKind.BEAT, absurd, UP, Cause.PUBLISHED)))
                 .isFalse();

@@ -9,7 +9,7 @@ import io.registry.distro.message.DistroMessage.BucketSync;
 import io.registry.distro.message.DistroMessage.Sync;
 import io.registry.distro.message.DistroMessage.SyncAck;
 import io.registry.distro.message.RecordUpdate;
-import io.registry.distro.message.RecordUpdate.Mention;
+import io.registry.distro.message.RecordUpdate.Reference;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
@@ -119,7 +119,7 @@ class QuarantineTest {
     /** Returns the number of a message that holds what cannot be read; 0 where it holds nothing like that. */
     private static long unreadable(DistroMessage<String, Parts> message) {
         Predicate<RecordUpdate<String, Parts>> bad =
-                update -> !(update instanceof Mention) && update.toString().contains("unreadable");
+                update -> !(update instanceof Reference) && update.toString().contains("unreadable");
         if (message instanceof Sync<String, Parts> sync) {
             return sync.updates().stream().anyMatch(bad) ? sync.sequence() : 0;
         }

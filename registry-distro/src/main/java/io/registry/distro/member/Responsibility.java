@@ -1,7 +1,7 @@
 package io.registry.distro.member;
 
+import io.registry.distro.model.Checksum;
 import io.registry.distro.model.NodeId;
-import io.registry.distro.model.Sum;
 import java.util.Collection;
 
 /**
@@ -20,11 +20,11 @@ public final class Responsibility {
      * @param nodes at least one
      */
     public static NodeId among(Collection<NodeId> nodes, String address) {
-        long of = Sum.of(address);
+        long of = Checksum.of(address);
         NodeId best = null;
         long bestScore = 0;
         for (NodeId node : nodes) {
-            long score = Sum.of(Sum.of(node.value()), of);
+            long score = Checksum.of(Checksum.of(node.value()), of);
             if (best == null || score > bestScore || (score == bestScore && node.compareTo(best) < 0)) {
                 best = node;
                 bestScore = score;

@@ -5,7 +5,7 @@ import io.registry.distro.model.Buckets;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.model.NodeState;
-import io.registry.distro.model.Stamp;
+import io.registry.distro.model.Version;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -173,7 +173,12 @@ public sealed interface DistroMessage<K, D> {
      * @param unreadable whether nothing was taken in, since the message could not be read
      */
     record SyncAck<K, D>(
-            NodeId sender, long incarnation, long ofIncarnation, long sequence, List<Want> wants, boolean unreadable)
+            NodeId sender,
+            long incarnation,
+            long ofIncarnation,
+            long sequence,
+            List<RecordRequest> wants,
+            boolean unreadable)
             implements DistroMessage<K, D> {
 
         /** Keeps the wants as they are now. */
@@ -192,5 +197,5 @@ public sealed interface DistroMessage<K, D> {
      *
      * @param held the stamp of what the asker holds, from which changes may go on; null where the whole is needed
      */
-    record Want(ClientId client, @Nullable Stamp held) {}
+    record RecordRequest(ClientId client, @Nullable Version held) {}
 }

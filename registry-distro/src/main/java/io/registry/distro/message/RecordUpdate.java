@@ -5,7 +5,7 @@ import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
-import io.registry.distro.model.Stamp;
+import io.registry.distro.model.Version;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ public sealed interface RecordUpdate<K, D> {
     ClientId client();
 
     /** The place of the write in the order of writes. */
-    Stamp stamp();
+    Version stamp();
 
     /**
      * A record or a tombstone, whole.
@@ -37,8 +37,8 @@ public sealed interface RecordUpdate<K, D> {
         }
 
         @Override
-        public Stamp stamp() {
-            return record.stamp();
+        public Version stamp() {
+            return record.version();
         }
     }
 
@@ -53,14 +53,14 @@ public sealed interface RecordUpdate<K, D> {
      * @param removed the parts that are there no more
      * @param sum the content sum of the record that results
      */
-    record Piece<K, D>(
+    record Chunk<K, D>(
             ClientId client,
             ClientKind kind,
             NodeId owner,
             long ownerIncarnation,
-            Stamp stamp,
+            Version stamp,
             Cause cause,
-            @Nullable Stamp base,
+            @Nullable Version base,
             int index,
             int count,
             D puts,
@@ -69,7 +69,7 @@ public sealed interface RecordUpdate<K, D> {
             implements RecordUpdate<K, D> {
 
         /** Refuses a cause of death, and an index that is not below the count. */
-        public Piece {
+        public Chunk {
             removed = List.copyOf(removed);
             if (!cause.ofLife()) {
                 throw new IllegalArgumentException(
@@ -88,6 +88,7 @@ public sealed interface RecordUpdate<K, D> {
      * @param sum its content sum
      * @param setAside whether the receiver could not take it, and need not ask
      */
-    record Mention<K, D>(ClientId client, NodeId owner, long ownerIncarnation, Stamp stamp, long sum, boolean setAside)
+    record Reference<K, D>(
+            ClientId client, NodeId owner, long ownerIncarnation, Version stamp, long sum, boolean setAside)
             implements RecordUpdate<K, D> {}
 }

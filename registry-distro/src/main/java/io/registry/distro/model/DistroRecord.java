@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param kind what keeps the client alive
  * @param owner the node that may write the record
  * @param ownerIncarnation the incarnation of that node; rises at each of its starts
- * @param stamp the place of this write in the order of writes
+ * @param version the place of this write in the order of writes
  * @param data what the client publishes; null in a tombstone
  * @param cause why the record was written; of life where there is data, of death in a tombstone
  * @param <D> what clients publish; immutable
@@ -20,7 +20,7 @@ public record DistroRecord<D>(
         ClientKind kind,
         NodeId owner,
         long ownerIncarnation,
-        Stamp stamp,
+        Version version,
         @Nullable D data,
         Cause cause) {
 
@@ -39,7 +39,7 @@ public record DistroRecord<D>(
 
     /** Returns this record, of the same write, with other data. */
     public DistroRecord<D> withData(D other) {
-        return new DistroRecord<>(client, kind, owner, ownerIncarnation, stamp, other, cause);
+        return new DistroRecord<>(client, kind, owner, ownerIncarnation, version, other, cause);
     }
 
     /** Returns whether this incarnation of this node owns the record. */

@@ -2,10 +2,10 @@ package io.registry.distro.store;
 
 import io.registry.distro.model.BucketSums;
 import io.registry.distro.model.Buckets;
+import io.registry.distro.model.Checksum;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
-import io.registry.distro.model.Stamp;
-import io.registry.distro.model.Sum;
+import io.registry.distro.model.Version;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -57,12 +57,13 @@ public final class OwnedSums {
     }
 
     private static long sum(DistroRecord<?> record, long contentSum) {
-        Stamp stamp = record.stamp();
-        long sum = Sum.of(Sum.of(record.client().value()), Sum.of(stamp.writer().value()));
-        sum = Sum.of(sum, stamp.told());
-        sum = Sum.of(sum, stamp.heard());
-        sum = Sum.of(sum, stamp.lapse());
-        sum = Sum.of(sum, stamp.writerIncarnation());
-        return Sum.of(sum, contentSum);
+        Version stamp = record.version();
+        long sum = Checksum.of(
+                Checksum.of(record.client().value()), Checksum.of(stamp.writer().value()));
+        sum = Checksum.of(sum, stamp.contentTime());
+        sum = Checksum.of(sum, stamp.renewedTime());
+        sum = Checksum.of(sum, stamp.timeouts());
+        sum = Checksum.of(sum, stamp.writerIncarnation());
+        return Checksum.of(sum, contentSum);
     }
 }

@@ -56,7 +56,7 @@ public final class ReplicaStore<D> {
     /** Returns whether a record is later than what is known of its client, so that it would be kept. */
     public boolean isLater(DistroRecord<D> record) {
         DistroRecord<D> known = known(record.client());
-        return known == null || record.stamp().isAfter(known.stamp());
+        return known == null || record.version().isAfter(known.version());
     }
 
     /**
@@ -82,7 +82,7 @@ public final class ReplicaStore<D> {
      */
     public void amend(DistroRecord<D> record) {
         DistroRecord<D> alive = find(record.client());
-        if (alive == null || record.isTombstone() || !alive.stamp().equals(record.stamp())) {
+        if (alive == null || record.isTombstone() || !alive.version().equals(record.version())) {
             throw new IllegalStateException("amended: " + record + " known: " + alive);
         }
         put(record);

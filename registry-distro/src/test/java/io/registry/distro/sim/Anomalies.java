@@ -86,7 +86,7 @@ public final class Anomalies {
                 if (!isTombstone(update)) {
                     DistroRecord<Parts> held = protocol.record(update.client());
                     records++;
-                    known += held != null && held.stamp().compareTo(update.stamp()) >= 0 ? 1 : 0;
+                    known += held != null && held.version().compareTo(update.stamp()) >= 0 ? 1 : 0;
                 }
             }
         }
@@ -117,7 +117,7 @@ public final class Anomalies {
             @Nullable Parts data = whole.record().data();
             return data == null ? 0 : data.size();
         }
-        return update instanceof RecordUpdate.Piece<String, Parts> piece
+        return update instanceof RecordUpdate.Chunk<String, Parts> piece
                 ? piece.puts().size() + List.copyOf(piece.removed()).size()
                 : 0;
     }

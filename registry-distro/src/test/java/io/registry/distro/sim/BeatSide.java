@@ -129,7 +129,7 @@ final class BeatSide {
         String content =
                 record == null || record.data() == null ? null : record.data().get(PART);
         if (content != null && !content.endsWith(UNHEALTHY)) {
-            protocol.lapse(client, healthy(content + UNHEALTHY), CHANGED);
+            protocol.heartbeatTimedOut(client, healthy(content + UNHEALTHY), CHANGED);
         }
     }
 

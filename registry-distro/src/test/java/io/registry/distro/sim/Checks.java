@@ -5,7 +5,7 @@ import io.registry.distro.model.Cause;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
-import io.registry.distro.model.Stamp;
+import io.registry.distro.model.Version;
 import io.registry.distro.testkit.Parts;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -27,10 +27,10 @@ final class Checks {
     private static final long GHOST_SLACK_MILLIS = 15_000;
 
     /** The last that a node has shown of a client. */
-    private record Seen(Stamp stamp, boolean tombstone, long atMillis) {}
+    private record Seen(Version stamp, boolean tombstone, long atMillis) {}
 
     private final SimWorld world;
-    private final Map<ClientId, Map<Stamp, Long>> written = new LinkedHashMap<>();
+    private final Map<ClientId, Map<Version, Long>> written = new LinkedHashMap<>();
     private final Map<ClientId, Long> endedMillis = new LinkedHashMap<>();
 
     Checks(SimWorld world) {
@@ -93,7 +93,8 @@ final class Checks {
                 latest.remove(change.client());
                 return;
             }
-            Seen now = new Seen(after.stamp(), after.isTombstone(), world.loop().nowMillis());
+            Seen now =
+                    new Seen(after.version(), after.isTombstone(), world.loop().nowMillis());
             Seen before = latest.put(change.client(), now);
             if (before != null && before.stamp().isAfter(now.stamp()) && !isForgotten(before)) {
                 throw violation("the record of " + change.client() + " went back in time: from " + before.stamp()
@@ -109,8 +110,8 @@ final class Checks {
             if (after == null || after.data() == null || amended) {
                 return;
             }
-            Map<Stamp, Long> ofClient = written.computeIfAbsent(after.client(), client -> new LinkedHashMap<>());
-            Long sum = ofClient.putIfAbsent(after.stamp(), after.data().sum());
+            Map<Version, Long> ofClient = written.computeIfAbsent(after.client(), client -> new LinkedHashMap<>());
+            Long sum = ofClient.putIfAbsent(after.version(), after.data().sum());
             if (sum != null && sum != after.data().sum()) {
                 throw violation("shows of " + after.client() + " what nobody wrote: " + after);
             }
@@ -170,7 +171,7 @@ final class Checks {
                 DistroRecord<Parts> tombstone = each.protocol().known(appeared.client());
                 known[0] |= tombstone != null
                         && tombstone.isTombstone()
-                        && tombstone.stamp().isAfter(appeared.stamp());
+                        && tombstone.version().isAfter(appeared.version());
             });
             return known[0];
         }

@@ -1,7 +1,7 @@
 package io.registry.distro.sim;
 
+import io.registry.distro.model.Checksum;
 import io.registry.distro.model.ClientId;
-import io.registry.distro.model.Sum;
 import io.registry.distro.sim.engine.Chance;
 import io.registry.distro.testkit.Parts;
 
@@ -45,7 +45,7 @@ final class Connection {
 
     /** A number of this connection, the same in every process. */
     long number() {
-        return Sum.of(id.value());
+        return Checksum.of(id.value());
     }
 
     boolean isReachable() {

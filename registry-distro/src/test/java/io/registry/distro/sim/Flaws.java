@@ -5,8 +5,8 @@ import io.registry.distro.message.DistroMessage.BucketPart;
 import io.registry.distro.message.DistroMessage.BucketSync;
 import io.registry.distro.message.DistroMessage.Sync;
 import io.registry.distro.message.RecordUpdate;
-import io.registry.distro.message.RecordUpdate.Mention;
-import io.registry.distro.model.Sum;
+import io.registry.distro.message.RecordUpdate.Reference;
+import io.registry.distro.model.Checksum;
 import io.registry.distro.sim.engine.Chance;
 import java.util.List;
 
@@ -84,8 +84,9 @@ public final class Flaws {
 
     private static <K, D> boolean isUnreadable(List<RecordUpdate<K, D>> updates) {
         for (RecordUpdate<K, D> update : updates) {
-            long write = Sum.of(Sum.of(update.client().value()), update.stamp().latest());
-            if (!(update instanceof Mention) && Math.floorMod(write, UNREADABLE_OF) == 0) {
+            long write = Checksum.of(
+                    Checksum.of(update.client().value()), update.stamp().latest());
+            if (!(update instanceof Reference) && Math.floorMod(write, UNREADABLE_OF) == 0) {
                 return true;
             }
         }

@@ -3,9 +3,9 @@ package io.registry.distro.sim;
 import io.registry.distro.DistroChange;
 import io.registry.distro.message.DistroMessage;
 import io.registry.distro.message.RecordUpdate;
+import io.registry.distro.model.Checksum;
 import io.registry.distro.model.DistroRecord;
-import io.registry.distro.model.Stamp;
-import io.registry.distro.model.Sum;
+import io.registry.distro.model.Version;
 import io.registry.distro.testkit.Parts;
 import java.util.List;
 
@@ -16,30 +16,30 @@ final class MessageSums {
 
     static long of(DistroMessage<String, Parts> message) {
         Summing summing = new Summing(
-                Sum.of(message.incarnation(), message.sender().value().hashCode()));
+                Checksum.of(message.incarnation(), message.sender().value().hashCode()));
         message.to(summing);
         return summing.sum;
     }
 
     static long of(DistroChange<String, Parts> change) {
         DistroRecord<Parts> after = change.after();
-        long sum = Sum.of(change.client().value().hashCode(), change.keys().size());
-        return after == null ? sum : Sum.of(sum, of(after));
+        long sum = Checksum.of(change.client().value().hashCode(), change.keys().size());
+        return after == null ? sum : Checksum.of(sum, of(after));
     }
 
     private static long of(DistroRecord<Parts> record) {
         Parts data = record.data();
-        return Sum.of(of(record.stamp()), data == null ? 0 : data.sum());
+        return Checksum.of(of(record.version()), data == null ? 0 : data.sum());
     }
 
-    private static long of(Stamp stamp) {
-        return Sum.of(Sum.of(stamp.told(), stamp.heard()), stamp.lapse());
+    private static long of(Version stamp) {
+        return Checksum.of(Checksum.of(stamp.contentTime(), stamp.renewedTime()), stamp.timeouts());
     }
 
     private static long of(List<RecordUpdate<String, Parts>> updates) {
         long sum = 0;
         for (RecordUpdate<String, Parts> update : updates) {
-            sum = Sum.of(sum, Sum.of(update.client().value().hashCode(), of(update.stamp())));
+            sum = Checksum.of(sum, Checksum.of(update.client().value().hashCode(), of(update.stamp())));
         }
         return sum;
     }
@@ -83,7 +83,7 @@ final class MessageSums {
         }
 
         private void add(long kind, long detail) {
-            sum = Sum.of(sum, Sum.of(kind, detail));
+            sum = Checksum.of(sum, Checksum.of(kind, detail));
         }
     }
 }

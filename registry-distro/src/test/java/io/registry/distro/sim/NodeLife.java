@@ -4,7 +4,7 @@ import io.registry.distro.DistroChange;
 import io.registry.distro.DistroListener;
 import io.registry.distro.DistroPorts;
 import io.registry.distro.DistroProtocol;
-import io.registry.distro.Kept;
+import io.registry.distro.SavedRecord;
 import io.registry.distro.member.Member;
 import io.registry.distro.message.DistroMessage;
 import io.registry.distro.model.ClientId;
@@ -76,7 +76,7 @@ public final class NodeLife implements DistroListener<String, Parts> {
         this.beats = new BeatSide(protocol, clock);
     }
 
-    void begin(Collection<NodeId> members, List<Kept<Parts>> kept) {
+    void begin(Collection<NodeId> members, List<SavedRecord<Parts>> kept) {
         clock.start(this::after);
         protocol.start(members, kept);
         every(1_000, beats::sweep);
@@ -213,7 +213,7 @@ public final class NodeLife implements DistroListener<String, Parts> {
         world.trace().note(id(), drained ? "drained" : "closed", connection.id(), connection.number());
         world.checks().ended(connection.id(), drained);
         if (drained) {
-            protocol.drained(connection.id());
+            protocol.connectionMoved(connection.id());
         } else {
             protocol.disconnected(connection.id());
         }
@@ -284,7 +284,7 @@ public final class NodeLife implements DistroListener<String, Parts> {
     }
 
     @Override
-    public void doubtful(ClientId client) {
+    public void onConflict(ClientId client) {
         beats.mustRegister(client);
     }
 

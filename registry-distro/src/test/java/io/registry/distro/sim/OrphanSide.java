@@ -43,10 +43,10 @@ final class OrphanSide {
         if (told) {
             orphans.forEach((orphan, data) -> {
                 Parts left = new PartsPort().patched(data, Parts.EMPTY, gone);
-                protocol.trim(orphan, left.size() == 0 ? null : left, gone);
+                protocol.removeOrphanedInstance(orphan, left.size() == 0 ? null : left, gone);
             });
         } else {
-            orphans.keySet().forEach(orphan -> protocol.hasten(orphan, CONNECTS_AGAIN));
+            orphans.keySet().forEach(orphan -> protocol.shortenGracePeriod(orphan, CONNECTS_AGAIN));
         }
     }
 
@@ -68,7 +68,7 @@ final class OrphanSide {
             if (data != null
                     && protocol.isOrphan(record.client())
                     && name(record.client()).equals(client)
-                    && record.stamp().told() < successor.stamp().told()
+                    && record.version().contentTime() < successor.version().contentTime()
                     && gone.stream().anyMatch(key -> data.get(key) != null)) {
                 orphans.put(record.client(), data);
             }

@@ -4,8 +4,8 @@ import io.registry.distro.DistroChange;
 import io.registry.distro.message.DistroMessage;
 import io.registry.distro.message.RecordUpdate;
 import io.registry.distro.model.DistroRecord;
-import io.registry.distro.model.Stamp;
-import io.registry.distro.model.StampClock;
+import io.registry.distro.model.HybridClock;
+import io.registry.distro.model.Version;
 import io.registry.distro.testkit.Parts;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -60,8 +60,8 @@ final class Shown {
             text.append(" [").append(update.client()).append(' ');
             if (update instanceof RecordUpdate.Whole<String, Parts> whole) {
                 text.append(text(whole.record()));
-            } else if (update instanceof RecordUpdate.Piece<String, Parts> piece) {
-                Stamp base = piece.base();
+            } else if (update instanceof RecordUpdate.Chunk<String, Parts> piece) {
+                Version base = piece.base();
                 text.append("piece ").append(piece.index() + 1).append('/').append(piece.count());
                 text.append(base == null ? "" : " on " + text(base)).append(' ').append(text(piece.stamp()));
                 text.append(' ').append(piece.puts()).append(" -").append(piece.removed());
@@ -77,16 +77,17 @@ final class Shown {
         if (record == null) {
             return "nothing";
         }
-        return record.cause() + " of " + record.owner() + "/" + record.ownerIncarnation() + " " + text(record.stamp())
+        return record.cause() + " of " + record.owner() + "/" + record.ownerIncarnation() + " " + text(record.version())
                 + " " + record.data();
     }
 
-    private static String text(Stamp stamp) {
-        return time(stamp.told()) + "/" + time(stamp.heard()) + "/" + stamp.lapse() + "@" + stamp.writer();
+    private static String text(Version stamp) {
+        return time(stamp.contentTime()) + "/" + time(stamp.renewedTime()) + "/" + stamp.timeouts() + "@"
+                + stamp.writer();
     }
 
     /** Seconds of the hybrid clock within the day, and the counter. */
     private static String time(long hybrid) {
-        return hybrid == 0 ? "0" : StampClock.millisOf(hybrid) % 86_400_000 / 1000.0 + "+" + (hybrid & 0xFFFF);
+        return hybrid == 0 ? "0" : HybridClock.millisOf(hybrid) % 86_400_000 / 1000.0 + "+" + (hybrid & 0xFFFF);
     }
 }

@@ -1,7 +1,7 @@
 package io.registry.distro.sim;
 
 import io.registry.distro.DistroProtocol;
-import io.registry.distro.Kept;
+import io.registry.distro.SavedRecord;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.sim.engine.SimClock;
 import io.registry.distro.testkit.Parts;
@@ -113,7 +113,7 @@ public final class SimNode implements Troubled.Machine {
         snapshot = KeptOnDisk.of(protocol, world.plan().config().ownerLease(), wall.millis());
     }
 
-    private void start(List<Kept<Parts>> kept) {
+    private void start(List<SavedRecord<Parts>> kept) {
         if (life != null) {
             throw new IllegalStateException("node " + id + " runs already");
         }

@@ -9,7 +9,7 @@ import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
-import io.registry.distro.model.Stamp;
+import io.registry.distro.model.Version;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -131,7 +131,7 @@ class ReplicaStoreTest {
 
     private static DistroRecord<String> record(String client, long told, @Nullable String data) {
         Cause cause = data == null ? Cause.WITHDRAWN : Cause.PUBLISHED;
-        Stamp stamp = new Stamp(told, told, 0, NODE, 1);
+        Version stamp = new Version(told, told, 0, NODE, 1);
         return new DistroRecord<>(new ClientId(client), ClientKind.BEAT, NODE, 1, stamp, data, cause);
     }
 

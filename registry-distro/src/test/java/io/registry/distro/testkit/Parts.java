@@ -1,6 +1,6 @@
 package io.registry.distro.testkit;
 
-import io.registry.distro.model.Sum;
+import io.registry.distro.model.Checksum;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -82,6 +82,6 @@ public final class Parts {
     }
 
     private static long sum(String name, String value) {
-        return Sum.of(Sum.of(name), Sum.of(value));
+        return Checksum.of(Checksum.of(name), Checksum.of(value));
     }
 }

@@ -56,7 +56,7 @@ public final class InstanceJournal implements Consumer<RegistryEvent> {
             } else {
                 more++;
             }
-        } else if (event instanceof RegistryEvent.LossHeld || event instanceof RegistryEvent.LossLetGo) {
+        } else if (event instanceof RegistryEvent.LossHeld || event instanceof RegistryEvent.LossReleased) {
             // Beside the lines of instances, which a great loss has many of.
             if (losses.size() < LINES_MAX) {
                 losses.add(event);
@@ -101,7 +101,7 @@ public final class InstanceJournal implements Consumer<RegistryEvent> {
                     held.living(),
                     held.addresses(),
                     held.cause());
-        } else if (loss instanceof RegistryEvent.LossLetGo over) {
+        } else if (loss instanceof RegistryEvent.LossReleased over) {
             LOG.info(
                     "loss held no longer: service={} gone={} cause={}",
                     over.service(),

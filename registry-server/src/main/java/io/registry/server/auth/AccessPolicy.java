@@ -21,7 +21,7 @@ public final class AccessPolicy {
     private final PersistentStore store;
     private final Authenticator authenticator;
     private final AccessConfig config;
-    private final RefusalReport report;
+    private final DenialReport report;
     private final LongAdder refused = new LongAdder();
 
     /** The rights that were gathered from the accounts as they are; others replace them as a whole. */
@@ -44,7 +44,7 @@ public final class AccessPolicy {
     }
 
     /** Makes the policy. */
-    public AccessPolicy(PersistentStore store, Authenticator authenticator, AccessConfig config, RefusalReport report) {
+    public AccessPolicy(PersistentStore store, Authenticator authenticator, AccessConfig config, DenialReport report) {
         this.store = store;
         this.authenticator = authenticator;
         this.config = config;

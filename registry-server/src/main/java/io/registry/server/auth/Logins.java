@@ -2,7 +2,7 @@ package io.registry.server.auth;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.event.StrangersText;
+import io.registry.server.core.event.LogSanitizer;
 import io.registry.server.core.persistent.Account;
 import io.registry.server.core.persistent.PersistentStore;
 import java.time.Duration;
@@ -59,25 +59,25 @@ public final class Logins implements Authenticator {
     private final String salt;
 
     /** Who guesses from one place meets this bound first, so that it is not the user who is locked out by it. */
-    private final Attempts byBoth;
+    private final LoginRateLimiter byBoth;
 
-    private final Attempts byAddress;
-    private final Attempts byName;
+    private final LoginRateLimiter byAddress;
+    private final LoginRateLimiter byName;
 
     /** Of users where they have logged in before, in the place of the others. */
-    private final Attempts byKnown;
+    private final LoginRateLimiter byKnown;
 
     /** The hash that a password was found to have, by what only that name and password give. */
-    private final RecentlyProved<String, String> proved = new RecentlyProved<>(REMEMBERED_MAX);
+    private final VerifiedCache<String, String> proved = new VerifiedCache<>(REMEMBERED_MAX);
 
     /** The hash that a password was found not to have, by the same. */
-    private final RecentlyProved<String, String> refuted = new RecentlyProved<>(REMEMBERED_MAX);
+    private final VerifiedCache<String, String> refuted = new VerifiedCache<>(REMEMBERED_MAX);
 
     /** From where users have logged in: a place and a name, and anything. */
-    private final RecentlyProved<String, Boolean> known = new RecentlyProved<>(REMEMBERED_MAX);
+    private final VerifiedCache<String, Boolean> known = new VerifiedCache<>(REMEMBERED_MAX);
 
     /** Who was refused already, by place and name, and anything. */
-    private final RecentlyProved<String, Boolean> complained = new RecentlyProved<>(REMEMBERED_MAX);
+    private final VerifiedCache<String, Boolean> complained = new VerifiedCache<>(REMEMBERED_MAX);
 
     /** Comparisons that are under way, by the same. */
     private final ConcurrentMap<String, CompletableFuture<@Nullable Void>> underWay = new ConcurrentHashMap<>();
@@ -90,10 +90,10 @@ public final class Logins implements Authenticator {
         this.passwords = passwords;
         this.tokens = tokens;
         this.salt = HexFormat.of().formatHex(secrets.bytes(SALT_BYTES));
-        this.byBoth = new Attempts(10_000, 10, Duration.ofSeconds(6), nanos);
-        this.byAddress = new Attempts(10_000, 50, Duration.ofSeconds(1), nanos);
-        this.byName = new Attempts(10_000, 100, Duration.ofSeconds(1), nanos);
-        this.byKnown = new Attempts(10_000, 10, Duration.ofSeconds(6), nanos);
+        this.byBoth = new LoginRateLimiter(10_000, 10, Duration.ofSeconds(6), nanos);
+        this.byAddress = new LoginRateLimiter(10_000, 50, Duration.ofSeconds(1), nanos);
+        this.byName = new LoginRateLimiter(10_000, 100, Duration.ofSeconds(1), nanos);
+        this.byKnown = new LoginRateLimiter(10_000, 10, Duration.ofSeconds(6), nanos);
     }
 
     @Override
@@ -128,12 +128,12 @@ public final class Logins implements Authenticator {
 
     /** An application that was given a wrong password tries for ever, from each of its processes: one line for each is enough. */
     private void complain(String user, String address) {
-        String both = Places.of(address) + " " + brief(user);
+        String both = CallerNetworks.of(address) + " " + brief(user);
         if (complained.get(both) == null) {
             complained.put(both, true);
             LOG.warn(
                     "login refused, unknown user or wrong password: user={} address={}",
-                    StrangersText.shown(user),
+                    LogSanitizer.shown(user),
                     address);
         }
     }
@@ -205,7 +205,7 @@ public final class Logins implements Authenticator {
         Account account = present(user);
         String hash = hash(account);
         String name = brief(user);
-        String place = Places.of(address);
+        String place = CallerNetworks.of(address);
         String both = place + " " + name;
         List<Runnable> taken = new ArrayList<>();
         boolean wrong = false;
@@ -234,7 +234,7 @@ public final class Logins implements Authenticator {
     }
 
     /** Takes an attempt; returns what gives it back. */
-    private static Runnable take(Attempts attempts, String who) {
+    private static Runnable take(LoginRateLimiter attempts, String who) {
         long wait = attempts.take(who);
         if (wait > 0) {
             throw new RegistryException(

@@ -48,7 +48,7 @@ public final class Tokens {
     private final Duration life;
     private final LongSupplier wallMillis;
     private final long startedAtMillis;
-    private final RecentlyProved<String, Proved> proved = new RecentlyProved<>(REMEMBERED_MAX);
+    private final VerifiedCache<String, Proved> proved = new VerifiedCache<>(REMEMBERED_MAX);
 
     private record Proved(Account account, SigningKey key, long endMillis, Identity identity) {}
 

@@ -64,7 +64,7 @@ record AccessSettings(
                 throw settings.refusal(ADMIN_PASSWORD, "***", "at most 72 bytes");
             }
         }
-        boolean reset = settings.truth("registry.access.reset-admin", false);
+        boolean reset = settings.bool("registry.access.reset-admin", false);
         List<SigningKey> keys = new ArrayList<>();
         for (String text : settings.list(KEYS, List.of())) {
             keys.add(key(settings, text));
@@ -106,11 +106,11 @@ record AccessSettings(
         String clients = settings.choice(CLIENTS, UNSET, LOGINS);
         String metrics = settings.choice("registry.access.metrics", UNSET, List.of("open", "required"));
         if (!mode.equals(UNSET) && !clients.equals(UNSET)) {
-            throw new RefusedStart(CLIENTS + ": " + clients + ", and " + MODE + ": " + mode
+            throw new StartupException(CLIENTS + ": " + clients + ", and " + MODE + ": " + mode
                     + " (expected: one of them; the mode says it of operators, too)");
         }
         if (mode.equals(UNSET) && clients.equals(UNSET) && !address.isLoopbackAddress()) {
-            throw new RefusedStart(MODE + ": not set, and server.address=" + address.getHostAddress()
+            throw new StartupException(MODE + ": not set, and server.address=" + address.getHostAddress()
                     + " can be reached from other machines (expected: both of these; required instead of open where"
                     + " everybody has to log in)\n"
                     + "    --server.address=" + address.getHostAddress() + "\n"

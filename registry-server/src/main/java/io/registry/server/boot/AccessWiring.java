@@ -4,12 +4,12 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.AccountOperator;
+import io.registry.server.auth.AdminBootstrap;
 import io.registry.server.auth.Authenticator;
 import io.registry.server.auth.BcryptPasswords;
-import io.registry.server.auth.FirstStart;
+import io.registry.server.auth.DenialReport;
 import io.registry.server.auth.Logins;
 import io.registry.server.auth.Passwords;
-import io.registry.server.auth.RefusalReport;
 import io.registry.server.auth.Secrets;
 import io.registry.server.auth.Tokens;
 import io.registry.server.cluster.HostPort;
@@ -17,10 +17,10 @@ import io.registry.server.core.command.Readiness;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.http.AccessGuard;
-import io.registry.server.http.Admission;
-import io.registry.server.http.CallWitness;
+import io.registry.server.http.AuthFilter;
+import io.registry.server.http.CallListener;
+import io.registry.server.http.CrossSiteCheck;
 import io.registry.server.http.Routes;
-import io.registry.server.http.WebPages;
 import io.registry.server.http.admin.AccessReportRoutes;
 import io.registry.server.http.admin.AccountRoutes;
 import io.registry.server.http.admin.LoginRoutes;
@@ -54,8 +54,8 @@ public class AccessWiring {
     }
 
     @Bean
-    RefusalReport refusalReport(SystemClock clock) {
-        return new RefusalReport(clock::wallMillis);
+    DenialReport refusalReport(SystemClock clock) {
+        return new DenialReport(clock::wallMillis);
     }
 
     @Bean
@@ -63,7 +63,7 @@ public class AccessWiring {
             PersistentStore store,
             Logins logins,
             Readiness readiness,
-            RefusalReport report,
+            DenialReport report,
             RegistryProperties properties) {
         Authenticator known = credentials -> {
             Authenticator.Identity identity = logins.identify(credentials);
@@ -77,10 +77,10 @@ public class AccessWiring {
     }
 
     @Bean
-    Admission admission(AccessPolicy policy, CallWitness witness, RegistryProperties properties) {
+    AuthFilter admission(AccessPolicy policy, CallListener witness, RegistryProperties properties) {
         List<String> hosts = new ArrayList<>(properties.access().hosts());
         hosts.add(HostPort.of(properties.cluster().advertise()).host());
-        return new Admission(new AccessGuard(policy), witness, new WebPages(hosts));
+        return new AuthFilter(new AccessGuard(policy), witness, new CrossSiteCheck(hosts));
     }
 
     /** The calls by which people log in, and by which the administrator says what they may. */
@@ -103,7 +103,7 @@ public class AccessWiring {
             Passwords passwords,
             AccessPolicy policy,
             Secrets secrets,
-            RefusalReport report,
+            DenialReport report,
             SystemClock clock) {
         AccountOperator accounts = new AccountOperator(log, store, passwords);
         return new AccessRoutes(
@@ -114,14 +114,14 @@ public class AccessWiring {
 
     /** The password goes to whoever looks at the output, and to no log, which is kept and collected. */
     @Bean
-    FirstStart firstStart(
+    AdminBootstrap firstStart(
             PersistentStore store,
             PersistentLog log,
             Passwords passwords,
             Secrets secrets,
             RegistryProperties properties,
             SystemClock clock) {
-        return new FirstStart(
+        return new AdminBootstrap(
                 store,
                 log,
                 passwords,

@@ -10,7 +10,7 @@ final class BalanceSettings {
 
     static BalanceConfig read(Settings settings) {
         return new BalanceConfig(
-                settings.truth("registry.rebalance.enabled", true),
+                settings.bool("registry.rebalance.enabled", true),
                 settings.time("registry.rebalance.settle", Duration.ofSeconds(15), Duration.ZERO, Duration.ofHours(1)),
                 // Half of the hundredth that may be asked within any second: two members may ask in the same one.
                 settings.whole("registry.rebalance.permille-per-second", 5, 1, 1_000),

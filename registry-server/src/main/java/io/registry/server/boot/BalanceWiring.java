@@ -3,7 +3,7 @@ package io.registry.server.boot;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.registry.distro.port.DistroClock;
-import io.registry.server.cluster.Loads;
+import io.registry.server.cluster.MemberLoads;
 import io.registry.server.cluster.Membership;
 import io.registry.server.cluster.PeerCalls;
 import io.registry.server.cluster.Rebalancer;
@@ -23,11 +23,11 @@ import org.springframework.context.annotation.Configuration;
 public class BalanceWiring {
 
     @Bean
-    Loads loads(Membership membership, PeerCalls peers, ClientManager clients, Readiness readiness) {
+    MemberLoads loads(Membership membership, PeerCalls peers, ClientManager clients, Readiness readiness) {
         OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
         DoubleSupplier cpu =
                 system instanceof com.sun.management.OperatingSystemMXBean counted ? counted::getCpuLoad : () -> -1;
-        return new Loads(membership, peers, clients, readiness::isReady, system::getSystemLoadAverage, cpu);
+        return new MemberLoads(membership, peers, clients, readiness::isReady, system::getSystemLoadAverage, cpu);
     }
 
     @Bean
@@ -35,7 +35,7 @@ public class BalanceWiring {
             RegistryLoop loop,
             DistroClock clock,
             Membership membership,
-            Loads loads,
+            MemberLoads loads,
             ClientManager clients,
             SdkServer server,
             RegistryProperties properties) {

@@ -121,7 +121,7 @@ record ClusterSettings(String name, @Nullable MemberLookup lookup, String advert
         } catch (InvalidPathException e) {
             throw settings.refusal(FILE, file, "a file");
         } catch (IllegalArgumentException e) {
-            throw new RefusedStart(FILE + ": " + e.getMessage());
+            throw new StartupException(FILE + ": " + e.getMessage());
         }
     }
 

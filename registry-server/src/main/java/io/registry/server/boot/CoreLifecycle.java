@@ -1,6 +1,6 @@
 package io.registry.server.boot;
 
-import io.registry.server.audit.FlightRecorder;
+import io.registry.server.audit.AuditLog;
 import io.registry.server.cluster.Replication;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.push.HttpSubscriptions;
@@ -40,7 +40,7 @@ final class CoreLifecycle implements SmartLifecycle {
     private final EmptyServiceSweep sweep;
     private final OverrideWatch overrides;
     private final PersistentLog log;
-    private final FlightRecorder recorder;
+    private final AuditLog recorder;
     private final ProblemWatch problems;
     private final NodeIdentity node;
     private final NodeThreads threads;
@@ -55,7 +55,7 @@ final class CoreLifecycle implements SmartLifecycle {
             EmptyServiceSweep sweep,
             OverrideWatch overrides,
             PersistentLog log,
-            FlightRecorder recorder,
+            AuditLog recorder,
             ProblemWatch problems,
             NodeIdentity node,
             NodeThreads threads) {
@@ -96,7 +96,7 @@ final class CoreLifecycle implements SmartLifecycle {
         try {
             loaded.join();
         } catch (CompletionException e) {
-            throw RefusedStart.because(e.getCause() == null ? e : e.getCause());
+            throw StartupException.because(e.getCause() == null ? e : e.getCause());
         }
         replication.awaitReady();
     }

@@ -8,11 +8,11 @@ import io.registry.distro.port.DistroClock;
 import io.registry.distro.port.DistroTransport;
 import io.registry.distro.port.Jitter;
 import io.registry.distro.port.ProcessClock;
-import io.registry.server.audit.FlightRecorder;
+import io.registry.server.audit.AuditLog;
 import io.registry.server.audit.InstanceJournal;
 import io.registry.server.auth.AccessPolicy;
-import io.registry.server.auth.FirstStart;
-import io.registry.server.auth.RefusalReport;
+import io.registry.server.auth.AdminBootstrap;
+import io.registry.server.auth.DenialReport;
 import io.registry.server.cluster.ClusterChanges;
 import io.registry.server.cluster.DistroSampler;
 import io.registry.server.cluster.MemberLookup;
@@ -22,9 +22,9 @@ import io.registry.server.cluster.Rebalancer;
 import io.registry.server.cluster.Replication;
 import io.registry.server.core.Core;
 import io.registry.server.core.Foundation;
-import io.registry.server.core.client.BeatMonitor;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.ClientManager;
+import io.registry.server.core.client.HeartbeatMonitor;
 import io.registry.server.core.command.Operators;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.core.command.SubscriberWait;
@@ -40,7 +40,7 @@ import io.registry.server.core.persistent.Switches;
 import io.registry.server.core.push.HttpSubscriptions;
 import io.registry.server.core.push.PushService;
 import io.registry.server.core.service.EmptyServiceSweep;
-import io.registry.server.core.service.LossGuard;
+import io.registry.server.core.service.MassLossProtection;
 import io.registry.server.core.service.OverrideWatch;
 import io.registry.server.core.service.ReferenceTime;
 import io.registry.server.core.service.ServiceCatalog;
@@ -51,7 +51,7 @@ import io.registry.server.grpc.GrpcCounters;
 import io.registry.server.grpc.SdkServer;
 import io.registry.server.health.HealthChecks;
 import io.registry.server.http.config.ConfigPolls;
-import io.registry.server.metrics.PushFigures;
+import io.registry.server.metrics.PushMetrics;
 import io.registry.server.metrics.RegistryMetrics;
 import io.registry.server.raft.RaftConfig;
 import io.registry.server.raft.RaftLog;
@@ -102,7 +102,7 @@ public class CoreWiring {
         try {
             return NodeIdentity.take(properties.dataDir(), properties.dataDirMoved());
         } catch (IOException e) {
-            throw RefusedStart.because(e);
+            throw StartupException.because(e);
         }
     }
 
@@ -146,7 +146,7 @@ public class CoreWiring {
             Replication replication,
             Rebalancer rebalancer,
             SdkServer clients,
-            FirstStart first,
+            AdminBootstrap first,
             NodeThreads threads,
             RegistryProperties properties) {
         return new ServingLifecycle(
@@ -163,7 +163,7 @@ public class CoreWiring {
     }
 
     @Bean
-    LossGuard lossGuard(Foundation foundation) {
+    MassLossProtection lossGuard(Foundation foundation) {
         return foundation.guard();
     }
 
@@ -269,8 +269,8 @@ public class CoreWiring {
     }
 
     @Bean
-    PushFigures pushFigures(MeterRegistry meters) {
-        return new PushFigures(meters);
+    PushMetrics pushFigures(MeterRegistry meters) {
+        return new PushMetrics(meters);
     }
 
     @Bean
@@ -282,7 +282,7 @@ public class CoreWiring {
             PeerCalls peers,
             PersistentLog log,
             SystemClock clock,
-            PushFigures figures,
+            PushMetrics figures,
             RegistryProperties properties) {
         Core.Surroundings around = new Core.Surroundings(membership, peers, log, clock::nanos, figures);
         return Core.over(
@@ -320,7 +320,7 @@ public class CoreWiring {
     }
 
     @Bean
-    BeatMonitor beatMonitor(Foundation foundation) {
+    HeartbeatMonitor beatMonitor(Foundation foundation) {
         return foundation.beats();
     }
 
@@ -412,21 +412,21 @@ public class CoreWiring {
             RegistryLoop loop,
             ServiceManager services,
             ClientManager clients,
-            BeatMonitor beats,
+            HeartbeatMonitor beats,
             PushService pushes,
-            PushFigures figures,
+            PushMetrics figures,
             HttpSubscriptions http,
             UdpEndpoint udp,
             GrpcCounters grpc,
-            LossGuard guard,
+            MassLossProtection guard,
             AccessPolicy access,
-            RefusalReport refusals,
+            DenialReport refusals,
             PersistentStore store,
             RegistryProperties properties) {
         RegistryMetrics metrics = new RegistryMetrics(meters);
         metrics.gauge("registry.persistent.bytes", store, PersistentStore::bytes);
         metrics.counter("registry.access.refused", access, AccessPolicy::refused);
-        metrics.counter("registry.access.reported", refusals, RefusalReport::count);
+        metrics.counter("registry.access.reported", refusals, DenialReport::count);
         metrics.bind(loop, services, clients, beats, pushes, figures, http, udp);
         metrics.bind(guard);
         metrics.counter(
@@ -454,7 +454,7 @@ public class CoreWiring {
             EmptyServiceSweep sweep,
             PersistentLog log,
             HealthChecks checks,
-            FlightRecorder recorder,
+            AuditLog recorder,
             HealthWatch health,
             ProblemWatch problems,
             ConfigPolls polls,

@@ -3,11 +3,11 @@ package io.registry.server.boot;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.registry.server.audit.FlightRecorder;
-import io.registry.server.diagnostics.RefusedCalls;
-import io.registry.server.http.CallWitness;
-import io.registry.server.http.admin.FlightRoutes;
-import io.registry.server.http.admin.OperatorCalls;
+import io.registry.server.audit.AuditLog;
+import io.registry.server.diagnostics.DeniedCalls;
+import io.registry.server.http.CallListener;
+import io.registry.server.http.admin.AuditFilter;
+import io.registry.server.http.admin.AuditRoutes;
 import java.util.concurrent.atomic.LongAdder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -17,33 +17,33 @@ import org.springframework.context.annotation.Configuration;
 public class FlightWiring {
 
     @Bean(destroyMethod = "")
-    FlightRecorder flightRecorder(RegistryProperties properties, SystemClock clock, NodeThreads threads) {
-        return new FlightRecorder(properties.flight(), clock::wallMillis, threads.recorder());
+    AuditLog flightRecorder(RegistryProperties properties, SystemClock clock, NodeThreads threads) {
+        return new AuditLog(properties.flight(), clock::wallMillis, threads.recorder());
     }
 
     @Bean
-    CallWitness callWitness(FlightRecorder recorder, RefusedCalls refused) {
-        return new OperatorCalls(recorder.andThen(refused));
+    CallListener callWitness(AuditLog recorder, DeniedCalls refused) {
+        return new AuditFilter(recorder.andThen(refused));
     }
 
     @Bean
-    FlightRoutes flightRoutes(FlightRecorder recorder) {
-        return new FlightRoutes(recorder);
+    AuditRoutes flightRoutes(AuditLog recorder) {
+        return new AuditRoutes(recorder);
     }
 
     @Bean
-    MeterBinder flightMeters(FlightRecorder recorder) {
+    MeterBinder flightMeters(AuditLog recorder) {
         return meters -> {
-            FunctionCounter.builder("registry.flight.recorder.entries", recorder, FlightRecorder::recorded)
+            FunctionCounter.builder("registry.flight.recorder.entries", recorder, AuditLog::recorded)
                     .register(meters);
             recorder.dropped()
                     .forEach((reason, count) -> FunctionCounter.builder(
                                     "registry.flight.recorder.dropped", count, LongAdder::sum)
                             .tag("reason", reason)
                             .register(meters));
-            Gauge.builder("registry.flight.recorder.waiting", recorder, FlightRecorder::waiting)
+            Gauge.builder("registry.flight.recorder.waiting", recorder, AuditLog::waiting)
                     .register(meters);
-            Gauge.builder("registry.flight.recorder.bytes", recorder, FlightRecorder::bytes)
+            Gauge.builder("registry.flight.recorder.bytes", recorder, AuditLog::bytes)
                     .register(meters);
         };
     }

@@ -3,7 +3,7 @@ package io.registry.server.boot;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.registry.proto.codec.Pushes;
-import io.registry.server.audit.FlightRecorder;
+import io.registry.server.audit.AuditLog;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.core.Core;
 import io.registry.server.core.command.Operators;
@@ -12,14 +12,14 @@ import io.registry.server.core.command.SubscriberWait;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.service.ServiceCatalog;
-import io.registry.server.diagnostics.RefusedCalls;
+import io.registry.server.diagnostics.DeniedCalls;
+import io.registry.server.grpc.Authorizer;
 import io.registry.server.grpc.ConfigAcceptor;
-import io.registry.server.grpc.Door;
 import io.registry.server.grpc.GrpcConfig;
 import io.registry.server.grpc.GrpcCounters;
 import io.registry.server.grpc.NamingCalls;
 import io.registry.server.grpc.SdkServer;
-import io.registry.server.http.admin.Self;
+import io.registry.server.http.admin.NodeInfo;
 import io.registry.server.storage.NodeIdentity;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -72,10 +72,10 @@ public class GrpcWiring {
             ConfigOperator configuration,
             Core core,
             AccessPolicy access,
-            FlightRecorder recorder,
-            RefusedCalls refused,
+            AuditLog recorder,
+            DeniedCalls refused,
             GrpcCounters counters,
-            Self self,
+            NodeInfo self,
             NodeIdentity node,
             RegistryLoop loop,
             SystemClock clock,
@@ -86,7 +86,7 @@ public class GrpcWiring {
                 subscribers,
                 catalog,
                 properties.limits().node().batch());
-        Door door = new Door(access, recorder.andThen(refused));
+        Authorizer door = new Authorizer(access, recorder.andThen(refused));
         return SdkServer.over(
                 config,
                 tls.grpc(),

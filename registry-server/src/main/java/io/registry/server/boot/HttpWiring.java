@@ -1,18 +1,18 @@
 package io.registry.server.boot;
 
-import io.registry.server.audit.FlightRecorder;
+import io.registry.server.audit.AuditLog;
 import io.registry.server.auth.AccessConfig;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.cluster.ClusterChanges;
 import io.registry.server.cluster.DistroSampler;
-import io.registry.server.cluster.Loads;
+import io.registry.server.cluster.MemberLoads;
 import io.registry.server.cluster.Membership;
 import io.registry.server.cluster.Rebalancer;
 import io.registry.server.cluster.ServiceDigests;
 import io.registry.server.cluster.ServiceRepair;
 import io.registry.server.core.client.ClientManager;
 import io.registry.server.core.command.ClientCatalog;
-import io.registry.server.core.command.HoldOperator;
+import io.registry.server.core.command.MassLossOperator;
 import io.registry.server.core.command.NamespaceOperator;
 import io.registry.server.core.command.Operators;
 import io.registry.server.core.command.Readiness;
@@ -26,32 +26,32 @@ import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.Switches;
 import io.registry.server.core.push.HttpSubscriptions;
 import io.registry.server.core.push.PushService;
-import io.registry.server.core.service.LossGuard;
+import io.registry.server.core.service.MassLossProtection;
 import io.registry.server.core.service.ReferenceTime;
 import io.registry.server.core.service.ServiceCatalog;
 import io.registry.server.core.service.ServiceManager;
-import io.registry.server.http.Admission;
+import io.registry.server.http.AuthFilter;
 import io.registry.server.http.BodyBudget;
 import io.registry.server.http.Gate;
 import io.registry.server.http.NamingServlet;
 import io.registry.server.http.PageBody;
 import io.registry.server.http.Routes;
+import io.registry.server.http.admin.AuditRoutes;
 import io.registry.server.http.admin.BackupRoutes;
 import io.registry.server.http.admin.ClientRoutes;
 import io.registry.server.http.admin.DistroRoutes;
-import io.registry.server.http.admin.FlightRoutes;
 import io.registry.server.http.admin.LoaderRoutes;
 import io.registry.server.http.admin.LogRoutes;
 import io.registry.server.http.admin.MemberRoutes;
 import io.registry.server.http.admin.MembershipRoutes;
 import io.registry.server.http.admin.MetricsRoutes;
 import io.registry.server.http.admin.NamespaceRoutes;
+import io.registry.server.http.admin.NodeInfo;
 import io.registry.server.http.admin.ProbeRoutes;
 import io.registry.server.http.admin.ProblemRoutes;
 import io.registry.server.http.admin.PrometheusRoutes;
-import io.registry.server.http.admin.Self;
+import io.registry.server.http.admin.ReadinessFilter;
 import io.registry.server.http.admin.ServerStateRoutes;
-import io.registry.server.http.admin.StatusGate;
 import io.registry.server.http.admin.SwitchRoutes;
 import io.registry.server.http.admin.VerifyRoutes;
 import io.registry.server.http.config.ConfigPolls;
@@ -59,22 +59,22 @@ import io.registry.server.http.config.ConfigRoutes;
 import io.registry.server.http.naming.AdminInstanceRoutes;
 import io.registry.server.http.naming.AdminServiceRoutes;
 import io.registry.server.http.naming.BeatRoutes;
-import io.registry.server.http.naming.Beating;
 import io.registry.server.http.naming.CatalogRoutes;
 import io.registry.server.http.naming.ClientInstanceRoutes;
 import io.registry.server.http.naming.ClusterRoutes;
 import io.registry.server.http.naming.FormInstances;
 import io.registry.server.http.naming.FormServices;
-import io.registry.server.http.naming.HoldRoutes;
-import io.registry.server.http.naming.Listing;
+import io.registry.server.http.naming.HeartbeatApi;
+import io.registry.server.http.naming.InstanceListApi;
+import io.registry.server.http.naming.MassLossRoutes;
 import io.registry.server.http.naming.OverrideRoutes;
 import io.registry.server.http.naming.SubscriberList;
 import io.registry.server.http.naming.V1InstanceRoutes;
 import io.registry.server.http.naming.V1ServiceRoutes;
-import io.registry.server.metrics.PushFigures;
+import io.registry.server.metrics.PushMetrics;
 import io.registry.server.raft.RaftLog;
+import io.registry.server.storage.BackupSource;
 import io.registry.server.storage.NodeIdentity;
-import io.registry.server.storage.Origin;
 import io.registry.server.storage.Restore;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -94,8 +94,9 @@ public class HttpWiring {
     private static final long BODIES_BYTES_MAX = 64L * 1024 * 1024;
 
     @Bean
-    Listing listing(ServiceManager services, HttpSubscriptions subscriptions, Switches switches, ReferenceTime time) {
-        return new Listing(services, subscriptions, switches, time);
+    InstanceListApi listing(
+            ServiceManager services, HttpSubscriptions subscriptions, Switches switches, ReferenceTime time) {
+        return new InstanceListApi(services, subscriptions, switches, time);
     }
 
     @Bean
@@ -109,12 +110,12 @@ public class HttpWiring {
     }
 
     @Bean
-    Self self(RegistryProperties properties) throws UnknownHostException {
+    NodeInfo self(RegistryProperties properties) throws UnknownHostException {
         InetAddress address = properties.address();
         // Bound to every address, the node still needs one by which it is known.
         String ip =
                 address.isAnyLocalAddress() ? InetAddress.getLocalHost().getHostAddress() : address.getHostAddress();
-        return new Self(ip, properties.port(), properties.raft().port(), System.currentTimeMillis());
+        return new NodeInfo(ip, properties.port(), properties.raft().port(), System.currentTimeMillis());
     }
 
     @Bean
@@ -130,13 +131,13 @@ public class HttpWiring {
             Operators operators,
             ServiceManager services,
             ServiceCatalog catalog,
-            Listing listing,
+            InstanceListApi listing,
             SubscriberList subscribers,
             Switches switches,
-            HoldRoutes holds) {
+            MassLossRoutes holds) {
 
         void addTo(Routes routes) {
-            Beating beating = new Beating(operators.instances());
+            HeartbeatApi beating = new HeartbeatApi(operators.instances());
             FormInstances instances = new FormInstances(operators.instances(), switches);
             FormServices forms = new FormServices(operators.services());
 
@@ -168,7 +169,7 @@ public class HttpWiring {
     }
 
     @Bean
-    ConfigRoutes configRoutes(ConfigOperator configuration, ConfigPolls polls, FlightRecorder recorder) {
+    ConfigRoutes configRoutes(ConfigOperator configuration, ConfigPolls polls, AuditLog recorder) {
         return new ConfigRoutes(configuration, polls, recorder);
     }
 
@@ -185,25 +186,25 @@ public class HttpWiring {
             ClientManager clients,
             ClientCatalog catalog,
             PushService pushes,
-            PushFigures figures,
+            PushMetrics figures,
             SubscriberSearch subscribers,
             ReferenceTime time,
             Switches switches,
             PersistentLog log,
             PersistentStore store,
             RegistryProperties properties,
-            Self self,
+            NodeInfo self,
             LoggingSystem logging,
             BackupRoutes backups,
             Membership membership,
             MembershipRoutes members,
             DistroSampler sampler,
             DistroRoutes distro,
-            Loads loads,
+            MemberLoads loads,
             Rebalancer rebalancer,
             VerifyRoutes verify,
             AccessWiring.AccessRoutes access,
-            FlightRoutes flight,
+            AuditRoutes flight,
             ProblemRoutes problems,
             ConfigRoutes configuration) {
 
@@ -249,7 +250,7 @@ public class HttpWiring {
                 store,
                 new Restore(log, store, readers::all),
                 readiness,
-                () -> new Origin(clock.wallMillis(), cluster, id),
+                () -> new BackupSource(clock.wallMillis(), cluster, id),
                 clock::nanos,
                 new BackupRoutes.Place(
                         properties.dataDir(),
@@ -264,13 +265,13 @@ public class HttpWiring {
 
     @Bean
     DistroRoutes distroRoutes(
-            DistroSampler sampler, ServiceDigests digests, Operators operators, Membership membership, Self self) {
+            DistroSampler sampler, ServiceDigests digests, Operators operators, Membership membership, NodeInfo self) {
         return new DistroRoutes(sampler, digests, operators.router(), membership, self);
     }
 
     @Bean
-    HoldRoutes holdRoutes(RegistryLoop loop, LossGuard guard) {
-        return new HoldRoutes(new HoldOperator(loop, guard));
+    MassLossRoutes holdRoutes(RegistryLoop loop, MassLossProtection guard) {
+        return new MassLossRoutes(new MassLossOperator(loop, guard));
     }
 
     @Bean
@@ -280,12 +281,12 @@ public class HttpWiring {
 
     @Bean
     Gate gate(Readiness readiness, Switches switches) {
-        return new StatusGate(readiness, switches);
+        return new ReadinessFilter(readiness, switches);
     }
 
     @Bean
     ServletRegistrationBean<NamingServlet> namingServlet(
-            Routes routes, Gate gate, Admission admission, NodeIdentity node, RegistryProperties properties) {
+            Routes routes, Gate gate, AuthFilter admission, NodeIdentity node, RegistryProperties properties) {
         BodyBudget bodies = new BodyBudget(properties.limits().httpBodyBytes(), BODIES_BYTES_MAX);
         ServletRegistrationBean<NamingServlet> servlet = new ServletRegistrationBean<>(
                 new NamingServlet(routes, gate, admission, bodies, node.id() + "-" + node.incarnation()),

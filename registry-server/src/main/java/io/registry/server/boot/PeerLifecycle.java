@@ -52,7 +52,7 @@ final class PeerLifecycle implements SmartLifecycle {
             try {
                 channel.start(receiver, answers);
             } catch (IOException e) {
-                throw new RefusedStart(
+                throw new StartupException(
                         "registry.grpc.cluster-port: cannot be opened: " + e.getMessage() + " (expected: a free port)");
             }
         }

@@ -8,23 +8,23 @@ import io.registry.distro.model.NodeId;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.cluster.ClusterMember;
 import io.registry.server.cluster.DistroSampler;
-import io.registry.server.cluster.Loads;
+import io.registry.server.cluster.MemberLoads;
 import io.registry.server.cluster.Membership;
 import io.registry.server.cluster.PeerCalls;
 import io.registry.server.cluster.Rebalancer;
 import io.registry.server.cluster.ServiceDigests;
 import io.registry.server.cluster.ServiceRepair;
-import io.registry.server.cluster.peer.GrpcLines;
-import io.registry.server.cluster.peer.Lines;
+import io.registry.server.cluster.peer.GrpcLinks;
+import io.registry.server.cluster.peer.LinkTransport;
 import io.registry.server.cluster.peer.PeerChannel;
 import io.registry.server.cluster.peer.PeerConfig;
 import io.registry.server.cluster.peer.PeerCounters;
 import io.registry.server.cluster.peer.http.DatumServlet;
-import io.registry.server.cluster.peer.http.HttpLines;
+import io.registry.server.cluster.peer.http.HttpLinks;
 import io.registry.server.core.Core;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.ClientManager;
-import io.registry.server.core.command.PeerDesk;
+import io.registry.server.core.command.PeerRequestHandler;
 import io.registry.server.core.command.SubscriberSearch;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.push.HttpSubscriptions;
@@ -32,8 +32,8 @@ import io.registry.server.core.push.PushService;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.diagnostics.ProblemWatch;
 import io.registry.server.http.UnreadBodies;
-import io.registry.server.metrics.DistroFigures;
-import io.registry.server.metrics.PeerFigures;
+import io.registry.server.metrics.DistroMetrics;
+import io.registry.server.metrics.PeerMetrics;
 import io.registry.server.net.PeerSecret;
 import io.registry.server.storage.NodeIdentity;
 import java.net.InetSocketAddress;
@@ -51,8 +51,8 @@ public class PeerWiring {
     private static final String CONTEXT_PATH = "/nacos";
 
     @Bean
-    PeerFigures peerFigures(MeterRegistry meters) {
-        return new PeerFigures(meters);
+    PeerMetrics peerFigures(MeterRegistry meters) {
+        return new PeerMetrics(meters);
     }
 
     /** Where members come in over the HTTP port; nobody does where they have another port. */
@@ -95,7 +95,7 @@ public class PeerWiring {
             RegistryLoop loop,
             NodeThreads threads,
             SystemClock clock,
-            PeerFigures figures) {
+            PeerMetrics figures) {
         ClusterSettings cluster = properties.cluster();
         PeerConfig config = new PeerConfig(
                 node.id(),
@@ -105,9 +105,9 @@ public class PeerWiring {
                 PeerConfig.Versions.CURRENT,
                 PeerConfig.Limits.DEFAULTS);
         RandomGenerator random = RandomGenerator.getDefault();
-        Lines lines = isOverHttp(properties)
-                ? new HttpLines(config, servlet, CONTEXT_PATH)
-                : new GrpcLines(config, tls.cluster());
+        LinkTransport lines = isOverHttp(properties)
+                ? new HttpLinks(config, servlet, CONTEXT_PATH)
+                : new GrpcLinks(config, tls.cluster());
         return new PeerChannel(
                 config,
                 lines,
@@ -119,7 +119,7 @@ public class PeerWiring {
                 (peer, counters) -> show(figures, peer, counters));
     }
 
-    private static void show(PeerFigures figures, NodeId peer, PeerCounters counters) {
+    private static void show(PeerMetrics figures, NodeId peer, PeerCounters counters) {
         String id = peer.value();
         figures.up(id, counters::isUp);
         figures.counters("messages", id, "direction", counters.messages());
@@ -135,8 +135,8 @@ public class PeerWiring {
     }
 
     @Bean
-    DistroFigures distroFigures(MeterRegistry meters, DistroSampler sampler, Membership membership) {
-        DistroFigures figures = new DistroFigures(meters, sampler::latest);
+    DistroMetrics distroFigures(MeterRegistry meters, DistroSampler sampler, Membership membership) {
+        DistroMetrics figures = new DistroMetrics(meters, sampler::latest);
         figures.bind();
         figures.members(others(membership, membership.members()));
         membership.listen(members -> figures.members(others(membership, members)));
@@ -188,18 +188,18 @@ public class PeerWiring {
             RegistryProperties properties,
             Core core,
             ServiceDigests digests,
-            Loads loads,
+            MemberLoads loads,
             Rebalancer rebalancer,
             ServiceRepair repair,
             SubscriberSearch search,
             ProblemWatch problems,
-            PeerFigures figures) {
+            PeerMetrics figures) {
         boolean inCluster = !properties.cluster().alone();
         if (inCluster) {
             figures.counter("refused", channel.refusals());
             figures.counter("unknown", channel.unknown());
         }
-        PeerDesk desk = new PeerDesk(
+        PeerRequestHandler desk = new PeerRequestHandler(
                 core.operators().router(),
                 digests,
                 core.subscriberWait(),

@@ -3,7 +3,7 @@ package io.registry.server.boot;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.registry.distro.port.DistroClock;
-import io.registry.server.audit.FlightRecorder;
+import io.registry.server.audit.AuditLog;
 import io.registry.server.cli.AboutCommand;
 import io.registry.server.cluster.Membership;
 import io.registry.server.cluster.PeerCalls;
@@ -15,17 +15,17 @@ import io.registry.server.core.Foundation;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.diagnostics.ClusterProblems;
+import io.registry.server.diagnostics.DeniedCalls;
 import io.registry.server.diagnostics.HealthWatch;
-import io.registry.server.diagnostics.LatelyRisen;
 import io.registry.server.diagnostics.LossProblems;
 import io.registry.server.diagnostics.MemberProblems;
 import io.registry.server.diagnostics.NodeProblems;
 import io.registry.server.diagnostics.ProblemSource;
 import io.registry.server.diagnostics.ProblemWatch;
-import io.registry.server.diagnostics.RefusedCalls;
+import io.registry.server.diagnostics.RisingCounter;
 import io.registry.server.diagnostics.SubscriberProblems;
+import io.registry.server.http.admin.NodeInfo;
 import io.registry.server.http.admin.ProblemRoutes;
-import io.registry.server.http.admin.Self;
 import io.registry.server.raft.RaftLog;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,8 +46,8 @@ public class ProblemWiring {
     }
 
     @Bean
-    RefusedCalls refusedCalls(DistroClock clock) {
-        return new RefusedCalls(clock);
+    DeniedCalls refusedCalls(DistroClock clock) {
+        return new DeniedCalls(clock);
     }
 
     @Bean
@@ -56,16 +56,16 @@ public class ProblemWiring {
             NodeThreads threads,
             Membership membership,
             HealthWatch health,
-            RefusedCalls refused,
+            DeniedCalls refused,
             RaftLog log,
             TlsCertificates certificates,
-            FlightRecorder recorder,
-            Self self) {
+            AuditLog recorder,
+            NodeInfo self) {
         String address = self.address();
         Foundation foundation = core.foundation();
         RegistryLoop loop = foundation.loop();
         DistroClock clock = foundation.clock();
-        LatelyRisen mistakes = new LatelyRisen(
+        RisingCounter mistakes = new RisingCounter(
                 () -> loop.failures()
                         + foundation.replicas().failures()
                         + foundation.events().failures(),
@@ -77,7 +77,7 @@ public class ProblemWiring {
                         "The registry made " + count + " mistakes of its own, and went on.",
                         "Report them: its log has each with its cause.",
                         since));
-        LatelyRisen gaps = new LatelyRisen(
+        RisingCounter gaps = new RisingCounter(
                 recorder::droppedCount,
                 clock,
                 (count, since) -> new Problem(
@@ -149,7 +149,7 @@ public class ProblemWiring {
 
     @Bean
     ProblemRoutes problemRoutes(
-            Membership membership, PeerCalls peers, ProblemWatch watch, Self self, DistroClock clock) {
+            Membership membership, PeerCalls peers, ProblemWatch watch, NodeInfo self, DistroClock clock) {
         return new ProblemRoutes(new ClusterProblems(membership, peers, watch, self.address(), clock));
     }
 
@@ -158,7 +158,7 @@ public class ProblemWiring {
         return meters -> {
             for (Kind kind : Kind.values()) {
                 Gauge.builder("registry.problems", watch, each -> each.count(kind))
-                        .tag("kind", kind.word())
+                        .tag("kind", kind.externalName())
                         .register(meters);
             }
             Gauge.builder("registry.instances.unhealthy", health, HealthWatch::size)

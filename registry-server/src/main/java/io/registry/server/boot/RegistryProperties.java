@@ -4,11 +4,11 @@ import io.registry.api.check.Names;
 import io.registry.distro.DistroConfig;
 import io.registry.distro.model.NodeId;
 import io.registry.proto.envelope.Methods;
-import io.registry.server.audit.FlightConfig;
+import io.registry.server.audit.AuditConfig;
 import io.registry.server.cluster.BalanceConfig;
 import io.registry.server.core.command.NodeLimits;
 import io.registry.server.core.push.PushConfig;
-import io.registry.server.core.service.LossGuardConfig;
+import io.registry.server.core.service.MassLossConfig;
 import io.registry.server.health.AllowedNetworks;
 import io.registry.server.health.CheckHeaders;
 import io.registry.server.net.SocketTls;
@@ -62,8 +62,8 @@ record RegistryProperties(
         Push push,
         Distro distro,
         BalanceConfig balance,
-        LossGuardConfig lossGuard,
-        FlightConfig flight,
+        MassLossConfig lossGuard,
+        AuditConfig flight,
         TlsSettings tls,
         HealthCheck healthCheck,
         Duration emptyServiceExpireAfter,
@@ -91,7 +91,7 @@ record RegistryProperties(
         InetAddress address = settings.address("server.address", "127.0.0.1");
         int port = settings.port("server.port", PORT);
         Path dataDir = settings.directory("registry.data-dir", "./data");
-        boolean moved = settings.truth("registry.data-dir-moved", false);
+        boolean moved = settings.bool("registry.data-dir-moved", false);
         Grpc grpc = Grpc.read(settings, port);
         Raft raft = Raft.read(settings, port);
         ClusterSettings cluster = ClusterSettings.read(settings, address, port, dataDir);
@@ -111,14 +111,14 @@ record RegistryProperties(
                 Distro.read(settings),
                 BalanceSettings.read(settings),
                 readLossGuard(settings, limits),
-                FlightSettings.read(settings, dataDir, raft.diskReserve()),
+                AuditSettings.read(settings, dataDir, raft.diskReserve()),
                 TlsSettings.read(settings),
                 HealthCheck.read(settings),
                 settings.time("registry.empty-service.expire-after", MINUTE, SECOND, HOUR.multipliedBy(24)),
                 settings.time("registry.override.incarnation-gap", MINUTE, SECOND, HOUR.multipliedBy(24)),
-                settings.truth("registry.prometheus-sd.enabled", true),
+                settings.bool("registry.prometheus-sd.enabled", true),
                 AccessSettings.read(settings, address),
-                settings.truth("registry.rehearsal", false));
+                settings.bool("registry.rehearsal", false));
         settings.refuseUnknown();
         properties.checkPortsDiffer(settings);
         properties.limits().checkUnfinished(settings);
@@ -381,10 +381,10 @@ record RegistryProperties(
     }
 
     /** Reads which losses are held back; the guard remembers no more instances than the node may have. */
-    private static LossGuardConfig readLossGuard(Settings settings, Limits limits) {
-        LossGuardConfig standard = LossGuardConfig.defaults();
-        return new LossGuardConfig(
-                settings.truth("registry.loss-guard.enabled", standard.enabled()),
+    private static MassLossConfig readLossGuard(Settings settings, Limits limits) {
+        MassLossConfig standard = MassLossConfig.defaults();
+        return new MassLossConfig(
+                settings.bool("registry.loss-guard.enabled", standard.enabled()),
                 settings.whole("registry.loss-guard.percent", standard.percent(), 1, 99),
                 settings.whole("registry.loss-guard.instances", standard.instances(), 2, Limits.MANY),
                 settings.whole("registry.loss-guard.addresses", standard.addresses(), 1, 1_000),

@@ -123,7 +123,7 @@ public class RegistryServer {
         int sdkPort = context.getBean(SdkServer.class).port();
         int status = 0;
         try {
-            new Rehearsal(properties.address(), httpPort, sdkPort).run();
+            new ClassArchiveTraining(properties.address(), httpPort, sdkPort).run();
         } catch (IOException e) {
             LOG.error("rehearsal failed", e);
             status = 1;

@@ -1,6 +1,6 @@
 package io.registry.server.boot;
 
-import io.registry.server.auth.FirstStart;
+import io.registry.server.auth.AdminBootstrap;
 import io.registry.server.cluster.Membership;
 import io.registry.server.cluster.Rebalancer;
 import io.registry.server.cluster.Replication;
@@ -28,7 +28,7 @@ final class ServingLifecycle implements SmartLifecycle {
     private final Replication replication;
     private final Rebalancer rebalancer;
     private final Runnable sendAway;
-    private final FirstStart first;
+    private final AdminBootstrap first;
     private final ScheduledExecutorService timer;
     private final ExecutorService worker;
     private final RegistryProperties properties;
@@ -40,7 +40,7 @@ final class ServingLifecycle implements SmartLifecycle {
             Replication replication,
             Rebalancer rebalancer,
             Runnable sendAway,
-            FirstStart first,
+            AdminBootstrap first,
             ScheduledExecutorService timer,
             ExecutorService worker,
             RegistryProperties properties) {

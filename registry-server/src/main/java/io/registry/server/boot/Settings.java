@@ -196,7 +196,7 @@ final class Settings {
     }
 
     /** Returns true or false. */
-    boolean truth(String name, boolean standard) {
+    boolean bool(String name, boolean standard) {
         return choice(name, String.valueOf(standard), List.of("true", "false")).equals("true");
     }
 
@@ -260,7 +260,7 @@ final class Settings {
     }
 
     /** Returns the refusal of a value that its own rule allows and another one does not. */
-    RefusedStart refusal(String name, Object value, String rule) {
+    StartupException refusal(String name, Object value, String rule) {
         return refusal(name, String.valueOf(value), rule, find(name));
     }
 
@@ -271,7 +271,7 @@ final class Settings {
     void refuseUnknown() {
         byDots.forEach((key, given) -> {
             if (isUnread(key)) {
-                throw new RefusedStart(given.name() + ": " + given.shown() + unknown(nearest(key), given));
+                throw new StartupException(given.name() + ": " + given.shown() + unknown(nearest(key), given));
             }
         });
     }
@@ -364,10 +364,10 @@ final class Settings {
         return variable.strength() < dotted.strength() ? variable : dotted;
     }
 
-    private static RefusedStart refusal(String name, String value, String rule, @Nullable Given given) {
+    private static StartupException refusal(String name, String value, String rule, @Nullable Given given) {
         String origin = given == null ? "" : "; from " + given.origin();
         String shown = given == null ? value : given.shown();
-        return new RefusedStart(name + ": " + shown + " (expected: " + rule + origin + ")");
+        return new StartupException(name + ": " + shown + " (expected: " + rule + origin + ")");
     }
 
     private static boolean inside(int value, int min, int max) {

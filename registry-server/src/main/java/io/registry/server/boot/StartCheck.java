@@ -29,7 +29,7 @@ final class StartCheck implements ApplicationListener<ApplicationEnvironmentPrep
     public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
         for (String arg : args) {
             if (!arg.startsWith("--")) {
-                throw new RefusedStart("argument: " + arg + " (expected: --name=value)");
+                throw new StartupException("argument: " + arg + " (expected: --name=value)");
             }
         }
         ConfigurableEnvironment environment = event.getEnvironment();

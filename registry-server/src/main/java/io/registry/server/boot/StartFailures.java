@@ -16,7 +16,7 @@ final class StartFailures implements SpringBootExceptionReporter {
     @Override
     public boolean reportException(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof RefusedStart) {
+            if (cause instanceof StartupException) {
                 LOG.error("not started: {}", cause.getMessage());
                 return true;
             }

@@ -67,7 +67,7 @@ final class TlsCertificates {
                 use(first);
             }
         } catch (IOException e) {
-            throw new RefusedStart(String.valueOf(e.getMessage()));
+            throw new StartupException(String.valueOf(e.getMessage()));
         }
     }
 

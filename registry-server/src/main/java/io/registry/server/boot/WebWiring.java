@@ -1,9 +1,9 @@
 package io.registry.server.boot;
 
 import io.registry.server.http.ActuatorGuard;
-import io.registry.server.http.Admission;
+import io.registry.server.http.AuthFilter;
 import io.registry.server.http.BrowserHeaders;
-import io.registry.server.http.FrontDoor;
+import io.registry.server.http.RootRedirect;
 import io.registry.server.http.UnreadBodies;
 import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletResponse;
@@ -20,7 +20,8 @@ class WebWiring {
 
     @Bean
     WebServerFactoryCustomizer<ConfigurableTomcatWebServerFactory> unreadBodies() {
-        return factory -> factory.addEngineValves(new BrowserHeaders(), new UnreadBodies(), new FrontDoor("/nacos/"));
+        return factory ->
+                factory.addEngineValves(new BrowserHeaders(), new UnreadBodies(), new RootRedirect("/nacos/"));
     }
 
     @Bean
@@ -38,7 +39,7 @@ class WebWiring {
 
     /** Before everything that the framework answers. */
     @Bean
-    FilterRegistrationBean<ActuatorGuard> actuatorGuard(Admission admission) {
+    FilterRegistrationBean<ActuatorGuard> actuatorGuard(AuthFilter admission) {
         FilterRegistrationBean<ActuatorGuard> registration = new FilterRegistrationBean<>(new ActuatorGuard(admission));
         registration.addServletNames("dispatcherServlet");
         return registration;

@@ -1,9 +1,9 @@
 package io.registry.server.cli;
 
 import io.registry.server.storage.AtomicFile;
+import io.registry.server.storage.BackupCounts;
 import io.registry.server.storage.BackupFile;
 import io.registry.server.storage.PrivateFiles;
-import io.registry.server.storage.Tally;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -71,18 +71,18 @@ public final class BackupCommand {
     private int status(String[] args) {
         List<String> rest = new ArrayList<>(Arrays.asList(args).subList(1, args.length));
         boolean calls = !args[0].equals("verify-backup");
-        String server = calls ? Target.option(rest, Target.SERVER, "127.0.0.1:8848") : "";
-        String user = calls ? Target.option(rest, Target.USER, "nacos") : "";
+        String server = calls ? AdminClient.option(rest, AdminClient.SERVER, "127.0.0.1:8848") : "";
+        String user = calls ? AdminClient.option(rest, AdminClient.USER, "nacos") : "";
         if (rest.size() != 1 || rest.get(0).startsWith("-")) {
             out.println(USAGE);
             return 2;
         }
         try {
             Path file = Path.of(rest.get(0));
-            URI base = Target.at(server, OPS);
+            URI base = AdminClient.at(server, OPS);
             switch (args[0]) {
-                case "backup" -> backup(new Target(base, Target.authorization(user)), file);
-                case "restore" -> restore(new Target(base, Target.authorization(user)), file);
+                case "backup" -> backup(new AdminClient(base, AdminClient.authorization(user)), file);
+                case "restore" -> restore(new AdminClient(base, AdminClient.authorization(user)), file);
                 default -> show(BackupFile.check(file, file.toString()));
             }
             return 0;
@@ -102,16 +102,16 @@ public final class BackupCommand {
         return 1;
     }
 
-    private void backup(Target target, Path file) throws IOException, InterruptedException {
+    private void backup(AdminClient target, Path file) throws IOException, InterruptedException {
         if (Files.exists(file)) {
             throw new CommandFailure(file + ": is there already (expected: the name of a new file)");
         }
         HttpRequest request = target.request("backup").timeout(ANSWER_MAX).build();
-        HttpResponse<InputStream> response = Target.send(request, HttpResponse.BodyHandlers.ofInputStream());
+        HttpResponse<InputStream> response = AdminClient.send(request, HttpResponse.BodyHandlers.ofInputStream());
         Path beside = file.resolveSibling(file.getFileName() + ".tmp");
         try (InputStream in = response.body()) {
             if (response.statusCode() != 200) {
-                throw Target.refused(
+                throw AdminClient.refused(
                         response.statusCode(), new String(in.readNBytes(REFUSAL_BYTES_MAX), StandardCharsets.UTF_8));
             }
             save(in, response.headers().firstValueAsLong("Content-Length").orElse(0), beside);
@@ -142,7 +142,7 @@ public final class BackupCommand {
         }
     }
 
-    private void restore(Target target, Path file) throws IOException, InterruptedException {
+    private void restore(AdminClient target, Path file) throws IOException, InterruptedException {
         BackupFile backup = BackupFile.check(file, file.toString());
         show(backup);
         HttpRequest request = target.request("restore")
@@ -150,14 +150,14 @@ public final class BackupCommand {
                 .header("Content-Type", "application/octet-stream")
                 .POST(HttpRequest.BodyPublishers.ofFile(file))
                 .build();
-        HttpClient http = Target.http();
+        HttpClient http = AdminClient.http();
         CompletableFuture<HttpResponse<String>> answer = http.sendAsync(request, HttpResponse.BodyHandlers.ofString());
         String shown = "";
         while (true) {
             try {
                 HttpResponse<String> response = answer.get(500, TimeUnit.MILLISECONDS);
                 if (response.statusCode() != 200) {
-                    throw Target.refused(response.statusCode(), response.body());
+                    throw AdminClient.refused(response.statusCode(), response.body());
                 }
                 out.println("restore: " + backup.tally().changes() + " of "
                         + backup.tally().changes() + " changes");
@@ -170,14 +170,14 @@ public final class BackupCommand {
                 }
                 shown = now;
             } catch (ExecutionException e) {
-                throw Target.unreachable(request, e.getCause() == null ? e : e.getCause());
+                throw AdminClient.unreachable(request, e.getCause() == null ? e : e.getCause());
             }
         }
     }
 
-    private static String progress(HttpClient http, Target target) throws InterruptedException {
+    private static String progress(HttpClient http, AdminClient target) throws InterruptedException {
         HttpRequest request =
-                target.request("restore").timeout(Target.CONNECT_MAX).build();
+                target.request("restore").timeout(AdminClient.CONNECT_MAX).build();
         try {
             Matcher progress = PROGRESS.matcher(
                     http.send(request, HttpResponse.BodyHandlers.ofString()).body());
@@ -191,7 +191,7 @@ public final class BackupCommand {
     }
 
     private void show(BackupFile backup) {
-        Tally tally = backup.tally();
+        BackupCounts tally = backup.tally();
         out.println("backup of cluster " + backup.origin().cluster() + " by node "
                 + backup.origin().node() + " at "
                 + Instant.ofEpochMilli(backup.origin().madeMillis()) + ": "

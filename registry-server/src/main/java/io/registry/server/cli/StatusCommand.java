@@ -53,14 +53,14 @@ public final class StatusCommand {
 
     private int status(String[] args) {
         List<String> rest = new ArrayList<>(Arrays.asList(args).subList(1, args.length));
-        String server = Target.option(rest, Target.SERVER, "127.0.0.1:8848");
-        String user = Target.option(rest, Target.USER, "nacos");
+        String server = AdminClient.option(rest, AdminClient.SERVER, "127.0.0.1:8848");
+        String user = AdminClient.option(rest, AdminClient.USER, "nacos");
         if (!rest.isEmpty()) {
             out.println(USAGE);
             return 2;
         }
         try {
-            return show(server, problems(Target.at(server, STATE), user));
+            return show(server, problems(AdminClient.at(server, STATE), user));
         } catch (IOException | JacksonException e) {
             out.println("status failed: " + e.getMessage());
         } catch (IllegalArgumentException e) {
@@ -73,19 +73,19 @@ public final class StatusCommand {
     }
 
     private static JsonNode problems(URI base, String user) throws IOException, InterruptedException {
-        HttpResponse<String> response = ask(new Target(base, null));
+        HttpResponse<String> response = ask(new AdminClient(base, null));
         if (LOGIN_WANTED.contains(response.statusCode())) {
-            response = ask(new Target(base, Target.authorization(user)));
+            response = ask(new AdminClient(base, AdminClient.authorization(user)));
         }
         if (response.statusCode() != 200) {
-            throw Target.refused(response.statusCode(), response.body());
+            throw AdminClient.refused(response.statusCode(), response.body());
         }
         return JsonMapper.shared().readTree(response.body()).path("data");
     }
 
-    private static HttpResponse<String> ask(Target target) throws IOException, InterruptedException {
+    private static HttpResponse<String> ask(AdminClient target) throws IOException, InterruptedException {
         HttpRequest request = target.request("problems").timeout(ANSWER_MAX).build();
-        return Target.send(request, HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
+        return AdminClient.send(request, HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
     }
 
     private int show(String server, JsonNode problems) {

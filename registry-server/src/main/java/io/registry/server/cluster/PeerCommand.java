@@ -142,10 +142,11 @@ public sealed interface PeerCommand {
      * client wrote.
      *
      * @param writer the client; the node waits until it has what it wrote
-     * @param told the hybrid time of the write, or of a later one of the same client; 0 where it has written nothing
+     * @param contentTime the hybrid time of the write, or of a later one of the same client; 0 where it has written nothing
      * @param timeout how long to wait at most
      */
-    record AwaitSubscribers(ServiceKey service, ClientId writer, long told, Duration timeout) implements PeerCommand {
+    record AwaitSubscribers(ServiceKey service, ClientId writer, long contentTime, Duration timeout)
+            implements PeerCommand {
 
         @Override
         public <R> R to(Handler<R> handler) {

@@ -6,12 +6,12 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.NodeId;
-import io.registry.server.codec.Form;
+import io.registry.server.codec.Codec;
+import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.MessageReader;
 import io.registry.server.codec.MessageWriter;
-import io.registry.server.codec.UnknownFormException;
 import io.registry.server.core.event.Origin;
-import io.registry.server.core.persistent.ValueForms;
+import io.registry.server.core.persistent.ValueCodecs;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -37,117 +37,117 @@ public final class PeerCommandCodec {
     private static final int KIND_PROBLEMS = 10;
     private static final int KIND_READS_CONFIG = 11;
 
-    private static final Form<PeerCommand> COMMAND =
-            new Form<>("Command", PeerCommandCodec::write, PeerCommandCodec::read);
+    private static final Codec<PeerCommand> COMMAND =
+            new Codec<>("Command", PeerCommandCodec::write, PeerCommandCodec::read);
 
-    private static final Form<ServiceDigest> SERVICE_DIGEST = new Form<>(
+    private static final Codec<ServiceDigest> SERVICE_DIGEST = new Codec<>(
             "ServiceDigest",
             (out, digest) -> {
-                out.text(1, digest.hex());
-                out.number(2, digest.instances());
-                out.number(3, digest.publishers());
+                out.string(1, digest.hex());
+                out.int64(2, digest.instances());
+                out.int64(3, digest.publishers());
             },
-            in -> new ServiceDigest(in.text(1), in.whole(2), in.whole(3)));
+            in -> new ServiceDigest(in.string(1), in.int32(2), in.int32(3)));
 
-    private static final Form<PeerCommand.AwaitSubscribers> AWAIT_SUBSCRIBERS = new Form<>(
+    private static final Codec<PeerCommand.AwaitSubscribers> AWAIT_SUBSCRIBERS = new Codec<>(
             "AwaitSubscribers",
             (out, command) -> {
-                out.message(1, ValueForms.SERVICE_KEY, command.service());
-                out.text(2, command.writer().value());
-                out.number(3, command.told());
-                out.number(4, command.timeout().toMillis());
+                out.message(1, ValueCodecs.SERVICE_KEY, command.service());
+                out.string(2, command.writer().value());
+                out.int64(3, command.contentTime());
+                out.int64(4, command.timeout().toMillis());
             },
             in -> new PeerCommand.AwaitSubscribers(
-                    in.message(1, ValueForms.SERVICE_KEY),
-                    writer(in.text(2)),
-                    in.number(3),
-                    Duration.ofMillis(in.number(4))));
+                    in.message(1, ValueCodecs.SERVICE_KEY),
+                    writer(in.string(2)),
+                    in.int64(3),
+                    Duration.ofMillis(in.int64(4))));
 
-    private static final Form<Origin> ORIGIN = new Form<>(
+    private static final Codec<Origin> ORIGIN = new Codec<>(
             "Origin",
             (out, origin) -> {
-                out.number(1, origin.protocol().number());
-                out.text(2, origin.address());
-                out.text(3, origin.user() == null ? "" : origin.user());
-                out.text(4, origin.via() == null ? "" : origin.via().value());
+                out.int64(1, origin.protocol().number());
+                out.string(2, origin.address());
+                out.string(3, origin.user() == null ? "" : origin.user());
+                out.string(4, origin.via() == null ? "" : origin.via().value());
             },
             PeerCommandCodec::origin);
 
-    private static final Form<SubscribersSeen> SUBSCRIBERS_SEEN = new Form<>(
+    private static final Codec<SubscriberAcks> SUBSCRIBERS_SEEN = new Codec<>(
             "SubscribersSeen",
             (out, seen) -> {
-                out.number(1, seen.subscribers());
-                out.number(2, seen.missingCount());
-                out.allBytes(
+                out.int64(1, seen.subscribers());
+                out.int64(2, seen.missingCount());
+                out.repeatedBytes(
                         3, seen.missing().stream().map(PeerCommandCodec::utf8).toList());
             },
-            in -> new SubscribersSeen(
-                    in.whole(1),
-                    in.whole(2),
-                    in.allBytes(3).stream()
+            in -> new SubscriberAcks(
+                    in.int32(1),
+                    in.int32(2),
+                    in.repeatedBytes(3).stream()
                             .map(bytes -> new String(bytes, StandardCharsets.UTF_8))
                             .toList()));
 
-    private static final Form<MemberLoad> MEMBER_LOAD = new Form<>(
+    private static final Codec<MemberLoad> MEMBER_LOAD = new Codec<>(
             "MemberLoad",
             (out, load) -> {
-                out.truth(1, load.serving());
-                out.number(2, load.clients());
-                out.real(3, load.systemLoad());
-                out.real(4, load.cpu());
+                out.bool(1, load.serving());
+                out.int64(2, load.clients());
+                out.float64(3, load.systemLoad());
+                out.float64(4, load.cpu());
             },
-            in -> new MemberLoad(in.truth(1), in.whole(2), in.real(3), in.real(4)));
+            in -> new MemberLoad(in.bool(1), in.int32(2), in.float64(3), in.float64(4)));
 
-    private static final Form<Problem> PROBLEM = new Form<>(
+    private static final Codec<Problem> PROBLEM = new Codec<>(
             "Problem",
             (out, problem) -> {
-                out.text(1, problem.kind().word());
-                out.text(2, problem.severity().word());
-                out.text(3, problem.subject());
-                out.text(4, problem.text());
-                out.text(5, problem.advice());
-                out.number(6, problem.sinceMillis());
+                out.string(1, problem.kind().externalName());
+                out.string(2, problem.severity().word());
+                out.string(3, problem.subject());
+                out.string(4, problem.text());
+                out.string(5, problem.advice());
+                out.int64(6, problem.sinceMillis());
             },
             in -> new Problem(
-                    Problem.Kind.of(in.text(1)),
-                    Problem.Severity.of(in.text(2)),
-                    in.text(3),
-                    in.text(4),
-                    in.text(5),
-                    in.number(6)));
+                    Problem.Kind.of(in.string(1)),
+                    Problem.Severity.of(in.string(2)),
+                    in.string(3),
+                    in.string(4),
+                    in.string(5),
+                    in.int64(6)));
 
-    private static final Form<PeerReply> REPLY = new Form<>(
+    private static final Codec<PeerReply> REPLY = new Codec<>(
             "Reply",
             (out, reply) -> {
-                out.text(1, reply.refusal());
-                out.text(2, reply.message());
-                out.number(3, reply.told());
-                out.number(4, reply.heard());
-                out.number(5, reply.code());
-                out.number(6, reply.intervalMillis());
-                out.truth(7, reply.light());
+                out.string(1, reply.refusal());
+                out.string(2, reply.message());
+                out.int64(3, reply.contentTime());
+                out.int64(4, reply.heard());
+                out.int64(5, reply.code());
+                out.int64(6, reply.intervalMillis());
+                out.bool(7, reply.light());
                 out.optionalMessage(8, SERVICE_DIGEST, reply.digest());
                 out.optionalMessage(9, SUBSCRIBERS_SEEN, reply.seen());
                 out.optionalMessage(10, MEMBER_LOAD, reply.load());
-                out.optionalMessage(11, RecordForm.SERVICE_RECORDS, reply.records());
-                out.number(12, reply.asked());
-                out.optionalMessage(13, SubscriptionForm.SUBSCRIPTIONS, reply.subscriptions());
+                out.optionalMessage(11, ServiceRecordsCodec.SERVICE_RECORDS, reply.records());
+                out.int64(12, reply.asked());
+                out.optionalMessage(13, SubscriptionCodec.SUBSCRIPTIONS, reply.subscriptions());
                 out.messages(14, PROBLEM, reply.problems());
             },
             in -> new PeerReply(
-                    in.text(1),
-                    in.text(2),
-                    in.number(3),
-                    in.number(4),
-                    in.whole(5),
-                    in.number(6),
-                    in.truth(7),
+                    in.string(1),
+                    in.string(2),
+                    in.int64(3),
+                    in.int64(4),
+                    in.int32(5),
+                    in.int64(6),
+                    in.bool(7),
                     in.optionalMessage(8, SERVICE_DIGEST),
                     in.optionalMessage(9, SUBSCRIBERS_SEEN),
                     in.optionalMessage(10, MEMBER_LOAD),
-                    in.optionalMessage(11, RecordForm.SERVICE_RECORDS),
-                    in.whole(12),
-                    in.optionalMessage(13, SubscriptionForm.SUBSCRIPTIONS),
+                    in.optionalMessage(11, ServiceRecordsCodec.SERVICE_RECORDS),
+                    in.int32(12),
+                    in.optionalMessage(13, SubscriptionCodec.SUBSCRIPTIONS),
                     in.messages(14, PROBLEM)));
 
     private PeerCommandCodec() {}
@@ -160,7 +160,7 @@ public final class PeerCommandCodec {
     /**
      * Returns the command that bytes hold.
      *
-     * @throws UnknownFormException where they hold none that this server knows
+     * @throws DecodeException where they hold none that this server knows
      */
     public static PeerCommand command(byte[] bytes) {
         return MessageReader.readKnown(ByteBuffer.wrap(bytes), COMMAND);
@@ -174,7 +174,7 @@ public final class PeerCommandCodec {
     /**
      * Returns the reply that bytes hold.
      *
-     * @throws UnknownFormException where they hold none
+     * @throws DecodeException where they hold none
      */
     public static PeerReply reply(byte[] bytes) {
         return MessageReader.readKnown(ByteBuffer.wrap(bytes), REPLY);
@@ -190,7 +190,7 @@ public final class PeerCommandCodec {
         PeerReply reply;
         try {
             reply = reply(bytes);
-        } catch (UnknownFormException e) {
+        } catch (DecodeException e) {
             throw new RegistryException(ErrorCode.UNREACHABLE, "reply: " + e.getMessage());
         }
         if (!reply.refusal().isEmpty()) {
@@ -217,88 +217,88 @@ public final class PeerCommandCodec {
                 instance = beat.full();
                 kind = KIND_BEAT;
             }
-            out.number(1, kind);
-            out.message(2, ValueForms.SERVICE_KEY, command.service());
-            out.text(3, command.ip());
-            out.number(4, command.port());
-            out.optionalMessage(5, ValueForms.INSTANCE, instance);
+            out.int64(1, kind);
+            out.message(2, ValueCodecs.SERVICE_KEY, command.service());
+            out.string(3, command.ip());
+            out.int64(4, command.port());
+            out.optionalMessage(5, ValueCodecs.INSTANCE, instance);
             out.message(10, ORIGIN, command.origin());
             return out;
         }
 
         @Override
         public MessageWriter digest(PeerCommand.Digest command) {
-            out.number(1, KIND_DIGEST);
-            out.message(2, ValueForms.SERVICE_KEY, command.service());
+            out.int64(1, KIND_DIGEST);
+            out.message(2, ValueCodecs.SERVICE_KEY, command.service());
             return out;
         }
 
         @Override
         public MessageWriter awaitSubscribers(PeerCommand.AwaitSubscribers command) {
-            out.number(1, KIND_AWAIT_SUBSCRIBERS);
+            out.int64(1, KIND_AWAIT_SUBSCRIBERS);
             out.message(6, AWAIT_SUBSCRIBERS, command);
             return out;
         }
 
         @Override
         public MessageWriter load(PeerCommand.Load command) {
-            out.number(1, KIND_LOAD);
+            out.int64(1, KIND_LOAD);
             return out;
         }
 
         @Override
         public MessageWriter shed(PeerCommand.Shed command) {
-            out.number(1, KIND_SHED);
-            out.number(7, command.keep());
+            out.int64(1, KIND_SHED);
+            out.int64(7, command.keep());
             return out;
         }
 
         @Override
         public MessageWriter records(PeerCommand.Records command) {
-            out.number(1, KIND_RECORDS);
-            out.message(2, ValueForms.SERVICE_KEY, command.service());
-            out.allFixed(9, command.wanted().words());
+            out.int64(1, KIND_RECORDS);
+            out.message(2, ValueCodecs.SERVICE_KEY, command.service());
+            out.repeatedFixed64(9, command.wanted().words());
             return out;
         }
 
         @Override
         public MessageWriter askAgain(PeerCommand.AskAgain command) {
-            out.number(1, KIND_ASK_AGAIN);
-            out.allFixed(9, command.buckets().words());
+            out.int64(1, KIND_ASK_AGAIN);
+            out.repeatedFixed64(9, command.buckets().words());
             return out;
         }
 
         @Override
         public MessageWriter listSubscriptions(PeerCommand.ListSubscriptions command) {
-            out.number(1, KIND_LIST_SUBSCRIPTIONS);
-            out.message(11, SubscriptionForm.LIST_SUBSCRIPTIONS, command);
+            out.int64(1, KIND_LIST_SUBSCRIPTIONS);
+            out.message(11, SubscriptionCodec.LIST_SUBSCRIPTIONS, command);
             return out;
         }
 
         @Override
         public MessageWriter readsConfig(PeerCommand.ReadsConfig command) {
-            out.number(1, KIND_READS_CONFIG);
+            out.int64(1, KIND_READS_CONFIG);
             return out;
         }
 
         @Override
         public MessageWriter problems(PeerCommand.Problems command) {
-            out.number(1, KIND_PROBLEMS);
+            out.int64(1, KIND_PROBLEMS);
             return out;
         }
     }
 
     private static PeerCommand read(MessageReader in) {
-        int kind = in.whole(1);
-        ServiceKey service = in.optionalMessage(2, ValueForms.SERVICE_KEY);
-        String ip = in.text(3);
-        int port = in.whole(4);
-        Instance instance = in.optionalMessage(5, ValueForms.INSTANCE);
+        int kind = in.int32(1);
+        ServiceKey service = in.optionalMessage(2, ValueCodecs.SERVICE_KEY);
+        String ip = in.string(3);
+        int port = in.int32(4);
+        Instance instance = in.optionalMessage(5, ValueCodecs.INSTANCE);
         PeerCommand.AwaitSubscribers await = in.optionalMessage(6, AWAIT_SUBSCRIBERS);
-        int keep = in.whole(7);
-        long[] buckets = in.allFixed(9);
+        int keep = in.int32(7);
+        long[] buckets = in.repeatedFixed64(9);
         Origin given = in.optionalMessage(10, ORIGIN);
-        PeerCommand.ListSubscriptions list = in.optionalMessage(11, SubscriptionForm.LIST_SUBSCRIPTIONS);
+        PeerCommand.ListSubscriptions list = in.optionalMessage(11, SubscriptionCodec.LIST_SUBSCRIPTIONS);
         // A node of an earlier version does not say.
         Origin origin = given == null ? Origin.of(Origin.Protocol.HTTP, "") : given;
         return switch (kind) {
@@ -309,27 +309,27 @@ public final class PeerCommandCodec {
             case KIND_AWAIT_SUBSCRIBERS -> there(6, await);
             case KIND_LOAD -> new PeerCommand.Load();
             case KIND_SHED -> new PeerCommand.Shed(keep);
-            case KIND_RECORDS -> new PeerCommand.Records(there(2, service), RecordForm.buckets(buckets));
-            case KIND_ASK_AGAIN -> new PeerCommand.AskAgain(RecordForm.buckets(buckets));
+            case KIND_RECORDS -> new PeerCommand.Records(there(2, service), ServiceRecordsCodec.buckets(buckets));
+            case KIND_ASK_AGAIN -> new PeerCommand.AskAgain(ServiceRecordsCodec.buckets(buckets));
             case KIND_LIST_SUBSCRIPTIONS -> there(11, list);
             case KIND_PROBLEMS -> new PeerCommand.Problems();
             case KIND_READS_CONFIG -> new PeerCommand.ReadsConfig();
             default ->
-                throw new UnknownFormException("kind of command: " + kind + " (expected: one that this server knows)");
+                throw new DecodeException("kind of command: " + kind + " (expected: one that this server knows)");
         };
     }
 
     private static Origin origin(MessageReader in) {
-        Origin.Protocol protocol = Origin.Protocol.of(in.whole(1));
-        String address = in.text(2);
-        String user = in.text(3);
-        String via = in.text(4);
+        Origin.Protocol protocol = Origin.Protocol.of(in.int32(1));
+        String address = in.string(2);
+        String user = in.string(3);
+        String via = in.string(4);
         return new Origin(protocol, address, user.isEmpty() ? null : user, via.isEmpty() ? null : new NodeId(via));
     }
 
     private static ClientId writer(String id) {
         if (id.isEmpty()) {
-            throw new UnknownFormException("writer: empty (expected: the id of a client)");
+            throw new DecodeException("writer: empty (expected: the id of a client)");
         }
         return new ClientId(id);
     }
@@ -340,7 +340,7 @@ public final class PeerCommandCodec {
 
     private static <T> T there(int field, @Nullable T value) {
         if (value == null) {
-            throw new UnknownFormException("field " + field + ": missing (expected: for this kind of command)");
+            throw new DecodeException("field " + field + ": missing (expected: for this kind of command)");
         }
         return value;
     }

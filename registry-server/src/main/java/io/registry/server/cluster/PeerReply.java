@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param refusal the name of the refusal; empty where the command was carried out
  * @param message what the refusal says; empty where there is none
- * @param told the hybrid time at which somebody last said what is so of the client, as the node knows it now; 0 where it
+ * @param contentTime the hybrid time at which somebody last said what is so of the client, as the node knows it now; 0 where it
  *     knows nothing
  * @param heard likewise, or that it lives
  * @param code the code of the answer to a beat; 0 for another command
@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
 public record PeerReply(
         String refusal,
         String message,
-        long told,
+        long contentTime,
         long heard,
         int code,
         long intervalMillis,
         boolean light,
         @Nullable ServiceDigest digest,
-        @Nullable SubscribersSeen seen,
+        @Nullable SubscriberAcks seen,
         @Nullable MemberLoad load,
         @Nullable ServiceRecords records,
         int asked,
@@ -54,7 +54,7 @@ public record PeerReply(
     }
 
     /** Returns the reply to the question whether subscribers know a state. */
-    public static PeerReply of(SubscribersSeen seen) {
+    public static PeerReply of(SubscriberAcks seen) {
         return new PeerReply("", "", 0, 0, 0, 0, false, null, seen, null, null, 0, null, List.of());
     }
 

@@ -94,21 +94,21 @@ public record Problem(Kind kind, Severity severity, String subject, String text,
         /** What only a newer member knows of. */
         OTHER("other");
 
-        private final String word;
+        private final String externalName;
 
-        Kind(String word) {
-            this.word = word;
+        Kind(String externalName) {
+            this.externalName = externalName;
         }
 
         /** Returns what it is called in answers and figures. */
-        public String word() {
-            return word;
+        public String externalName() {
+            return externalName;
         }
 
         /** Returns the one that is called so. */
-        public static Kind of(String word) {
+        public static Kind of(String externalName) {
             return Arrays.stream(values())
-                    .filter(kind -> kind.word.equals(word))
+                    .filter(kind -> kind.externalName.equals(externalName))
                     .findFirst()
                     .orElse(OTHER);
         }

@@ -6,7 +6,7 @@ import io.registry.distro.model.ClientId;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.port.DistroClock;
 import io.registry.distro.port.Jitter;
-import io.registry.server.cluster.Loads.Known;
+import io.registry.server.cluster.MemberLoads.Known;
 import io.registry.server.core.client.ClientManager;
 import io.registry.server.core.client.ClientResets;
 import io.registry.server.core.event.RegistryLoop;
@@ -51,11 +51,11 @@ public final class Rebalancer {
     private final RegistryLoop loop;
     private final DistroClock clock;
     private final Membership membership;
-    private final Loads loads;
+    private final MemberLoads loads;
     private final ClientManager clients;
     private final ClientResets resets;
     private final BalanceConfig config;
-    private final ClientMoves moves;
+    private final ConnectionMigration moves;
     private List<NodeId> settled = List.of();
     private long settledMillis;
     private long notBeforeMillis = Long.MIN_VALUE;
@@ -72,7 +72,7 @@ public final class Rebalancer {
             DistroClock clock,
             Jitter jitter,
             Membership membership,
-            Loads loads,
+            MemberLoads loads,
             ClientManager clients,
             ClientResets resets,
             BalanceConfig config) {
@@ -83,7 +83,7 @@ public final class Rebalancer {
         this.clients = clients;
         this.resets = resets;
         this.config = config;
-        this.moves = new ClientMoves(loop, clock, jitter, clients, resets);
+        this.moves = new ConnectionMigration(loop, clock, jitter, clients, resets);
     }
 
     /** Begins to look at how clients are spread, where that is wanted. */
@@ -106,12 +106,13 @@ public final class Rebalancer {
      * @param to where to; null for the members that have the fewest
      * @return how busy this node is now
      */
-    public CompletableFuture<MemberLoad> shed(int keep, @Nullable HostPort to) {
+    public CompletableFuture<MemberLoad> drainTo(int keep, @Nullable HostPort to) {
         return loads.everywhere(ANSWER_WITHIN)
                 .thenCompose(known -> loop.call(() -> {
                     int count = moves.staying() - keep;
                     if (count > 0 && !leaving) {
-                        Targets targets = to == null ? Targets.of(membership.self(), known) : Targets.only(to);
+                        MigrationTargets targets =
+                                to == null ? MigrationTargets.of(membership.self(), known) : MigrationTargets.only(to);
                         begin("an operator asks", count, spread(known), targets);
                     }
                     return loads.here();
@@ -142,12 +143,13 @@ public final class Rebalancer {
                             ErrorCode.UNREACHABLE, "member " + each.member().http() + ": " + each.problem());
                 }
             }
-            Spread spread = new Spread(known.stream().map(Known::clients).toList());
+            LoadDistribution spread =
+                    new LoadDistribution(known.stream().map(Known::clients).toList());
             List<CompletableFuture<MemberLoad>> moving = new ArrayList<>();
             for (Known each : known) {
                 if (each.clients() > spread.mean() * (1 + factor) && each.clients() > spread.share()) {
                     boolean self = each.member().id().equals(membership.self());
-                    moving.add(self ? shed(spread.share(), null) : loads.shed(each.member(), spread.share()));
+                    moving.add(self ? drainTo(spread.share(), null) : loads.drainTo(each.member(), spread.share()));
                 }
             }
             return CompletableFuture.allOf(moving.toArray(CompletableFuture[]::new))
@@ -168,7 +170,7 @@ public final class Rebalancer {
                 .thenAccept(known -> loop.post(() -> {
                     leaving = true;
                     int count = clients.connections().size();
-                    Targets targets = Targets.of(membership.self(), known);
+                    MigrationTargets targets = MigrationTargets.of(membership.self(), known);
                     if (targets.isEmpty()) {
                         gone.complete(null);
                         return;
@@ -227,16 +229,16 @@ public final class Rebalancer {
         if (episode != null && !isOver(episode, now)) {
             return;
         }
-        Spread spread = spread(known);
+        LoadDistribution spread = spread(known);
         int count = moves.staying() - spread.share();
         if (now >= notBeforeMillis && count > 0 && !spread.isEven()) {
-            begin("clients are not spread evenly", count, spread, Targets.of(membership.self(), known));
+            begin("clients are not spread evenly", count, spread, MigrationTargets.of(membership.self(), known));
         }
     }
 
     /** Looks at what came of a round when its clients had time to go; returns false where they have not had it yet. */
     private boolean isOver(Episode of, long now) {
-        if (now - of.endMillis() < ClientMoves.PATIENCE.toMillis()) {
+        if (now - of.endMillis() < ConnectionMigration.PATIENCE.toMillis()) {
             return false;
         }
         episode = null;
@@ -258,7 +260,7 @@ public final class Rebalancer {
         return true;
     }
 
-    private void begin(String why, int count, Spread spread, Targets targets) {
+    private void begin(String why, int count, LoadDistribution spread, MigrationTargets targets) {
         double perSecond = spread.total() * config.permillePerSecond() / 1_000.0 / spread.overloaded();
         int before = clients.connections().size();
         long askedBefore = moves.asked();
@@ -279,8 +281,8 @@ public final class Rebalancer {
                         new Episode(before, Math.toIntExact(moves.asked() - askedBefore), clock.monotonicMillis()));
     }
 
-    private Spread spread(List<Known> known) {
-        return new Spread(known.stream()
+    private LoadDistribution spread(List<Known> known) {
+        return new LoadDistribution(known.stream()
                 .map(each -> each.member().id().equals(membership.self()) ? moves.staying() : each.clients())
                 .toList());
     }

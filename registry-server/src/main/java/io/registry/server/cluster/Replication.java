@@ -4,7 +4,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.distro.DistroChange;
 import io.registry.distro.DistroListener;
 import io.registry.distro.DistroProtocol;
-import io.registry.distro.Kept;
+import io.registry.distro.SavedRecord;
 import io.registry.distro.member.Member;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.NodeId;
@@ -36,7 +36,7 @@ public final class Replication implements DistroListener<ServiceKey, ClientData>
     private final Membership membership;
     private final DistroProtocol<ServiceKey, ClientData> distro;
     private final CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
-    private volatile Collection<Kept<ClientData>> kept = List.of();
+    private volatile Collection<SavedRecord<ClientData>> kept = List.of();
     private boolean started;
 
     /** Makes replication that has not started. */
@@ -47,7 +47,7 @@ public final class Replication implements DistroListener<ServiceKey, ClientData>
     }
 
     /** Takes what the node knew before it was restarted. Called before {@link #start}. */
-    public void keep(Collection<Kept<ClientData>> before) {
+    public void keep(Collection<SavedRecord<ClientData>> before) {
         kept = before;
     }
 

@@ -2,7 +2,7 @@ package io.registry.server.cluster;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.DistroProtocol;
-import io.registry.server.codec.UnknownFormException;
+import io.registry.server.codec.DecodeException;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.event.Failures;
 import io.registry.server.core.event.RegistryLoop;
@@ -94,7 +94,7 @@ public final class ServiceDigests {
         PeerReply reply;
         try {
             reply = PeerCommandCodec.reply(bytes);
-        } catch (UnknownFormException e) {
+        } catch (DecodeException e) {
             return new Answered(member, null, "reply: " + e.getMessage());
         }
         if (reply.digest() == null) {

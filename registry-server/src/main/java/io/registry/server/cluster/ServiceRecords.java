@@ -5,11 +5,11 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.BucketSums;
 import io.registry.distro.model.Buckets;
+import io.registry.distro.model.Checksum;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
-import io.registry.distro.model.Stamp;
-import io.registry.distro.model.Sum;
+import io.registry.distro.model.Version;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.Publication;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ public record ServiceRecords(BucketSums sums, int count, int orphans, boolean hi
             ClientId client,
             NodeId owner,
             long ownerIncarnation,
-            Stamp stamp,
+            Version stamp,
             long sum,
             int instances,
             boolean orphan) {
@@ -65,14 +65,14 @@ public record ServiceRecords(BucketSums sums, int count, int orphans, boolean hi
         }
 
         private long total() {
-            long total = Sum.of(Sum.of(client.value()), Sum.of(owner.value()));
-            total = Sum.of(total, ownerIncarnation);
-            total = Sum.of(total, stamp.told());
-            total = Sum.of(total, stamp.heard());
-            total = Sum.of(total, stamp.lapse());
-            total = Sum.of(total, Sum.of(stamp.writer().value()));
-            total = Sum.of(total, stamp.writerIncarnation());
-            return Sum.of(total, sum);
+            long total = Checksum.of(Checksum.of(client.value()), Checksum.of(owner.value()));
+            total = Checksum.of(total, ownerIncarnation);
+            total = Checksum.of(total, stamp.contentTime());
+            total = Checksum.of(total, stamp.renewedTime());
+            total = Checksum.of(total, stamp.timeouts());
+            total = Checksum.of(total, Checksum.of(stamp.writer().value()));
+            total = Checksum.of(total, stamp.writerIncarnation());
+            return Checksum.of(total, sum);
         }
     }
 
@@ -104,7 +104,7 @@ public record ServiceRecords(BucketSums sums, int count, int orphans, boolean hi
                     record.client(),
                     record.owner(),
                     record.ownerIncarnation(),
-                    record.stamp(),
+                    record.version(),
                     said.sum(),
                     said.size(),
                     orphan.test(record.client()));

@@ -100,7 +100,7 @@ public final class ServiceRepair {
 
     /** Has this node ask the others for all that they own in some buckets; returns how many were asked. */
     public CompletableFuture<Integer> askAgain(Buckets buckets) {
-        return loop.call(() -> distro.askAgain(buckets).size());
+        return loop.call(() -> distro.requestResync(buckets).size());
     }
 
     /** Asks every member what it has of a service, and says in what they differ. */

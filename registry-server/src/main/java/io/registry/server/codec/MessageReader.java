@@ -32,28 +32,28 @@ public final class MessageReader {
     /**
      * Reads a whole message, of which nothing is passed over: a field that nobody has asked for is refused.
      *
-     * @throws UnknownFormException where it is not of that form
+     * @throws DecodeException where it is not of that form
      */
-    public static <T> T read(ByteBuffer bytes, Form<T> form) {
-        return read(bytes.slice(), form, false);
+    public static <T> T read(ByteBuffer bytes, Codec<T> codec) {
+        return read(bytes.slice(), codec, false);
     }
 
     /**
      * Reads a whole message, in which a newer server may have written more than this one understands: fields that nobody
      * asks for are passed over.
      *
-     * @throws UnknownFormException where it is not of that form
+     * @throws DecodeException where it is not of that form
      */
-    public static <T> T readKnown(ByteBuffer bytes, Form<T> form) {
-        return read(bytes.slice(), form, true);
+    public static <T> T readKnown(ByteBuffer bytes, Codec<T> codec) {
+        return read(bytes.slice(), codec, true);
     }
 
-    private static <T> T read(ByteBuffer bytes, Form<T> form, boolean passesOver) {
+    private static <T> T read(ByteBuffer bytes, Codec<T> codec, boolean passesOver) {
         MessageReader reader = new MessageReader(bytes, passesOver);
-        T value = form.read(reader);
+        T value = codec.read(reader);
         while (reader.tag != 0) {
             if (!passesOver) {
-                throw new UnknownFormException("field " + (reader.tag >>> 3) + " of " + form.name()
+                throw new DecodeException("field " + (reader.tag >>> 3) + " of " + codec.name()
                         + " (expected: one that this server knows)");
             }
             reader.passOver();
@@ -62,13 +62,13 @@ public final class MessageReader {
     }
 
     /** Reads a string. */
-    public String text(int field) {
-        String value = optionalText(field);
+    public String string(int field) {
+        String value = optionalString(field);
         return value == null ? "" : value;
     }
 
     /** Reads a string; null where it is not there. */
-    public @Nullable String optionalText(int field) {
+    public @Nullable String optionalString(int field) {
         if (!at(field, MessageWriter.DELIMITED)) {
             return null;
         }
@@ -77,12 +77,12 @@ public final class MessageReader {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(content).toString();
         } catch (CharacterCodingException e) {
-            throw new UnknownFormException("field " + field + ": not UTF-8");
+            throw new DecodeException("field " + field + ": not UTF-8");
         }
     }
 
     /** Reads a number. */
-    public long number(int field) {
+    public long int64(int field) {
         if (!at(field, MessageWriter.VARINT)) {
             return 0;
         }
@@ -92,37 +92,37 @@ public final class MessageReader {
     }
 
     /** Reads a number of 32 bits. */
-    public int whole(int field) {
-        long value = number(field);
+    public int int32(int field) {
+        long value = int64(field);
         if (value != (int) value) {
-            throw new UnknownFormException("field " + field + ": " + value + " (expected: a number of 32 bits)");
+            throw new DecodeException("field " + field + ": " + value + " (expected: a number of 32 bits)");
         }
         return (int) value;
     }
 
     /** Reads true or false. */
-    public boolean truth(int field) {
-        return Boolean.TRUE.equals(optionalTruth(field));
+    public boolean bool(int field) {
+        return Boolean.TRUE.equals(optionalBool(field));
     }
 
     /** Reads true or false; null where it is not there. */
-    public @Nullable Boolean optionalTruth(int field) {
-        return at(field, MessageWriter.VARINT) ? number(field) != 0 : null;
+    public @Nullable Boolean optionalBool(int field) {
+        return at(field, MessageWriter.VARINT) ? int64(field) != 0 : null;
     }
 
     /** Reads a floating-point number. */
-    public double real(int field) {
-        Double value = optionalReal(field);
+    public double float64(int field) {
+        Double value = optionalFloat64(field);
         return value == null ? 0 : value;
     }
 
     /** Reads a floating-point number; null where it is not there. */
-    public @Nullable Double optionalReal(int field) {
-        return at(field, MessageWriter.FIXED64) ? Double.longBitsToDouble(fixed(field)) : null;
+    public @Nullable Double optionalFloat64(int field) {
+        return at(field, MessageWriter.FIXED64) ? Double.longBitsToDouble(fixed64(field)) : null;
     }
 
     /** Reads a number of which every bit counts. */
-    public long fixed(int field) {
+    public long fixed64(int field) {
         if (!at(field, MessageWriter.FIXED64)) {
             return 0;
         }
@@ -135,7 +135,7 @@ public final class MessageReader {
     }
 
     /** Reads packed numbers of which every bit counts; none where they are not there. */
-    public long[] allFixed(int field) {
+    public long[] repeatedFixed64(int field) {
         if (!at(field, MessageWriter.DELIMITED)) {
             return new long[0];
         }
@@ -162,7 +162,7 @@ public final class MessageReader {
     }
 
     /** Reads byte strings, until another field follows. */
-    public List<byte[]> allBytes(int field) {
+    public List<byte[]> repeatedBytes(int field) {
         List<byte[]> values = new ArrayList<>();
         while (at(field, MessageWriter.DELIMITED)) {
             values.add(bytes(field));
@@ -171,29 +171,29 @@ public final class MessageReader {
     }
 
     /** Reads a message; null where it is not there. */
-    public <T> @Nullable T optionalMessage(int field, Form<T> form) {
+    public <T> @Nullable T optionalMessage(int field, Codec<T> codec) {
         if (!at(field, MessageWriter.DELIMITED)) {
             return null;
         }
-        T value = read(content(), form, passesOver);
+        T value = read(content(), codec, passesOver);
         nextTag();
         return value;
     }
 
     /** Reads a message that has to be there. */
-    public <T> T message(int field, Form<T> form) {
-        T value = optionalMessage(field, form);
+    public <T> T message(int field, Codec<T> codec) {
+        T value = optionalMessage(field, codec);
         if (value == null) {
-            throw new UnknownFormException("field " + field + ": missing (expected: " + form.name() + ")");
+            throw new DecodeException("field " + field + ": missing (expected: " + codec.name() + ")");
         }
         return value;
     }
 
     /** Reads messages, until another field follows. */
-    public <T> List<T> messages(int field, Form<T> form) {
+    public <T> List<T> messages(int field, Codec<T> codec) {
         List<T> values = new ArrayList<>();
         while (at(field, MessageWriter.DELIMITED)) {
-            values.add(message(field, form));
+            values.add(message(field, codec));
         }
         return values;
     }
@@ -201,7 +201,7 @@ public final class MessageReader {
     /** Reads pairs, in their order. */
     public Map<String, String> pairs(int field) {
         Map<String, String> pairs = new LinkedHashMap<>();
-        for (Map.Entry<String, String> pair : messages(field, Form.PAIR)) {
+        for (Map.Entry<String, String> pair : messages(field, Codec.PAIR)) {
             pairs.put(pair.getKey(), pair.getValue());
         }
         return pairs;
@@ -226,7 +226,7 @@ public final class MessageReader {
             case MessageWriter.FIXED64 -> leaveOut(Long.BYTES);
             case MessageWriter.DELIMITED -> content();
             case MessageWriter.FIXED32 -> leaveOut(Integer.BYTES);
-            default -> throw new UnknownFormException("tag: " + tag + " (expected: that of a field)");
+            default -> throw new DecodeException("tag: " + tag + " (expected: that of a field)");
         }
         nextTag();
     }
@@ -245,7 +245,7 @@ public final class MessageReader {
         }
         long value = varint();
         if (value < 8 || value > Integer.MAX_VALUE) {
-            throw new UnknownFormException("tag: " + value + " (expected: that of a field)");
+            throw new DecodeException("tag: " + value + " (expected: that of a field)");
         }
         tag = (int) value;
     }
@@ -272,10 +272,10 @@ public final class MessageReader {
                 return value;
             }
         }
-        throw new UnknownFormException("number: longer than 64 bits");
+        throw new DecodeException("number: longer than 64 bits");
     }
 
-    private static UnknownFormException cutOff() {
-        return new UnknownFormException("message: cut off");
+    private static DecodeException cutOff() {
+        return new DecodeException("message: cut off");
     }
 }

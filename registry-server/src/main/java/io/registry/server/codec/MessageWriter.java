@@ -38,27 +38,27 @@ public final class MessageWriter {
      * @param before how many bytes are left free in front
      * @param after how many bytes are left free behind
      */
-    public static <T> byte[] framed(int before, Form<T> form, T value, int after) {
+    public static <T> byte[] framed(int before, Codec<T> codec, T value, int after) {
         MessageWriter out = new MessageWriter(1024);
         out.size = before;
-        form.write(value, out);
+        codec.write(value, out);
         return Arrays.copyOf(out.bytes, Math.addExact(out.size, after));
     }
 
     /** Returns the bytes of a message. */
-    public static <T> byte[] write(Form<T> form, T value) {
-        return framed(0, form, value, 0);
+    public static <T> byte[] write(Codec<T> codec, T value) {
+        return framed(0, codec, value, 0);
     }
 
     /** Writes a string. */
-    public void text(int field, String value) {
+    public void string(int field, String value) {
         if (!value.isEmpty()) {
             bytes(field, value.getBytes(StandardCharsets.UTF_8));
         }
     }
 
     /** Writes a string, or nothing for null. */
-    public void optionalText(int field, @Nullable String value) {
+    public void optionalString(int field, @Nullable String value) {
         if (value != null) {
             delimited(field, value.getBytes(StandardCharsets.UTF_8));
         }
@@ -72,14 +72,14 @@ public final class MessageWriter {
     }
 
     /** Writes byte strings one after another, empty ones too. */
-    public void allBytes(int field, Iterable<byte[]> values) {
+    public void repeatedBytes(int field, Iterable<byte[]> values) {
         for (byte[] value : values) {
             delimited(field, value);
         }
     }
 
     /** Writes a number in as many bytes as it needs: ten where it is negative. */
-    public void number(int field, long value) {
+    public void int64(int field, long value) {
         if (value != 0) {
             tag(field, VARINT);
             varint(value);
@@ -87,12 +87,12 @@ public final class MessageWriter {
     }
 
     /** Writes true or false. */
-    public void truth(int field, boolean value) {
-        number(field, value ? 1 : 0);
+    public void bool(int field, boolean value) {
+        int64(field, value ? 1 : 0);
     }
 
     /** Writes true or false, or nothing for null. */
-    public void optionalTruth(int field, @Nullable Boolean value) {
+    public void optionalBool(int field, @Nullable Boolean value) {
         if (value != null) {
             tag(field, VARINT);
             varint(value ? 1 : 0);
@@ -100,13 +100,13 @@ public final class MessageWriter {
     }
 
     /** Writes a floating-point number. */
-    public void real(int field, double value) {
+    public void float64(int field, double value) {
         // Compared as bits: -0.0 is a value of its own.
-        fixed(field, Double.doubleToRawLongBits(value));
+        fixed64(field, Double.doubleToRawLongBits(value));
     }
 
     /** Writes a floating-point number, or nothing for null. */
-    public void optionalReal(int field, @Nullable Double value) {
+    public void optionalFloat64(int field, @Nullable Double value) {
         if (value != null) {
             tag(field, FIXED64);
             put(Double.doubleToRawLongBits(value));
@@ -114,7 +114,7 @@ public final class MessageWriter {
     }
 
     /** Writes a number of which every bit counts, in eight bytes. */
-    public void fixed(int field, long value) {
+    public void fixed64(int field, long value) {
         if (value != 0) {
             tag(field, FIXED64);
             put(value);
@@ -122,7 +122,7 @@ public final class MessageWriter {
     }
 
     /** Writes numbers of which every bit counts, packed. */
-    public void allFixed(int field, long[] values) {
+    public void repeatedFixed64(int field, long[] values) {
         if (values.length > 0) {
             tag(field, DELIMITED);
             varint((long) values.length * Long.BYTES);
@@ -133,12 +133,12 @@ public final class MessageWriter {
     }
 
     /** Writes a message. */
-    public <T> void message(int field, Form<T> form, T value) {
+    public <T> void message(int field, Codec<T> codec, T value) {
         tag(field, DELIMITED);
         // Its length is not known yet: one byte is kept free for it, and what was written moves where that is too few.
         ensure(1);
         int before = size++;
-        form.write(value, this);
+        codec.write(value, this);
         int length = size - before - 1;
         int needed = lengthBytes(length);
         if (needed > 1) {
@@ -151,22 +151,22 @@ public final class MessageWriter {
     }
 
     /** Writes a message, or nothing for null. */
-    public <T> void optionalMessage(int field, Form<T> form, @Nullable T value) {
+    public <T> void optionalMessage(int field, Codec<T> codec, @Nullable T value) {
         if (value != null) {
-            message(field, form, value);
+            message(field, codec, value);
         }
     }
 
     /** Writes messages one after another. */
-    public <T> void messages(int field, Form<T> form, Collection<T> values) {
+    public <T> void messages(int field, Codec<T> codec, Collection<T> values) {
         for (T value : values) {
-            message(field, form, value);
+            message(field, codec, value);
         }
     }
 
     /** Writes pairs. They keep their order, so they are messages of their own and not a map. */
     public void pairs(int field, Map<String, String> pairs) {
-        messages(field, Form.PAIR, pairs.entrySet());
+        messages(field, Codec.PAIR, pairs.entrySet());
     }
 
     public byte[] toBytes() {

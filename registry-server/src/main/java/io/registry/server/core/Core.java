@@ -5,9 +5,9 @@ import io.registry.distro.DistroProtocol;
 import io.registry.distro.message.DistroMessage;
 import io.registry.distro.model.NodeId;
 import io.registry.server.cluster.Membership;
+import io.registry.server.cluster.OrphanPolicy;
 import io.registry.server.cluster.PeerCalls;
 import io.registry.server.cluster.Replication;
-import io.registry.server.cluster.Succession;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.ClientManager;
 import io.registry.server.core.command.NodeLimits;
@@ -125,7 +125,7 @@ public record Core(
                         foundation.services(),
                         List.of(
                                 foundation.services(),
-                                new Succession(self, distro, foundation.services(), foundation.beats()),
+                                new OrphanPolicy(self, distro, foundation.services(), foundation.beats()),
                                 operators.router(),
                                 subscriberWait,
                                 replication,

@@ -6,9 +6,9 @@ import io.registry.distro.port.DistroClock;
 import io.registry.distro.port.DistroTransport;
 import io.registry.distro.port.Jitter;
 import io.registry.distro.port.ProcessClock;
-import io.registry.server.core.client.BeatMonitor;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.ClientDataPort;
+import io.registry.server.core.client.HeartbeatMonitor;
 import io.registry.server.core.client.ReplicaListeners;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.core.event.EventBus;
@@ -16,8 +16,8 @@ import io.registry.server.core.event.Origins;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.Switches;
-import io.registry.server.core.service.LossGuard;
-import io.registry.server.core.service.LossGuardConfig;
+import io.registry.server.core.service.MassLossConfig;
+import io.registry.server.core.service.MassLossProtection;
 import io.registry.server.core.service.ServiceManager;
 
 /**
@@ -44,24 +44,24 @@ public record Foundation(
         PersistentStore store,
         Switches switches,
         Readiness readiness,
-        LossGuard guard,
+        MassLossProtection guard,
         ServiceManager services,
-        BeatMonitor beats,
+        HeartbeatMonitor beats,
         ReplicaListeners replicas) {
 
     /** Makes the foundation of a node that knows nothing yet, and holds back such losses as all do by default. */
     public static Foundation over(RegistryLoop loop, DistroClock clock) {
-        return over(loop, clock, LossGuardConfig.defaults());
+        return over(loop, clock, MassLossConfig.defaults());
     }
 
     /** Makes the foundation of a node that knows nothing yet. */
-    public static Foundation over(RegistryLoop loop, DistroClock machine, LossGuardConfig losses) {
+    public static Foundation over(RegistryLoop loop, DistroClock machine, MassLossConfig losses) {
         ProcessClock clock = new ProcessClock(machine);
         EventBus events = new EventBus();
         Origins origins = new Origins();
         PersistentStore store = new PersistentStore();
         Switches switches = new Switches(store);
-        LossGuard guard = new LossGuard(losses, loop, clock, events);
+        MassLossProtection guard = new MassLossProtection(losses, loop, clock, events);
         return new Foundation(
                 loop,
                 clock,
@@ -72,12 +72,12 @@ public record Foundation(
                 new Readiness(switches::overriddenServerStatus),
                 guard,
                 new ServiceManager(events, clock, store, guard, origins),
-                new BeatMonitor(loop, clock),
+                new HeartbeatMonitor(loop, clock),
                 new ReplicaListeners());
     }
 
     /** Returns what replication sees of the world. */
     public DistroPorts<ServiceKey, ClientData> ports(DistroTransport<ServiceKey, ClientData> transport, Jitter jitter) {
-        return new DistroPorts<>(new ClientDataPort(), transport, clock, loop, jitter, beats::heardLately);
+        return new DistroPorts<>(new ClientDataPort(), transport, clock, loop, jitter, beats::isAlive);
     }
 }

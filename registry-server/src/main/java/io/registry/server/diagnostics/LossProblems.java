@@ -3,23 +3,23 @@ package io.registry.server.diagnostics;
 import io.registry.server.cluster.Problem;
 import io.registry.server.cluster.Problem.Kind;
 import io.registry.server.cluster.Problem.Severity;
-import io.registry.server.core.service.Hold;
-import io.registry.server.core.service.LossGuard;
+import io.registry.server.core.service.MassLossProtection;
+import io.registry.server.core.service.RetainedLoss;
 import java.util.function.Consumer;
 
 /** The losses that are held back. On the loop. */
 public final class LossProblems implements ProblemSource {
 
-    private final LossGuard guard;
+    private final MassLossProtection guard;
 
     /** Makes the source. */
-    public LossProblems(LossGuard guard) {
+    public LossProblems(MassLossProtection guard) {
         this.guard = guard;
     }
 
     @Override
     public void look(Consumer<Problem> found) {
-        for (Hold hold : guard.list()) {
+        for (RetainedLoss hold : guard.list()) {
             int lost = hold.lost().size();
             found.accept(new Problem(
                     Kind.LOSS_HELD,

@@ -50,7 +50,7 @@ public final class NodeProblems implements ProblemSource {
                     "Somebody has switched off pushes: consumers hear of changes late.",
                     "entry=" + Switches.PUSH_ENABLED + "&value=true");
         }
-        if (!switches.truth(Switches.CHECK, true)) {
+        if (!switches.bool(Switches.CHECK, true)) {
             off(
                     found,
                     "Somebody has switched off health checks: what dies stays healthy.",

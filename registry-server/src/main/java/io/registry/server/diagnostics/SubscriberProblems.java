@@ -7,8 +7,8 @@ import io.registry.server.cluster.Problem.Kind;
 import io.registry.server.cluster.Problem.Severity;
 import io.registry.server.core.client.ClientManager;
 import io.registry.server.core.client.ConnectionDetails;
-import io.registry.server.core.event.StrangersText;
-import io.registry.server.core.push.Behind;
+import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.core.push.LaggingSubscription;
 import io.registry.server.core.push.PushService;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -37,9 +37,9 @@ public final class SubscriberProblems implements ProblemSource {
     @Override
     public void look(Consumer<Problem> found) {
         long before = clock.wallMillis() - PATIENCE.toMillis();
-        Map<ClientId, List<Behind>> byClient = pushes.behind().stream()
+        Map<ClientId, List<LaggingSubscription>> byClient = pushes.behind().stream()
                 .filter(behind -> behind.sinceMillis() <= before)
-                .collect(Collectors.groupingBy(Behind::client, LinkedHashMap::new, Collectors.toList()));
+                .collect(Collectors.groupingBy(LaggingSubscription::client, LinkedHashMap::new, Collectors.toList()));
         byClient.forEach((client, behind) -> {
             String who = shown(client);
             found.accept(new Problem(
@@ -59,6 +59,6 @@ public final class SubscriberProblems implements ProblemSource {
         ConnectionDetails details = clients.details(client);
         return details == null
                 ? client.value()
-                : StrangersText.shown(details.appName()) + " at " + details.remoteIp() + ":" + details.remotePort();
+                : LogSanitizer.shown(details.appName()) + " at " + details.remoteIp() + ":" + details.remotePort();
     }
 }

@@ -7,7 +7,7 @@ import io.registry.distro.model.ClientId;
 import io.registry.proto.codec.Answers;
 import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.proto.payload.AwaitSubscribersRequest;
-import io.registry.server.cluster.SubscribersSeen;
+import io.registry.server.cluster.SubscriberAcks;
 import io.registry.server.core.command.SubscriberWait;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -34,7 +34,7 @@ final class AwaitHandler {
                 .thenApply(AwaitHandler::answer);
     }
 
-    private static OutboundEnvelope answer(SubscribersSeen seen) {
+    private static OutboundEnvelope answer(SubscriberAcks seen) {
         return Answers.awaitSubscribers(seen.subscribers(), seen.missingCount(), seen.missing());
     }
 }

@@ -32,7 +32,7 @@ final class BatchHandler {
     CompletionStage<OutboundEnvelope> handle(Origin origin, ClientId client, BatchInstanceRequest request) {
         ServiceKey service = RequestChecks.service(request);
         if (!request.operation().equals(BatchInstanceRequest.BATCH_REGISTER)) {
-            return CompletableFuture.completedFuture(Refusals.unknownOperation(request.operation()));
+            return CompletableFuture.completedFuture(GrpcErrors.unknownOperation(request.operation()));
         }
         int size = request.instances().size();
         if (size > batchMax) {

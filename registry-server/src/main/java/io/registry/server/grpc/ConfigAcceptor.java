@@ -44,10 +44,10 @@ public final class ConfigAcceptor {
 
     private final ConfigOperator configuration;
     private final ConfigListeners listeners;
-    private final Door door;
+    private final Authorizer door;
 
     /** Makes it. */
-    public ConfigAcceptor(ConfigOperator configuration, ConfigListeners listeners, Door door) {
+    public ConfigAcceptor(ConfigOperator configuration, ConfigListeners listeners, Authorizer door) {
         this.configuration = configuration;
         this.listeners = listeners;
         this.door = door;

@@ -42,7 +42,7 @@ final class Connection {
     private final long openedNanos;
     private final AtomicReference<State> state = new AtomicReference<>(State.PENDING);
     private final AtomicLong unfinishedBytes = new AtomicLong();
-    private final LeavingAnswers answers;
+    private final OutboundResponses answers;
     private volatile @Nullable StreamWriter stream;
     private volatile String application = "";
     private volatile Principal user = Principal.ANONYMOUS;
@@ -57,7 +57,7 @@ final class Connection {
     Connection(ClientId client, InetSocketAddress remote, OutboundBudget leaving, long openedMillis, long nowNanos) {
         this.client = client;
         this.remote = remote;
-        this.answers = new LeavingAnswers(leaving);
+        this.answers = new OutboundResponses(leaving);
         this.origin = Origin.of(Origin.Protocol.GRPC, remote.getAddress().getHostAddress());
         this.openedMillis = openedMillis;
         this.openedNanos = nowNanos;
@@ -201,7 +201,7 @@ final class Connection {
     }
 
     /** Returns the answers that are on their way to its client. */
-    LeavingAnswers answers() {
+    OutboundResponses answers() {
         return answers;
     }
 

@@ -7,10 +7,10 @@ import io.registry.server.core.client.ClientResets;
 import io.registry.server.core.client.ConnectionDetails;
 import io.registry.server.core.client.ConnectionIds;
 import io.registry.server.core.command.ConnectionOperator;
-import io.registry.server.core.event.StrangersText;
+import io.registry.server.core.event.LogSanitizer;
 import io.registry.server.core.push.Pusher;
 import io.registry.server.grpc.Connection.State;
-import io.registry.server.net.LogGate;
+import io.registry.server.net.RateLimitedLog;
 import io.registry.server.net.Sockets;
 import java.net.InetSocketAddress;
 import java.util.Collection;
@@ -39,7 +39,7 @@ public final class ConnectionManager implements ClientResets {
     private final LongSupplier requestIds;
     private final LongSupplier millis;
     private final LongSupplier nanos;
-    private final LogGate refusalLog;
+    private final RateLimitedLog refusalLog;
     private final ConcurrentMap<String, Connection> connections = new ConcurrentHashMap<>();
     private final ConcurrentMap<String, Integer> perAddress = new ConcurrentHashMap<>();
     private final OutboundBudget leaving;
@@ -76,7 +76,7 @@ public final class ConnectionManager implements ClientResets {
         this.requestIds = requestIds;
         this.millis = millis;
         this.nanos = nanos;
-        this.refusalLog = new LogGate(nanos);
+        this.refusalLog = new RateLimitedLog(nanos);
     }
 
     /** Returns what long messages take together that clients have not taken. */
@@ -242,7 +242,7 @@ public final class ConnectionManager implements ClientResets {
             refusal = over("connections from " + ip, ofAddress - 1, limits.perAddress());
         } else if (ofApplication > limits.perApplication()) {
             refusal = over(
-                    "connections of application " + StrangersText.shown(application),
+                    "connections of application " + LogSanitizer.shown(application),
                     ofApplication - 1,
                     limits.perApplication());
         }

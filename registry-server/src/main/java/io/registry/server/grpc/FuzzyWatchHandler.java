@@ -34,7 +34,7 @@ final class FuzzyWatchHandler {
                         .exceptionally(problem -> overLimit(request, problem));
             case NamingFuzzyWatchRequest.CANCEL_WATCH ->
                 connections.cancelWatch(client, pattern).thenApply(done -> Answers.fuzzyWatch());
-            default -> CompletableFuture.completedFuture(Refusals.unknownOperation(request.watchType()));
+            default -> CompletableFuture.completedFuture(GrpcErrors.unknownOperation(request.watchType()));
         };
     }
 

@@ -4,7 +4,7 @@ import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
-import io.registry.server.net.LogGate;
+import io.registry.server.net.RateLimitedLog;
 import java.util.Comparator;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -34,7 +34,7 @@ final class InboundBudget extends ServerStreamTracer.Factory {
     private final GrpcConfig.Unfinished limits;
     private final ConnectionManager manager;
     private final GrpcCounters counters;
-    private final LogGate log;
+    private final RateLimitedLog log;
     private final AtomicLong allBytes = new AtomicLong();
 
     /** The connection that was closed last to make room; what it holds is about to go. */
@@ -44,7 +44,7 @@ final class InboundBudget extends ServerStreamTracer.Factory {
         this.limits = limits;
         this.manager = manager;
         this.counters = counters;
-        this.log = new LogGate(nanos);
+        this.log = new RateLimitedLog(nanos);
     }
 
     /** Returns what unfinished messages take now, in bytes. */

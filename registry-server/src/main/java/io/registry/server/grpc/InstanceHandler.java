@@ -37,7 +37,7 @@ final class InstanceHandler {
                         .thenApply(done -> REGISTERED);
             case InstanceRequest.DEREGISTER ->
                 deregister(origin, client, service, request.instance()).thenApply(done -> DEREGISTERED);
-            default -> CompletableFuture.completedFuture(Refusals.unknownOperation(request.operation()));
+            default -> CompletableFuture.completedFuture(GrpcErrors.unknownOperation(request.operation()));
         };
     }
 

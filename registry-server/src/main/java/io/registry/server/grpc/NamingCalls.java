@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
  * <p><b>Threading</b>: from any thread; nothing blocks. A stage completes before the call returns where the core is idle.
  *
  * <p><b>Errors</b>: a method throws, or its stage fails with, a {@link io.registry.api.error.RegistryException}, which
- * {@link Refusals} turns into an answer.
+ * {@link GrpcErrors} turns into an answer.
  */
 public final class NamingCalls {
 

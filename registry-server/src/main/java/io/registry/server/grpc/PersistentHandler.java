@@ -34,7 +34,7 @@ final class PersistentHandler {
                         .thenApply(done -> InstanceHandler.DEREGISTERED);
             }
             default -> {
-                return CompletableFuture.completedFuture(Refusals.unknownOperation(request.operation()));
+                return CompletableFuture.completedFuture(GrpcErrors.unknownOperation(request.operation()));
             }
         }
     }

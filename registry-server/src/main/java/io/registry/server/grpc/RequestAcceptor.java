@@ -24,7 +24,7 @@ import io.registry.server.core.command.Readiness;
 import io.registry.server.core.event.Failures;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryEvent;
-import io.registry.server.net.LogGate;
+import io.registry.server.net.RateLimitedLog;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
@@ -48,17 +48,17 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
     private final Readiness readiness;
     private final ConnectionManager manager;
     private final PayloadAccess rules = new PayloadAccess();
-    private final Door door;
+    private final Authorizer door;
     private final NamingCalls calls;
     private final ConfigAcceptor configuration;
     private final GrpcCounters counters;
     private final LongSupplier nanos;
-    private final LogGate failureLog;
+    private final RateLimitedLog failureLog;
 
     RequestAcceptor(
             Readiness readiness,
             ConnectionManager manager,
-            Door door,
+            Authorizer door,
             NamingCalls calls,
             ConfigAcceptor configuration,
             GrpcCounters counters,
@@ -70,7 +70,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
         this.configuration = configuration;
         this.counters = counters;
         this.nanos = nanos;
-        this.failureLog = new LogGate(nanos);
+        this.failureLog = new RateLimitedLog(nanos);
     }
 
     @Override
@@ -137,7 +137,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
             if (why != null) {
                 counters.forbidden.increment();
                 door.record().accept(new RegistryEvent.Refused(origin, request.type(), service(request), why));
-                return now(Refusals.of(request.answerType(), ErrorCode.FORBIDDEN, why));
+                return now(GrpcErrors.of(request.answerType(), ErrorCode.FORBIDDEN, why));
             }
             connection.usedBy(caller);
             return request.accept(new Dispatch(connection.client(), origin, calls, counters));
@@ -159,7 +159,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
 
     private OutboundEnvelope refused(String answerType, RegistryException refusal) {
         counters.refusals.increment();
-        return Refusals.of(answerType, refusal.code(), refusal.getMessage());
+        return GrpcErrors.of(answerType, refusal.code(), refusal.getMessage());
     }
 
     private OutboundEnvelope failed(String type, Throwable problem) {
@@ -171,7 +171,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
         if (failureLog.open()) {
             LOG.error("a call failed and is answered with 500; more of these are only counted: type={}", type, cause);
         }
-        return Refusals.failed();
+        return GrpcErrors.failed();
     }
 
     /** Returns the type of the answer to a request that failed later: the irregular ones by name. */
@@ -197,7 +197,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
         private final ServerCall<Envelope, OutboundEnvelope> call;
         private final Connection connection;
         private final InboundBudget.Arriving arriving;
-        private final LeavingAnswers.Leaving leaving;
+        private final OutboundResponses.Leaving leaving;
         private @Nullable Envelope message;
         private boolean refused;
 

@@ -8,7 +8,7 @@ import io.registry.server.auth.Principal;
 import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
 import io.registry.server.core.command.ConnectionOperator;
-import io.registry.server.core.command.Held;
+import io.registry.server.core.command.ConnectionResources;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.Accounts;
 import io.registry.server.core.push.FuzzyPattern;
@@ -35,7 +35,7 @@ final class RightsWatch {
     private final Duration every;
     private final ConnectionManager manager;
     private final ConnectionOperator operator;
-    private final Door door;
+    private final Authorizer door;
     private final DistroTimer timer;
     private @Nullable Accounts seen;
 
@@ -47,7 +47,12 @@ final class RightsWatch {
 
     private volatile boolean stopped;
 
-    RightsWatch(Duration every, ConnectionManager manager, ConnectionOperator operator, Door door, DistroTimer timer) {
+    RightsWatch(
+            Duration every,
+            ConnectionManager manager,
+            ConnectionOperator operator,
+            Authorizer door,
+            DistroTimer timer) {
         this.every = every;
         this.manager = manager;
         this.operator = operator;
@@ -118,7 +123,7 @@ final class RightsWatch {
     private record Loss(
             String what, Resource about, @Nullable ServiceKey service) {}
 
-    private @Nullable Loss loss(Principal user, Held held) {
+    private @Nullable Loss loss(Principal user, ConnectionResources held) {
         AccessPolicy policy = door.policy();
         for (ServiceKey service : held.published()) {
             if (!policy.allows(user, Rule.REGISTER, Resource.of(service))) {

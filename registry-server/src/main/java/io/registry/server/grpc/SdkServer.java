@@ -112,7 +112,7 @@ public final class SdkServer {
             @Nullable PortTls tls,
             Readiness readiness,
             ConnectionOperator connections,
-            Door door,
+            Authorizer door,
             NamingCalls calls,
             ConfigAcceptor configuration,
             GrpcCounters counters,

@@ -62,7 +62,7 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
     /** One target, and who shares it. */
     private static final class Check {
         final HealthProbe.Target target;
-        final CheckRhythm rhythm;
+        final CheckInterval rhythm;
         final Set<Watched> watched = new LinkedHashSet<>();
         int successes;
         int failures;
@@ -70,7 +70,7 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
         @Nullable
         Cancellable next;
 
-        Check(HealthProbe.Target target, CheckRhythm rhythm) {
+        Check(HealthProbe.Target target, CheckInterval rhythm) {
             this.target = target;
             this.rhythm = rhythm;
         }
@@ -224,7 +224,7 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
     }
 
     private Check begin(HealthProbe.Target target) {
-        Check check = new Check(target, new CheckRhythm(target.check(), random));
+        Check check = new Check(target, new CheckInterval(target.check(), random));
         schedule(check);
         return check;
     }

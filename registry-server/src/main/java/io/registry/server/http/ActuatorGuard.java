@@ -23,10 +23,10 @@ public final class ActuatorGuard implements Filter {
     private static final Set<String> OPEN =
             Set.of("/actuator/health", "/actuator/health/liveness", "/actuator/health/readiness");
 
-    private final Admission admission;
+    private final AuthFilter admission;
 
     /** Makes the filter. */
-    public ActuatorGuard(Admission admission) {
+    public ActuatorGuard(AuthFilter admission) {
         this.admission = admission;
     }
 

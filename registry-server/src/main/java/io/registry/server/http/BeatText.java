@@ -30,7 +30,7 @@ public record BeatText(
      * Reads a beat.
      *
      * @throws RegistryException where the text is no JSON object or a member is out of its range
-     * @throws Refused where address or port are malformed
+     * @throws RejectedRequest where address or port are malformed
      */
     public static BeatText parse(String text) {
         Map<String, @Nullable Object> beat = JsonText.object(text);
@@ -50,7 +50,7 @@ public record BeatText(
                 port == null ? null : Integer.valueOf(port),
                 cluster,
                 weight == null ? 1 : Values.real("weight", weight),
-                ephemeral == null || Values.truth("ephemeral", ephemeral),
+                ephemeral == null || Values.bool("ephemeral", ephemeral),
                 MetadataText.member(beat.get("metadata")));
     }
 
@@ -65,7 +65,7 @@ public record BeatText(
 
     private static void refuse(@Nullable String text) {
         if (text != null) {
-            throw new Refused(Answer.malformed(text));
+            throw new RejectedRequest(Answer.malformed(text));
         }
     }
 }

@@ -56,14 +56,14 @@ public final class FormParams {
     }
 
     /** Returns a yes or no, or the given one where it is absent or blank. */
-    public boolean truth(String name, boolean otherwise) {
+    public boolean bool(String name, boolean otherwise) {
         String value = params.text(name);
-        return value == null ? otherwise : Values.truth(name, value);
+        return value == null ? otherwise : Values.bool(name, value);
     }
 
     /** Returns a yes or no that must be there. */
-    public boolean requiredTruth(String name) {
-        return Values.truth(name, required(name, "Boolean"));
+    public boolean requiredBool(String name) {
+        return Values.bool(name, required(name, "Boolean"));
     }
 
     /** Returns an integer, or the given one where it is absent or blank. */
@@ -78,15 +78,15 @@ public final class FormParams {
     }
 
     /** Returns a decimal number, or the given one where it is absent or blank. */
-    public double real(String name, double otherwise) {
+    public double decimal(String name, double otherwise) {
         String value = params.text(name);
         return value == null ? otherwise : Values.real(name, value);
     }
 
     /** Returns a yes or no; null where it is absent or blank. */
-    public @Nullable Boolean truth(String name) {
+    public @Nullable Boolean bool(String name) {
         String value = params.text(name);
-        return value == null ? null : Values.truth(name, value);
+        return value == null ? null : Values.bool(name, value);
     }
 
     /** Returns an integer that must be there, in the words of calls that have no form. */
@@ -96,12 +96,12 @@ public final class FormParams {
 
     /** Returns the instance that the form names. */
     public InstanceRef instance() {
-        return new InstanceRef(required("ip"), requiredInteger("port"), text("clusterName"), truth("ephemeral"));
+        return new InstanceRef(required("ip"), requiredInteger("port"), text("clusterName"), bool("ephemeral"));
     }
 
     /** Returns the instance that a call without a form names. */
     public InstanceRef argumentInstance() {
-        return new InstanceRef(argument("ip"), integerArgument("port"), text("clusterName"), truth("ephemeral"));
+        return new InstanceRef(argument("ip"), integerArgument("port"), text("clusterName"), bool("ephemeral"));
     }
 
     /** Returns the service that the form names. */

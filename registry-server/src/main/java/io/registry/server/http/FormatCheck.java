@@ -19,7 +19,7 @@ final class FormatCheck {
     /**
      * Refuses the first malformed parameter; a blank value is not looked at.
      *
-     * @throws Refused in the words of the protocol
+     * @throws RejectedRequest in the words of the protocol
      * @throws io.registry.api.error.RegistryException where a list is too long
      */
     static void check(HttpCall call, Dialect dialect) {
@@ -102,7 +102,7 @@ final class FormatCheck {
 
     private static void refuse(@Nullable String text) {
         if (text != null) {
-            throw new Refused(Answer.malformed(text));
+            throw new RejectedRequest(Answer.malformed(text));
         }
     }
 }

@@ -68,12 +68,12 @@ public final class HttpErrors {
     }
 
     private static Answer envelope(int status, ErrorCode code, String message) {
-        Envelope.Code number = number(code);
+        ResultBody.Code number = number(code);
         return switch (code) {
-            case KIND_MISMATCH -> Envelope.error(status, number, coded(400, message));
-            case NO_LEADER, STORAGE -> Envelope.error(status, number, coded(500, message));
-            case INTERNAL -> Envelope.error(status, number, null);
-            default -> Envelope.error(status, number, message);
+            case KIND_MISMATCH -> ResultBody.error(status, number, coded(400, message));
+            case NO_LEADER, STORAGE -> ResultBody.error(status, number, coded(500, message));
+            case INTERNAL -> ResultBody.error(status, number, null);
+            default -> ResultBody.error(status, number, message);
         };
     }
 
@@ -81,22 +81,22 @@ public final class HttpErrors {
         return "errCode: " + number + ", errMsg: " + message + " ";
     }
 
-    private static Envelope.Code number(ErrorCode code) {
+    private static ResultBody.Code number(ErrorCode code) {
         return switch (code) {
-            case MISSING_PARAMETER -> Envelope.Code.PARAMETER_MISSING;
-            case INVALID_PARAMETER -> Envelope.Code.PARAMETER_INVALID;
-            case WEIGHT -> Envelope.Code.WEIGHT;
-            case METADATA -> Envelope.Code.METADATA;
-            case INSTANCE -> Envelope.Code.INSTANCE;
-            case INSTANCE_NOT_FOUND, NOT_FOUND -> Envelope.Code.NOT_FOUND;
-            case SERVICE_NOT_FOUND -> Envelope.Code.SERVICE_NOT_FOUND;
-            case SERVICE_EXISTS -> Envelope.Code.SERVICE_EXISTS;
-            case SERVICE_NOT_EMPTY -> Envelope.Code.SERVICE_NOT_EMPTY;
-            case SELECTOR -> Envelope.Code.SELECTOR;
-            case NAMESPACE_NOT_FOUND -> Envelope.Code.NAMESPACE_NOT_FOUND;
-            case NAMESPACE_EXISTS -> Envelope.Code.NAMESPACE_EXISTS;
-            case NAMESPACE_IN_USE -> Envelope.Code.NAMESPACE_ILLEGAL;
-            case ILLEGAL_STATE -> Envelope.Code.ILLEGAL_STATE;
+            case MISSING_PARAMETER -> ResultBody.Code.PARAMETER_MISSING;
+            case INVALID_PARAMETER -> ResultBody.Code.PARAMETER_INVALID;
+            case WEIGHT -> ResultBody.Code.WEIGHT;
+            case METADATA -> ResultBody.Code.METADATA;
+            case INSTANCE -> ResultBody.Code.INSTANCE;
+            case INSTANCE_NOT_FOUND, NOT_FOUND -> ResultBody.Code.NOT_FOUND;
+            case SERVICE_NOT_FOUND -> ResultBody.Code.SERVICE_NOT_FOUND;
+            case SERVICE_EXISTS -> ResultBody.Code.SERVICE_EXISTS;
+            case SERVICE_NOT_EMPTY -> ResultBody.Code.SERVICE_NOT_EMPTY;
+            case SELECTOR -> ResultBody.Code.SELECTOR;
+            case NAMESPACE_NOT_FOUND -> ResultBody.Code.NAMESPACE_NOT_FOUND;
+            case NAMESPACE_EXISTS -> ResultBody.Code.NAMESPACE_EXISTS;
+            case NAMESPACE_IN_USE -> ResultBody.Code.NAMESPACE_ILLEGAL;
+            case ILLEGAL_STATE -> ResultBody.Code.ILLEGAL_STATE;
             case KIND_MISMATCH,
                     HEALTH_CHECK_WORKING,
                     UNREGISTERED,
@@ -108,7 +108,7 @@ public final class HttpErrors {
                     FORBIDDEN,
                     UNREACHABLE,
                     UNSUPPORTED,
-                    INTERNAL -> Envelope.Code.SERVER_ERROR;
+                    INTERNAL -> ResultBody.Code.SERVER_ERROR;
         };
     }
 }

@@ -22,7 +22,7 @@ public final class MetadataText {
      * Reads a text; blank or absent means empty.
      *
      * @throws RegistryException with {@link ErrorCode#METADATA} where it has neither form
-     * @throws Refused where keys and values together are too long
+     * @throws RejectedRequest where keys and values together are too long
      */
     public static Map<String, String> parse(@Nullable String text) {
         if (text == null || text.isBlank()) {
@@ -72,7 +72,7 @@ public final class MetadataText {
     private static Map<String, String> checked(Map<String, String> metadata) {
         String refusal = Names.formatTexts(metadata);
         if (refusal != null) {
-            throw new Refused(Answer.malformed(refusal));
+            throw new RejectedRequest(Answer.malformed(refusal));
         }
         return metadata;
     }

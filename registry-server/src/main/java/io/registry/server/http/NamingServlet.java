@@ -42,8 +42,8 @@ public final class NamingServlet extends HttpServlet {
 
     private final transient Routes routes;
     private final transient Gate gate;
-    private final transient Admission admission;
-    private final transient CallWitness witness;
+    private final transient AuthFilter admission;
+    private final transient CallListener witness;
     private final transient BodyBudget bodies;
 
     /**
@@ -51,7 +51,7 @@ public final class NamingServlet extends HttpServlet {
      *
      * @param process tells this process from every other, and from the same node before and after
      */
-    public NamingServlet(Routes routes, Gate gate, Admission admission, BodyBudget bodies, String process) {
+    public NamingServlet(Routes routes, Gate gate, AuthFilter admission, BodyBudget bodies, String process) {
         this.process = process;
         this.routes = routes;
         this.gate = gate;
@@ -110,7 +110,7 @@ public final class NamingServlet extends HttpServlet {
             // Of a body that is not read, nothing counts as said.
             HttpCall call = admitted(question, route, question.call(NO_BODY));
             return stream(question, route, call, handler);
-        } catch (Refused e) {
+        } catch (RejectedRequest e) {
             return e.answer();
         } catch (RegistryException e) {
             return HttpErrors.answer(question.dialect(), e.code(), e.getMessage());
@@ -180,7 +180,7 @@ public final class NamingServlet extends HttpServlet {
         question.response.setHeader("Connection", "close");
         AsyncContext later = question.request.startAsync(question.request, question.response);
         AnswerWriter.writeAhead(tooLarge(question.dialect()), question.response);
-        BodyGathering.begin(later, in, body, (bytes, problem) -> {
+        AsyncBodyReader.begin(later, in, body, (bytes, problem) -> {
             UnreadBodies.giveUp(question.request, question.response);
             later.complete();
         });
@@ -196,7 +196,7 @@ public final class NamingServlet extends HttpServlet {
 
     private void gather(Question question, FormBody body, ServletInputStream in) {
         AsyncContext later = question.request.startAsync(question.request, question.response);
-        BodyGathering.begin(later, in, body, (bytes, problem) -> {
+        AsyncBodyReader.begin(later, in, body, (bytes, problem) -> {
             Answer answer = problem == null ? answer(question, bytes) : broken(question, problem);
             CompletionStage<Answer> held = question.held;
             if (held != null) {
@@ -212,7 +212,7 @@ public final class NamingServlet extends HttpServlet {
     /** Returns the answer; null where there is none yet, and the question has the promise of one. */
     private @Nullable Answer answer(Question question, byte[] body) {
         Route route = question.route;
-        if (route == null || !(route.handler() instanceof HoldingHandler.Holding holding)) {
+        if (route == null || !(route.handler() instanceof LongPollHandler.Holding holding)) {
             return answerNow(question, body, Route::handler);
         }
         Answer refusal = answerNow(question, body, served -> call -> {
@@ -257,7 +257,7 @@ public final class NamingServlet extends HttpServlet {
             Answer answer = handle(route, handler.apply(route), call);
             witness.answered(route.access(), call, answer);
             return answer;
-        } catch (Refused e) {
+        } catch (RejectedRequest e) {
             return e.answer();
         } catch (RegistryException e) {
             return e.code() == ErrorCode.FORBIDDEN
@@ -295,14 +295,14 @@ public final class NamingServlet extends HttpServlet {
     /**
      * Returns the call together with who makes it.
      *
-     * @throws Refused where it may not be made: with 403 whatever the cause, on which clients log in again, and on v3 with
+     * @throws RejectedRequest where it may not be made: with 403 whatever the cause, on which clients log in again, and on v3 with
      *     the number that other servers give it
      */
     private HttpCall admitted(Question question, Route route, HttpCall call) {
         AccessPolicy.Decision decision = admission.decide(route.access(), call);
         String why = decision.refusal();
         if (why != null) {
-            throw new Refused(forbidden(question, decision.principal().isKnown() ? 403 : 401, why));
+            throw new RejectedRequest(forbidden(question, decision.principal().isKnown() ? 403 : 401, why));
         }
         return call.by(decision.principal());
     }
@@ -319,7 +319,7 @@ public final class NamingServlet extends HttpServlet {
         if (problem instanceof FormBody.TooLarge) {
             return tooLarge(dialect);
         }
-        if (problem instanceof BodyGathering.TooSlow || problem instanceof SocketTimeoutException) {
+        if (problem instanceof AsyncBodyReader.TooSlow || problem instanceof SocketTimeoutException) {
             return HttpErrors.answer(dialect, 408, ErrorCode.INVALID_PARAMETER, "body did not arrive in time");
         }
         if (problem instanceof BodyBudget.Exhausted) {

@@ -74,7 +74,7 @@ public final class PageBody {
     }
 
     /** Returns the refusal of a list of something that is not there: status 404, but the code of a failure. */
-    public static Refused notFound(String text) {
-        return new Refused(Envelope.error(404, Envelope.Code.SERVER_ERROR, text));
+    public static RejectedRequest notFound(String text) {
+        return new RejectedRequest(ResultBody.error(404, ResultBody.Code.SERVER_ERROR, text));
     }
 }

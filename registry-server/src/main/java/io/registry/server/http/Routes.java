@@ -20,7 +20,7 @@ public final class Routes {
     /** Well below the time after which callers give up. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
-    private final FewAtATime few = new FewAtATime(PATIENCE);
+    private final ConcurrencyLimit few = new ConcurrencyLimit(PATIENCE);
     private final Map<String, Map<String, Route>> byPath = new HashMap<>();
     private final List<Route> patterns = new ArrayList<>();
     private final List<Route> all = new ArrayList<>();
@@ -50,8 +50,8 @@ public final class Routes {
     }
 
     /** Adds a route that answers when there is something to say; otherwise as {@link #add}. */
-    public Routes holding(String method, String path, Access access, Dialect dialect, HoldingHandler handler) {
-        return add(method, path, access, dialect, new HoldingHandler.Holding(handler));
+    public Routes holding(String method, String path, Access access, Dialect dialect, LongPollHandler handler) {
+        return add(method, path, access, dialect, new LongPollHandler.Holding(handler));
     }
 
     /**

@@ -62,7 +62,7 @@ public final class ServiceNames {
         int separator = name == null ? -1 : name.indexOf(ServiceKey.SEPARATOR);
         String refusal = name == null || separator < 0 ? null : refusal(name, separator);
         if (refusal != null) {
-            throw new Refused(ErrorPage.of(400, "Service name filter error,caused: " + refusal + ";", uri));
+            throw new RejectedRequest(ErrorPage.of(400, "Service name filter error,caused: " + refusal + ";", uri));
         }
     }
 

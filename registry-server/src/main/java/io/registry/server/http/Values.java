@@ -37,7 +37,7 @@ public final class Values {
     }
 
     /** Reads a yes or no, in all words that languages and people have for it. */
-    public static boolean truth(String name, String text) {
+    public static boolean bool(String name, String text) {
         Boolean value = TruthWords.read(text);
         if (value == null) {
             throw refusal(name, text, "true or false");

@@ -3,12 +3,12 @@ package io.registry.server.metrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.registry.server.core.client.BeatMonitor;
 import io.registry.server.core.client.ClientManager;
+import io.registry.server.core.client.HeartbeatMonitor;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.push.HttpSubscriptions;
 import io.registry.server.core.push.PushService;
-import io.registry.server.core.service.LossGuard;
+import io.registry.server.core.service.MassLossProtection;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.udp.UdpEndpoint;
 import java.util.Map;
@@ -33,9 +33,9 @@ public final class RegistryMetrics {
             RegistryLoop loop,
             ServiceManager services,
             ClientManager clients,
-            BeatMonitor beats,
+            HeartbeatMonitor beats,
             PushService pushes,
-            PushFigures figures,
+            PushMetrics figures,
             HttpSubscriptions http,
             UdpEndpoint udp) {
         gauge("registry.services", services, ServiceManager::serviceCount);
@@ -52,35 +52,35 @@ public final class RegistryMetrics {
         FunctionCounter.builder("registry.loop.busy", loop, l -> l.busyNanos() / 1e9)
                 .baseUnit("seconds")
                 .register(meters);
-        counter("registry.push.failures", figures, PushFigures::failed);
-        counter("registry.push.empty", figures, PushFigures::empty);
+        counter("registry.push.failures", figures, PushMetrics::failed);
+        counter("registry.push.empty", figures, PushMetrics::empty);
         counter("registry.udp.sent", udp, UdpEndpoint::sent);
         counter("registry.udp.failed", udp, UdpEndpoint::failed);
 
         monitor("naming", "serviceCount", services, ServiceManager::serviceCount);
         monitor("naming", "ipCount", services, ServiceManager::instanceCount);
         monitor("naming", "subscriberCount", pushes, PushService::slots);
-        monitor("naming", "totalPush", figures, PushFigures::total);
+        monitor("naming", "totalPush", figures, PushMetrics::total);
         monitor("naming", "failedPush", figures, f -> f.failed() + udp.failed());
-        monitor("naming", "emptyPush", figures, PushFigures::empty);
-        monitor("naming", "avgPushCost", figures, PushFigures::averageMillis);
-        monitor("naming", "maxPushCost", figures, PushFigures::maxMillis);
-        monitor("naming", "totalPushCountForAvg", figures, PushFigures::acknowledged);
-        monitor("naming", "totalPushCostForAvg", figures, PushFigures::costMillis);
+        monitor("naming", "emptyPush", figures, PushMetrics::empty);
+        monitor("naming", "avgPushCost", figures, PushMetrics::averageMillis);
+        monitor("naming", "maxPushCost", figures, PushMetrics::maxMillis);
+        monitor("naming", "totalPushCountForAvg", figures, PushMetrics::acknowledged);
+        monitor("naming", "totalPushCostForAvg", figures, PushMetrics::costMillis);
         monitor("naming", "pushPendingTaskCount", pushes, PushService::outstanding);
         monitor("naming", "serviceChangedEventQueueSize", loop, RegistryLoop::waiting);
         monitor("naming", "serviceSubscribedEventQueueSize", loop, RegistryLoop::waiting);
         monitor("core", "longConnection", clients, c -> c.connections().size());
         versioned("nacos_naming_subscriber", "v1", http, HttpSubscriptions::size);
         versioned("nacos_naming_subscriber", "v2", pushes, p -> Math.max(0, p.slots() - http.size()));
-        versioned("nacos_naming_publisher", "v1", beats, BeatMonitor::size);
+        versioned("nacos_naming_publisher", "v1", beats, HeartbeatMonitor::size);
         versioned("nacos_naming_publisher", "v2", services, s -> Math.max(0, s.instanceCount() - beats.size()));
     }
 
     /** Registers the figures of losses that are held back. */
-    public void bind(LossGuard guard) {
-        gauge("registry.loss.guard.held", guard, LossGuard::held);
-        gauge("registry.loss.guard.services", guard, LossGuard::holds);
+    public void bind(MassLossProtection guard) {
+        gauge("registry.loss.guard.held", guard, MassLossProtection::held);
+        gauge("registry.loss.guard.services", guard, MassLossProtection::holds);
         counters("registry.loss.guard.holds", "cause", guard.begun());
     }
 

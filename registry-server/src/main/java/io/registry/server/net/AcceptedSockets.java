@@ -125,7 +125,7 @@ public final class AcceptedSockets implements ChannelFactory<ServerChannel>, Soc
         open.put(remote, channel);
         channel.closeFuture().addListener(closed -> open.remove(remote, channel));
         if (tls != null) {
-            channel.pipeline().addFirst(new TlsDoor(tls, patience));
+            channel.pipeline().addFirst(new OptionalTlsHandler(tls, patience));
         }
         return true;
     }

@@ -58,7 +58,7 @@ public record PeerSecret(String cluster, String secret) {
     }
 
     private Mac begin(String side, byte[] callerNonce, byte[] calledNonce) {
-        Mac mac = Seal.mac(secret.getBytes(StandardCharsets.UTF_8));
+        Mac mac = FrameMac.mac(secret.getBytes(StandardCharsets.UTF_8));
         mac.update(side.getBytes(StandardCharsets.UTF_8));
         mac.update((byte) 0);
         mac.update(callerNonce);

@@ -54,7 +54,7 @@ record GroupParts(
                 new PeerServer(
                         several.secret(),
                         several.tls(),
-                        new GroupAnswers(config.self(), group, membership, changes, log::member),
+                        new GroupRequestHandler(config.self(), group, membership, changes, log::member),
                         threads),
                 several.listen());
     }

@@ -1,7 +1,7 @@
 package io.registry.server.raft;
 
-import io.registry.server.net.LogGate;
 import io.registry.server.net.PeerSecret;
+import io.registry.server.net.RateLimitedLog;
 import io.registry.server.net.SocketTls;
 import java.io.Closeable;
 import java.io.IOException;
@@ -63,7 +63,7 @@ public final class PeerServer implements Closeable {
     private final ServerSocket server;
     private final Set<Socket> members = ConcurrentHashMap.newKeySet();
     private final ConcurrentLinkedDeque<Socket> strangers = new ConcurrentLinkedDeque<>();
-    private final LogGate refusals = new LogGate(System::nanoTime);
+    private final RateLimitedLog refusals = new RateLimitedLog(System::nanoTime);
 
     /**
      * Makes a server that listens nowhere yet.

@@ -1,7 +1,7 @@
 package io.registry.server.raft;
 
+import io.registry.server.net.FrameMac;
 import io.registry.server.net.PeerSecret;
-import io.registry.server.net.Seal;
 import io.registry.server.net.SocketTls;
 import io.registry.server.net.SocketTls.Streams;
 import java.io.BufferedInputStream;
@@ -60,15 +60,15 @@ final class PeerSocket implements Closeable {
     private final Socket socket;
     private final DataInputStream in;
     private final DataOutputStream out;
-    private final Seal sending;
-    private final Seal receiving;
+    private final FrameMac sending;
+    private final FrameMac receiving;
 
     private PeerSocket(Socket socket, Streams streams, byte[] sendKey, byte[] receiveKey) {
         this.socket = socket;
         this.in = new DataInputStream(new BufferedInputStream(streams.in(), 1 << 16));
         this.out = new DataOutputStream(new BufferedOutputStream(streams.out(), 1 << 16));
-        this.sending = new Seal(sendKey);
-        this.receiving = new Seal(receiveKey);
+        this.sending = new FrameMac(sendKey);
+        this.receiving = new FrameMac(receiveKey);
     }
 
     /**
@@ -224,7 +224,7 @@ final class PeerSocket implements Closeable {
         }
         int kind = in.readUnsignedByte();
         byte[] content = in.readNBytes(length);
-        byte[] seal = in.readNBytes(Seal.BYTES);
+        byte[] seal = in.readNBytes(FrameMac.BYTES);
         if (content.length < length || !PeerSecret.same(seal, receiving.next(kind, content))) {
             throw new IOException("frame: cut off or changed on its way");
         }

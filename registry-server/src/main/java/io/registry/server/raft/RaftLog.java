@@ -214,9 +214,9 @@ public final class RaftLog implements PersistentLog {
     }
 
     /** One life of the log, from its opening to its failure. */
-    private final class Life implements StoreMachine.Events {
+    private final class Life implements StoreStateMachine.Events {
 
-        private final StoreMachine machine = new StoreMachine(store, loop, listener, this, disk);
+        private final StoreStateMachine machine = new StoreStateMachine(store, loop, listener, this, disk);
         private final AtomicBoolean ended = new AtomicBoolean();
         private volatile @Nullable RaftMember member;
         private volatile boolean failed;

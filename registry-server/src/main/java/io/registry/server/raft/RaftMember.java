@@ -62,7 +62,10 @@ final class RaftMember implements AutoCloseable {
      * @throws UnusableLogException where its files are damaged or not understood
      */
     static RaftMember open(
-            RaftConfig config, StoreMachine machine, List<ClusterMember> members, @Nullable GroupTransport transport)
+            RaftConfig config,
+            StoreStateMachine machine,
+            List<ClusterMember> members,
+            @Nullable GroupTransport transport)
             throws IOException {
         RaftGroupId group = groupId(config.cluster());
         new LogFiles(directory(config).resolve("current")).check();

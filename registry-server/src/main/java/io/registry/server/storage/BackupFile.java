@@ -1,8 +1,8 @@
 package io.registry.server.storage;
 
 import io.registry.api.model.ServiceKey;
+import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.Sha256;
-import io.registry.server.codec.UnknownFormException;
 import io.registry.server.core.persistent.Account;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
@@ -42,7 +42,13 @@ import java.util.HexFormat;
  * @param checksum its SHA-256, in hexadecimal digits
  */
 public record BackupFile(
-        Path path, String name, Origin origin, Tally tally, long stateOffset, long stateBytes, String checksum) {
+        Path path,
+        String name,
+        BackupSource origin,
+        BackupCounts tally,
+        long stateOffset,
+        long stateBytes,
+        String checksum) {
 
     /** The newest version that this server writes and reads. */
     public static final int VERSION = 1;
@@ -57,7 +63,7 @@ public record BackupFile(
      *
      * @param stateBytes what {@link #stateBytes} says of the state
      */
-    public static void write(Origin origin, PersistentState state, long stateBytes, OutputStream stream)
+    public static void write(BackupSource origin, PersistentState state, long stateBytes, OutputStream stream)
             throws IOException {
         DigestOutputStream summed = new DigestOutputStream(stream, Sha256.begin());
         DataOutputStream out = new DataOutputStream(summed);
@@ -74,11 +80,11 @@ public record BackupFile(
     }
 
     /** Returns how many bytes a backup of a state of so many bytes has. */
-    public static long length(Origin origin, long stateBytes) throws IOException {
+    public static long length(BackupSource origin, long stateBytes) throws IOException {
         return headerBytes(origin) + stateBytes + SUM_BYTES;
     }
 
-    private static long headerBytes(Origin origin) throws IOException {
+    private static long headerBytes(BackupSource origin) throws IOException {
         Counting counting = new Counting();
         DataOutputStream header = new DataOutputStream(counting);
         header.writeUTF(origin.cluster());
@@ -111,7 +117,7 @@ public record BackupFile(
                 throw new UnusableBackupException(name + ": version " + version + " (expected: 1.." + VERSION
                         + "; a newer server has written it)");
             }
-            Origin origin = new Origin(in.readLong(), in.readUTF(), in.readUTF());
+            BackupSource origin = new BackupSource(in.readLong(), in.readUTF(), in.readUTF());
             long stateBytes = in.readLong();
             long stateOffset = headerBytes(origin);
             long whole = length(origin, stateBytes);
@@ -155,7 +161,7 @@ public record BackupFile(
         try (InputStream in = Files.newInputStream(path)) {
             in.skipNBytes(stateOffset);
             StateCodec.read(new Bounded(in, stateBytes), records);
-        } catch (UnknownFormException e) {
+        } catch (DecodeException e) {
             throw new UnusableBackupException(name + ": " + e.getMessage());
         }
     }
@@ -170,7 +176,7 @@ public record BackupFile(
         private long users;
         private long configuration;
         private long count;
-        private final Changes changes = new Changes(change -> count++);
+        private final StateCommands changes = new StateCommands(change -> count++);
 
         @Override
         public void service(ServiceKey key, PersistentState.Service service) {
@@ -214,8 +220,8 @@ public record BackupFile(
             changes.config(key, entry);
         }
 
-        private Tally tally() {
-            return new Tally(services, instances, overrides, namespaces, switches, users, configuration, count);
+        private BackupCounts tally() {
+            return new BackupCounts(services, instances, overrides, namespaces, switches, users, configuration, count);
         }
     }
 

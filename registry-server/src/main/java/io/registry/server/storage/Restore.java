@@ -104,7 +104,7 @@ public final class Restore {
         if (file.tally().configuration() > 0) {
             steps.await(readers.get());
         }
-        file.read(new Changes(steps::make));
+        file.read(new StateCommands(steps::make));
         steps.finish();
     }
 

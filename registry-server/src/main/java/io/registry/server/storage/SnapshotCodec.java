@@ -2,17 +2,17 @@ package io.registry.server.storage;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
-import io.registry.distro.Kept;
+import io.registry.distro.SavedRecord;
 import io.registry.distro.model.Cause;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
-import io.registry.distro.model.Stamp;
+import io.registry.distro.model.Version;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.InstanceBytes;
+import io.registry.server.core.client.InstanceInterner;
 import io.registry.server.core.client.Publication;
-import io.registry.server.core.client.SharedParts;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -43,14 +43,15 @@ final class SnapshotCodec {
     private SnapshotCodec() {}
 
     /** Writes a snapshot, record by record, so that it is never in memory as a whole. */
-    static void encode(long writtenMillis, Collection<Kept<ClientData>> records, OutputStream to) throws IOException {
+    static void encode(long writtenMillis, Collection<SavedRecord<ClientData>> records, OutputStream to)
+            throws IOException {
         CheckedOutputStream sum = new CheckedOutputStream(to, new CRC32C());
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(sum, 1 << 16));
         out.writeInt(MARK);
         out.writeInt(VERSION);
         out.writeLong(writtenMillis);
         out.writeInt(records.size());
-        for (Kept<ClientData> kept : records) {
+        for (SavedRecord<ClientData> kept : records) {
             out.writeLong(kept.lease().toMillis());
             write(out, kept.record());
         }
@@ -72,7 +73,7 @@ final class SnapshotCodec {
         return in.readLong();
     }
 
-    static List<Kept<ClientData>> decode(byte[] content) throws IOException {
+    static List<SavedRecord<ClientData>> decode(byte[] content) throws IOException {
         if (content.length < Integer.BYTES * 3 + Long.BYTES * 2) {
             throw new IOException("length: " + content.length + " bytes (expected: a whole snapshot)");
         }
@@ -86,11 +87,11 @@ final class SnapshotCodec {
         if (trailer.readLong() != sum.getValue()) {
             throw new IOException("checksum: differs (expected: that of the content)");
         }
-        SharedParts shared = new SharedParts();
-        List<Kept<ClientData>> records = new ArrayList<>();
+        InstanceInterner shared = new InstanceInterner();
+        List<SavedRecord<ClientData>> records = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             long lease = in.readLong();
-            records.add(new Kept<>(read(in, shared), Duration.ofMillis(lease)));
+            records.add(new SavedRecord<>(read(in, shared), Duration.ofMillis(lease)));
         }
         return records;
     }
@@ -104,10 +105,10 @@ final class SnapshotCodec {
         out.writeBoolean(held.kind() == ClientKind.CONNECTION);
         text(out, held.owner().value());
         out.writeLong(held.ownerIncarnation());
-        Stamp stamp = held.stamp();
-        out.writeLong(stamp.told());
-        out.writeLong(stamp.heard());
-        out.writeInt(stamp.lapse());
+        Version stamp = held.version();
+        out.writeLong(stamp.contentTime());
+        out.writeLong(stamp.renewedTime());
+        out.writeInt(stamp.timeouts());
         text(out, stamp.writer().value());
         out.writeLong(stamp.writerIncarnation());
         out.writeInt(data.publications().size());
@@ -137,12 +138,12 @@ final class SnapshotCodec {
         }
     }
 
-    private static DistroRecord<ClientData> read(DataInputStream in, SharedParts shared) throws IOException {
+    private static DistroRecord<ClientData> read(DataInputStream in, InstanceInterner shared) throws IOException {
         ClientId client = new ClientId(text(in));
         ClientKind kind = in.readBoolean() ? ClientKind.CONNECTION : ClientKind.BEAT;
         NodeId owner = new NodeId(text(in));
         long incarnation = in.readLong();
-        Stamp stamp = new Stamp(in.readLong(), in.readLong(), in.readInt(), new NodeId(text(in)), in.readLong());
+        Version stamp = new Version(in.readLong(), in.readLong(), in.readInt(), new NodeId(text(in)), in.readLong());
         ClientData data = ClientData.EMPTY;
         int publications = in.readInt();
         for (int i = 0; i < publications; i++) {
@@ -157,7 +158,7 @@ final class SnapshotCodec {
         return new DistroRecord<>(client, kind, owner, incarnation, stamp, data, Cause.PUBLISHED);
     }
 
-    private static Instance instance(DataInputStream in, SharedParts shared) throws IOException {
+    private static Instance instance(DataInputStream in, InstanceInterner shared) throws IOException {
         String id = text(in);
         String ip = text(in);
         int port = in.readInt();

@@ -2,7 +2,7 @@ package io.registry.server.storage;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.DistroProtocol;
-import io.registry.distro.Kept;
+import io.registry.distro.SavedRecord;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.event.RegistryEvent;
@@ -76,12 +76,12 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
     }
 
     /** Returns what was kept; a file that is damaged is set aside, one that is too old is passed over. */
-    public Collection<Kept<ClientData>> load() throws IOException {
+    public Collection<SavedRecord<ClientData>> load() throws IOException {
         if (!Files.exists(file)) {
             return List.of();
         }
         long age;
-        List<Kept<ClientData>> records;
+        List<SavedRecord<ClientData>> records;
         try {
             // First of all, since the file may be as long as the memory that it was written from.
             age = clock.wallMillis() - writtenMillis();
@@ -131,7 +131,7 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
             lookLater();
             long now = clock.monotonicMillis();
             if (!writing && (changed || now - pictureMillis >= lease.toMillis() / 2)) {
-                List<Kept<ClientData>> records = picture();
+                List<SavedRecord<ClientData>> records = picture();
                 changed = false;
                 writing = true;
                 pictureMillis = now;
@@ -142,26 +142,26 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
 
     /** Writes what there is now; returns when it is on disk. Called once, at the stop. */
     public void writeNow() {
-        CompletableFuture<List<Kept<ClientData>>> records = new CompletableFuture<>();
+        CompletableFuture<List<SavedRecord<ClientData>>> records = new CompletableFuture<>();
         // No command, which a loop that has too much to do would refuse: this is the last chance.
         loop.post(() -> records.complete(picture()));
         records.thenAcceptAsync(this::write, writer).join();
     }
 
-    private List<Kept<ClientData>> picture() {
-        List<Kept<ClientData>> records = new ArrayList<>();
+    private List<SavedRecord<ClientData>> picture() {
+        List<SavedRecord<ClientData>> records = new ArrayList<>();
         distro.forEachRecord(held -> {
             if (held.data() != null) {
                 // What was restored and has not come back keeps what is left of its first lease, so that a node which
                 // keeps crashing does not keep the dead for ever. What is being drained is as good as alive.
                 Duration left = distro.restoredLeaseLeft(held.client());
-                records.add(new Kept<>(held, left == null ? lease : left));
+                records.add(new SavedRecord<>(held, left == null ? lease : left));
             }
         });
         return records;
     }
 
-    private void write(List<Kept<ClientData>> records) {
+    private void write(List<SavedRecord<ClientData>> records) {
         try {
             AtomicFile.write(file, out -> SnapshotCodec.encode(clock.wallMillis(), records, out));
         } catch (IOException e) {

@@ -13,7 +13,7 @@ class AccessPolicyTest {
                 new PersistentStore(),
                 credentials -> Authenticator.Identity.of(Principal.user("bob")),
                 new AccessConfig(AccessConfig.Login.REQUIRED, AccessConfig.Login.REQUIRED, AccessConfig.Login.OPEN),
-                new RefusalReport(() -> 0));
+                new DenialReport(() -> 0));
 
         AccessPolicy.Decision decision =
                 policy.decide(Rule.DISCOVER, Credentials.of("a token", "127.0.0.1"), Resource.EVERYTHING);

@@ -296,7 +296,7 @@ class RegistryPropertiesTest {
             """)
     void refusalNamesPropertyValueAndRule(String name, String value, String line) {
         assertThatThrownBy(() -> read(Map.of(name, value)))
-                .isInstanceOf(RefusedStart.class)
+                .isInstanceOf(StartupException.class)
                 .hasMessage(line);
     }
 
@@ -328,7 +328,7 @@ class RegistryPropertiesTest {
         String given = Base64.getEncoder().encodeToString(key.getBytes(StandardCharsets.US_ASCII));
 
         assertThatThrownBy(() -> read(Map.of("registry.access.token-keys", given)))
-                .isInstanceOf(RefusedStart.class)
+                .isInstanceOf(StartupException.class)
                 .hasMessageStartingWith("registry.access.token-keys: ***");
     }
 

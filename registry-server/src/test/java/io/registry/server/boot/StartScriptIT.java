@@ -3,7 +3,7 @@ package io.registry.server.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +40,7 @@ class StartScriptIT {
         breakOffAFirstStart(script);
 
         List<String> starter = List.of("sh", script.toString());
-        try (RegistryProcess server = RegistryProcess.startBy(starter)) {
+        try (TestServer server = TestServer.startBy(starter)) {
             Path archive = archive();
             assertThat(directory.resolve("bin")).isDirectoryNotContaining("glob:**/making-*");
             assertThat(commandOf(server)).contains(archive.toString());
@@ -79,7 +79,7 @@ class StartScriptIT {
 
     @Test
     void theJarStartsByItself() {
-        try (RegistryProcess server = RegistryProcess.startBy(RegistryProcess.java(512))) {
+        try (TestServer server = TestServer.startBy(TestServer.java(512))) {
             assertThat(server.log()).doesNotContain("classes.aot");
             server.stop();
         }
@@ -129,7 +129,7 @@ class StartScriptIT {
         }
     }
 
-    private static String commandOf(RegistryProcess server) throws IOException {
+    private static String commandOf(TestServer server) throws IOException {
         return Files.readString(Path.of("/proc/" + server.pid() + "/cmdline"), StandardCharsets.ISO_8859_1);
     }
 }

@@ -9,9 +9,9 @@ import io.registry.distro.model.BucketSums;
 import io.registry.distro.model.Buckets;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.NodeId;
-import io.registry.distro.model.Stamp;
+import io.registry.distro.model.Version;
+import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.SchemaText;
-import io.registry.server.codec.UnknownFormException;
 import io.registry.server.core.event.Origin;
 import java.time.Duration;
 import java.util.List;
@@ -35,9 +35,9 @@ class PeerCommandCodecTest {
     private static final BucketSums SUMS =
             BucketSums.of(LongStream.range(-100, Buckets.COUNT - 100).toArray());
     private static final ServiceRecords.Entry ENTRY = new ServiceRecords.Entry(
-            new ClientId("c1"), new NodeId("n1"), 3, new Stamp(5, 6, 1, new NodeId("n2"), 4), -7, 2, false);
+            new ClientId("c1"), new NodeId("n1"), 3, new Version(5, 6, 1, new NodeId("n2"), 4), -7, 2, false);
     private static final ServiceRecords.Entry ORPHAN = new ServiceRecords.Entry(
-            new ClientId("c2"), new NodeId("n3"), 1, new Stamp(0, 0, 0, new NodeId("n3"), 1), 0, 1, true);
+            new ClientId("c2"), new NodeId("n3"), 1, new Version(0, 0, 0, new NodeId("n3"), 1), 0, 1, true);
 
     private static final Subscription SUBSCRIPTION = new Subscription(
             "1_10.0.0.1_5", true, ORDERS, "east,west", "10.0.0.1", 5, "Nacos-Java-Client:v2.5.1", "billing");
@@ -69,7 +69,7 @@ class PeerCommandCodecTest {
                 new PeerReply("", "", 3, 4, 10200, 5000, true, null, null, null, null, 0, null, List.of()),
                 PeerReply.refused("NOT_FOUND", "no"),
                 PeerReply.of(new ServiceDigest("00ff", 3, 2)),
-                PeerReply.of(new SubscribersSeen(4, 2, List.of("10.0.0.3:80 billing", "10.0.0.4:80 billing"))),
+                PeerReply.of(new SubscriberAcks(4, 2, List.of("10.0.0.3:80 billing", "10.0.0.4:80 billing"))),
                 PeerReply.of(new MemberLoad(true, 90_000, 1.5, 0.25)),
                 PeerReply.of(new MemberLoad(false, 0, -1, -1)),
                 PeerReply.of(new ServiceRecords(BucketSums.ZERO, 0, 0, false, List.of())),
@@ -103,7 +103,7 @@ class PeerCommandCodecTest {
         bytes[1] = 77;
 
         assertThatThrownBy(() -> PeerCommandCodec.command(bytes))
-                .isInstanceOf(UnknownFormException.class)
+                .isInstanceOf(DecodeException.class)
                 .hasMessageContaining("kind of command: 77");
     }
 

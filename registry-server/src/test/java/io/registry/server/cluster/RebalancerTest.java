@@ -226,7 +226,7 @@ class RebalancerTest {
 
         final ClusterMember member;
         final ClientManager clients = new ClientManager();
-        final Loads loads;
+        final MemberLoads loads;
         final Rebalancer rebalancer;
         boolean serving = true;
         boolean reachable = true;
@@ -235,7 +235,7 @@ class RebalancerTest {
         Node(int number, BalanceConfig config) {
             String host = "10.0.0." + number;
             member = new ClusterMember(new NodeId("n" + number), host + ":8848", host + ":9849", host + ":7848");
-            loads = new Loads(this, this, clients, () -> serving, () -> 0, () -> 0);
+            loads = new MemberLoads(this, this, clients, () -> serving, () -> 0, () -> 0);
             rebalancer = new Rebalancer(loop, time, bound -> bound / 3, this, loads, clients, this, config);
         }
 
@@ -281,7 +281,7 @@ class RebalancerTest {
             }
             if (PeerCommandCodec.command(command) instanceof PeerCommand.Shed shed) {
                 return asked.rebalancer
-                        .shed(shed.keep(), null)
+                        .drainTo(shed.keep(), null)
                         .thenApply(load -> PeerCommandCodec.encode(PeerReply.of(load)));
             }
             return CompletableFuture.completedFuture(PeerCommandCodec.encode(PeerReply.of(asked.loads.here())));

@@ -9,7 +9,7 @@ import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
-import io.registry.distro.model.Stamp;
+import io.registry.distro.model.Version;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.client.Publication;
@@ -107,7 +107,7 @@ class ServiceDigestTest {
         return InstanceBytes.of(instance, ORDERS);
     }
 
-    private static Stamp stamp(String writer, long time) {
-        return new Stamp(time, time, 0, new NodeId(writer), 1);
+    private static Version stamp(String writer, long time) {
+        return new Version(time, time, 0, new NodeId(writer), 1);
     }
 }

@@ -6,7 +6,7 @@ import io.registry.distro.model.BucketSums;
 import io.registry.distro.model.Buckets;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.NodeId;
-import io.registry.distro.model.Stamp;
+import io.registry.distro.model.Version;
 import io.registry.server.cluster.ServiceRecords.Entry;
 import io.registry.server.cluster.ServiceVerification.Has;
 import io.registry.server.cluster.ServiceVerification.Told;
@@ -82,6 +82,6 @@ class ServiceVerificationTest {
     }
 
     private static Entry entry(NodeId owner, long told, long sum) {
-        return new Entry(new ClientId("c1"), owner, 1, new Stamp(told, told, 0, owner, 1), sum, 1, false);
+        return new Entry(new ClientId("c1"), owner, 1, new Version(told, told, 0, owner, 1), sum, 1, false);
     }
 }

@@ -8,7 +8,7 @@ import io.registry.client.RegistryClient;
 import io.registry.server.compat.driver.FiguresDriver;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +49,7 @@ class ClientFigures {
     private Path directory;
 
     @SuppressWarnings("NullAway.Init")
-    private RegistryProcess server;
+    private TestServer server;
 
     @SuppressWarnings("NullAway.Init")
     private NamingService changer;
@@ -63,7 +63,7 @@ class ClientFigures {
 
     @BeforeEach
     void start() {
-        server = RegistryProcess.startWithHeap(1024);
+        server = TestServer.startWithHeap(1024);
         changer = publisher("changer");
         rest = publisher("rest");
     }

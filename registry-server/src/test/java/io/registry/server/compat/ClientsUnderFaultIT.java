@@ -4,7 +4,7 @@ import io.registry.server.compat.driver.Host;
 import io.registry.server.fault.Fault;
 import io.registry.server.fault.FaultProgram;
 import io.registry.server.fault.Participant;
-import io.registry.server.testkit.RegistryCluster;
+import io.registry.server.testkit.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,11 +28,11 @@ class ClientsUnderFaultIT {
             List.of(ClientVersion.V1_4, ClientVersion.V2_5, ClientVersion.V3_2, ClientVersion.SDK);
 
     @SuppressWarnings("NullAway.Init")
-    private static RegistryCluster cluster;
+    private static TestCluster cluster;
 
     @BeforeAll
     static void start() {
-        cluster = RegistryCluster.startBreakable(3, "--registry.distro.owner-lease=15s");
+        cluster = TestCluster.startBreakable(3, "--registry.distro.owner-lease=15s");
     }
 
     @AfterAll

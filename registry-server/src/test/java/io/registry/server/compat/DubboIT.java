@@ -3,7 +3,7 @@ package io.registry.server.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -58,13 +58,13 @@ class DubboIT {
             """;
 
     @SuppressWarnings("NullAway.Init")
-    private static RegistryProcess server;
+    private static TestServer server;
 
     private final ForeignApplication application = ForeignApplication.compile("dubbo", DEPENDENCIES);
 
     @BeforeAll
     static void startServer() {
-        server = RegistryProcess.start();
+        server = TestServer.start();
     }
 
     @AfterAll

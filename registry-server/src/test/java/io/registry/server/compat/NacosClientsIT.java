@@ -1,6 +1,6 @@
 package io.registry.server.compat;
 
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Tag;
 class NacosClientsIT {
 
     @SuppressWarnings("NullAway.Init")
-    private static RegistryProcess server;
+    private static TestServer server;
 
     @BeforeAll
     static void startServer() {
-        server = RegistryProcess.start();
+        server = TestServer.start();
     }
 
     @AfterAll
@@ -32,7 +32,7 @@ class NacosClientsIT {
         }
 
         @Override
-        RegistryProcess server() {
+        TestServer server() {
             return server;
         }
     }

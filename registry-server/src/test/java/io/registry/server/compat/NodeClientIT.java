@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.compat.driver.Host;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +29,7 @@ class NodeClientIT {
     private static final Host OTHER = Host.of("10.1.1.2", 8080).with(HOST.metadata());
 
     @SuppressWarnings("NullAway.Init")
-    private static RegistryProcess server;
+    private static TestServer server;
 
     @SuppressWarnings("NullAway.Init")
     private static NacosClient provider;
@@ -42,7 +42,7 @@ class NodeClientIT {
 
     @BeforeAll
     static void start() {
-        server = RegistryProcess.start();
+        server = TestServer.start();
         provider = NacosClient.startNode(VERSION, server.address());
         consumer = NacosClient.startNode(VERSION, server.address());
     }

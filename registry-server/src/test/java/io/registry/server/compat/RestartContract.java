@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.registry.server.compat.driver.Host;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -47,14 +47,14 @@ abstract class RestartContract {
     private final Set<ClientVersion> versions;
     private final Map<ClientVersion, NacosClient> providers = new EnumMap<>(ClientVersion.class);
     private final Map<ClientVersion, NacosClient> consumers = new EnumMap<>(ClientVersion.class);
-    private final RegistryProcess server = RegistryProcess.start(LEASE, "--registry.distro.snapshot-interval=1s");
+    private final TestServer server = TestServer.start(LEASE, "--registry.distro.snapshot-interval=1s");
 
     RestartContract(Set<ClientVersion> versions) {
         this.versions = versions;
     }
 
     /** Ends the server in the way that the class is about. */
-    abstract void end(RegistryProcess running);
+    abstract void end(TestServer running);
 
     Set<ClientVersion> versions() {
         return versions;

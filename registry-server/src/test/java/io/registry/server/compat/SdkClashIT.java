@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.server.compat.driver.Host;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -23,11 +23,11 @@ class SdkClashIT {
     private static final String GROUP = "clash";
 
     @SuppressWarnings("NullAway.Init")
-    private static RegistryProcess server;
+    private static TestServer server;
 
     @BeforeAll
     static void startServer() {
-        server = RegistryProcess.start();
+        server = TestServer.start();
     }
 
     @AfterAll

@@ -2,7 +2,7 @@ package io.registry.server.compat;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -16,11 +16,11 @@ class SdkContractIT {
     private static final String OTHER_PORT = "registry.other-server.port";
 
     @SuppressWarnings("NullAway.Init")
-    private static RegistryProcess server;
+    private static TestServer server;
 
     @BeforeAll
     static void startServer() {
-        server = RegistryProcess.start();
+        server = TestServer.start();
     }
 
     @AfterAll
@@ -35,7 +35,7 @@ class SdkContractIT {
         }
 
         @Override
-        RegistryProcess server() {
+        TestServer server() {
             return server;
         }
     }
@@ -62,8 +62,8 @@ class SdkContractIT {
         }
 
         @Override
-        RegistryProcess server() {
-            return RegistryProcess.elsewhere(Integer.getInteger(OTHER_PORT, 0));
+        TestServer server() {
+            return TestServer.elsewhere(Integer.getInteger(OTHER_PORT, 0));
         }
     }
 }

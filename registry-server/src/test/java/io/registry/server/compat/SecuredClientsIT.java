@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.registry.server.compat.driver.Host;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -34,11 +34,11 @@ class SecuredClientsIT {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     @SuppressWarnings("NullAway.Init")
-    private static RegistryProcess server;
+    private static TestServer server;
 
     @BeforeAll
     static void start() {
-        server = RegistryProcess.start("--registry.access.clients=required", SHORT_LIFE);
+        server = TestServer.start("--registry.access.clients=required", SHORT_LIFE);
         administer("/v3/auth/user?username=shop&password=shop-pass-1");
         administer("/v3/auth/role?username=shop&role=sellers");
         administer("/v3/auth/permission?role=sellers&resource=public:" + GROUP + ":*&action=rw");

@@ -1,6 +1,6 @@
 package io.registry.server.compat;
 
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Nested;
@@ -35,7 +35,7 @@ class ServerRestartIT {
         }
 
         @Override
-        void end(RegistryProcess running) {
+        void end(TestServer running) {
             running.stop();
         }
     }
@@ -46,7 +46,7 @@ class ServerRestartIT {
         }
 
         @Override
-        void end(RegistryProcess running) {
+        void end(TestServer running) {
             running.kill();
         }
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -73,7 +73,7 @@ class SpringCloudIT {
 
     @Test
     void consumerCallsItsProviderByNameAndFollowsWhoComesAndGoes() {
-        try (RegistryProcess server = RegistryProcess.start();
+        try (TestServer server = TestServer.start();
                 DrivenProcess first = startProvider(server);
                 DrivenProcess consumer = startConsumer(server)) {
             String atFirst = first.call("where").get(0);
@@ -95,7 +95,7 @@ class SpringCloudIT {
     /** One address is enough for both; a change needs no restart. */
     @Test
     void settingsComeFromTheSameAddressAndFollowTheirChanges() {
-        try (RegistryProcess server = RegistryProcess.start()) {
+        try (TestServer server = TestServer.start()) {
             publish(server, "greeting=hello");
             try (DrivenProcess application = startProvider(server)) {
                 assertThat(application.call("greeting")).containsExactly("hello");
@@ -111,7 +111,7 @@ class SpringCloudIT {
         }
     }
 
-    private static void publish(RegistryProcess server, String text) {
+    private static void publish(TestServer server, String text) {
         HttpRequest request = Administrator.request(server.url("/v1/cs/configs?dataId=greeter.properties"
                         + "&group=DEFAULT_GROUP&content=" + URLEncoder.encode(text, StandardCharsets.UTF_8)))
                 .POST(HttpRequest.BodyPublishers.noBody())
@@ -122,7 +122,7 @@ class SpringCloudIT {
         assertThat(answer.body()).isEqualTo("true");
     }
 
-    private DrivenProcess startProvider(RegistryProcess server) {
+    private DrivenProcess startProvider(TestServer server) {
         return application.start(
                 "provider.Provider",
                 "--spring.application.name=greeter",
@@ -133,7 +133,7 @@ class SpringCloudIT {
                 "--server.port=0");
     }
 
-    private DrivenProcess startConsumer(RegistryProcess server) {
+    private DrivenProcess startConsumer(TestServer server) {
         return application.start(
                 "consumer.Consumer",
                 "--spring.application.name=asker",

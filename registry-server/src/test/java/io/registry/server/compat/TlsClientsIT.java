@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.compat.driver.Host;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryProcess;
 import io.registry.server.testkit.TestCertificates;
+import io.registry.server.testkit.TestServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
@@ -23,13 +23,13 @@ class TlsClientsIT {
     private static Path directory;
 
     private static TestCertificates certificates;
-    private static RegistryProcess server;
+    private static TestServer server;
 
     @BeforeAll
     static void start() {
         certificates = TestCertificates.in(directory);
         TestCertificates.Pair own = certificates.issue("server");
-        server = RegistryProcess.start(
+        server = TestServer.start(
                 "--registry.tls.grpc=optional",
                 "--registry.tls.certificate=" + own.certificate(),
                 "--registry.tls.private-key=" + own.key());

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.compat.driver.Host;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -35,7 +35,7 @@ abstract class VersionedClients {
         this.version = version;
     }
 
-    abstract RegistryProcess server();
+    abstract TestServer server();
 
     @BeforeAll
     void startClients() {

@@ -5,17 +5,17 @@ import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.DistroConfig;
 import io.registry.distro.DistroProtocol;
-import io.registry.distro.Kept;
+import io.registry.distro.SavedRecord;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.NodeId;
 import io.registry.server.cluster.ClusterMember;
 import io.registry.server.cluster.Membership;
 import io.registry.server.cluster.PeerCallException;
 import io.registry.server.cluster.PeerCalls;
-import io.registry.server.core.client.BeatMonitor;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.ClientManager;
 import io.registry.server.core.client.ConnectionDetails;
+import io.registry.server.core.client.HeartbeatMonitor;
 import io.registry.server.core.command.InstanceRef;
 import io.registry.server.core.command.NodeLimits;
 import io.registry.server.core.command.Operators;
@@ -30,8 +30,8 @@ import io.registry.server.core.push.Push;
 import io.registry.server.core.push.PushConfig;
 import io.registry.server.core.push.PushService;
 import io.registry.server.core.push.Pusher;
-import io.registry.server.core.service.LossGuard;
-import io.registry.server.core.service.LossGuardConfig;
+import io.registry.server.core.service.MassLossConfig;
+import io.registry.server.core.service.MassLossProtection;
 import io.registry.server.core.service.OverrideWatch;
 import io.registry.server.core.service.ServiceManager;
 import java.nio.charset.StandardCharsets;
@@ -81,9 +81,9 @@ public final class CoreFixture {
     public final EventBus events;
     public final PersistentStore store;
     public final Switches switches;
-    public final LossGuard guard;
+    public final MassLossProtection guard;
     public final ServiceManager services;
-    public final BeatMonitor beats;
+    public final HeartbeatMonitor beats;
     public final DistroProtocol<ServiceKey, ClientData> distro;
     public final ClientManager clients;
     public final PushService pushes;
@@ -95,10 +95,10 @@ public final class CoreFixture {
     }
 
     public CoreFixture(DistroConfig config) {
-        this(config, LossGuardConfig.defaults());
+        this(config, MassLossConfig.defaults());
     }
 
-    public CoreFixture(DistroConfig config, LossGuardConfig losses) {
+    public CoreFixture(DistroConfig config, MassLossConfig losses) {
         Foundation foundation = Foundation.over(loop, time, losses);
         events = foundation.events();
         store = foundation.store();
@@ -117,7 +117,7 @@ public final class CoreFixture {
                 self,
                 distro,
                 new Core.Surroundings(
-                        new Lone(self), peers, log, () -> time.monotonicMillis() * 1_000_000, new NoFigures()),
+                        new Lone(self), peers, log, () -> time.monotonicMillis() * 1_000_000, new NoMetrics()),
                 PushConfig.defaults(),
                 new NodeLimits(100, 1_000, 200, 1_024));
         clients = core.clients();
@@ -148,7 +148,7 @@ public final class CoreFixture {
     }
 
     /** Starts the node, alone, with what it knew before. */
-    public void start(Collection<Kept<ClientData>> kept) {
+    public void start(Collection<SavedRecord<ClientData>> kept) {
         distro.start(List.of(new NodeId("n1")), kept);
     }
 

@@ -75,7 +75,7 @@ public final class Trio {
                             peers,
                             new UnkeptLog(loop, foundation.store(), foundation.services()::changed, () -> true),
                             () -> trio.time.monotonicMillis() * 1_000_000,
-                            new NoFigures()),
+                            new NoMetrics()),
                     PushConfig.defaults(),
                     new NodeLimits(100, 1_000, 200, 1_024));
             core.connect(List.of());

@@ -119,7 +119,7 @@ class ProblemWatchTest {
     @Test
     void aCountThatHasRisenIsShownForAnHour() {
         long[] count = {0};
-        ProblemWatch watch = watch(new LatelyRisen(
+        ProblemWatch watch = watch(new RisingCounter(
                 () -> count[0],
                 time,
                 (more, since) -> new Problem(Kind.OWN_MISTAKES, Severity.WARNING, "", more + " mistakes", "", since)));

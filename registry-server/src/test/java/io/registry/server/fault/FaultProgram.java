@@ -2,8 +2,8 @@ package io.registry.server.fault;
 
 import io.registry.client.Transport;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryCluster;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -44,7 +44,7 @@ public final class FaultProgram implements AutoCloseable {
     private static final int WRITERS = 2;
     private static final int QUIET_EVERY = 5;
 
-    private final RegistryCluster cluster;
+    private final TestCluster cluster;
     private final long seed;
     private final Random random;
     private final NodeCalls calls = new NodeCalls();
@@ -81,7 +81,7 @@ public final class FaultProgram implements AutoCloseable {
      * @param cluster of three nodes, which are ready
      * @param kinds what makes each client; more than once, where one is replaced by another of its kind
      */
-    public FaultProgram(RegistryCluster cluster, long seed, List<Supplier<Participant>> kinds) {
+    public FaultProgram(TestCluster cluster, long seed, List<Supplier<Participant>> kinds) {
         this.cluster = cluster;
         this.seed = seed;
         this.random = new Random(seed);
@@ -101,9 +101,8 @@ public final class FaultProgram implements AutoCloseable {
     }
 
     /** Returns what makes light clients, beating ones and two of the SDK, at different nodes first. */
-    public static List<Supplier<Participant>> ownKinds(RegistryCluster cluster, long seed, int ofEach) {
-        List<String> all =
-                cluster.nodes().stream().map(RegistryProcess::address).toList();
+    public static List<Supplier<Participant>> ownKinds(TestCluster cluster, long seed, int ofEach) {
+        List<String> all = cluster.nodes().stream().map(TestServer::address).toList();
         NodeCalls calls = new NodeCalls();
         List<Supplier<Participant>> kinds = new ArrayList<>();
         for (int i = 0; i < ofEach; i++) {
@@ -345,7 +344,7 @@ public final class FaultProgram implements AutoCloseable {
     }
 
     private List<String> nodeAddresses() {
-        return cluster.nodes().stream().map(RegistryProcess::address).toList();
+        return cluster.nodes().stream().map(TestServer::address).toList();
     }
 
     private static long millisSince(long nanos) {

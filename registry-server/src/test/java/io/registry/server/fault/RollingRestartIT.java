@@ -3,8 +3,8 @@ package io.registry.server.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryCluster;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -47,9 +47,9 @@ class RollingRestartIT {
     void noSubscriberSeesAListThatLacksWhatIsAliveAllAlong() {
         List<LightClient> clients = new ArrayList<>();
         CountDownLatch end = new CountDownLatch(1);
-        try (RegistryCluster cluster = RegistryCluster.startApart(3)) {
+        try (TestCluster cluster = TestCluster.startApart(3)) {
             List<String> nodes =
-                    cluster.nodes().stream().map(RegistryProcess::address).toList();
+                    cluster.nodes().stream().map(TestServer::address).toList();
             for (int i = 0; i < PROVIDERS; i++) {
                 LightClient provider = client(clients, nodes, i);
                 Set<String> published = new TreeSet<>();

@@ -3,8 +3,8 @@ package io.registry.server.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryCluster;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ final class WatchedLists implements AutoCloseable {
     private static final Duration THERE_MAX = Duration.ofMinutes(1);
     private static final int SHORT_LISTS_TOLD = 20;
 
-    private final RegistryCluster cluster;
+    private final TestCluster cluster;
     private final List<LightClient> clients = new ArrayList<>();
     private final List<BeatingClient> beating = new ArrayList<>();
     private final Set<String> alive = new TreeSet<>();
@@ -40,7 +40,7 @@ final class WatchedLists implements AutoCloseable {
     private volatile String now = "at the beginning";
 
     /** Has clients register, and waits until each of them knows all. */
-    WatchedLists(RegistryCluster cluster) {
+    WatchedLists(TestCluster cluster) {
         this.cluster = cluster;
         for (int i = 0; i < CONNECTED; i++) {
             String address = "10.5.0." + i + ":8080";
@@ -94,8 +94,7 @@ final class WatchedLists implements AutoCloseable {
     }
 
     private List<String> nodesFrom(int first) {
-        List<String> all =
-                cluster.nodes().stream().map(RegistryProcess::address).toList();
+        List<String> all = cluster.nodes().stream().map(TestServer::address).toList();
         List<String> turned = new ArrayList<>(all.subList(first % all.size(), all.size()));
         turned.addAll(all.subList(0, first % all.size()));
         return turned;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.fail;
 
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -46,11 +46,11 @@ class HttpFuzzIT {
     private static final Pattern PATH = Pattern.compile("\"method\":\"\\w+\",\"path\":\"([^\"]+)\"");
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
-    private RegistryProcess server;
+    private TestServer server;
 
     @BeforeEach
     void start() {
-        server = RegistryProcess.start("--registry.empty-service.expire-after=1s");
+        server = TestServer.start("--registry.empty-service.expire-after=1s");
     }
 
     @AfterEach

@@ -3,8 +3,8 @@ package io.registry.server.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryCluster;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -40,14 +40,14 @@ class MemberPortsFuzzIT {
     private static final int RAFT_NONCE_BYTES = 16;
     private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 
-    private static RegistryCluster cluster;
+    private static TestCluster cluster;
 
     private final HttpClient http = HttpClient.newHttpClient();
     private int registered;
 
     @BeforeAll
     static void start() {
-        cluster = RegistryCluster.start(3);
+        cluster = TestCluster.start(3);
     }
 
     @AfterAll
@@ -217,7 +217,7 @@ class MemberPortsFuzzIT {
         }
     }
 
-    private String call(RegistryProcess server, String method, String path) {
+    private String call(TestServer server, String method, String path) {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + server.address() + "/nacos" + path))
                 .method(method, HttpRequest.BodyPublishers.noBody())
                 .timeout(SOON)
@@ -240,7 +240,7 @@ class MemberPortsFuzzIT {
                 .toList();
     }
 
-    private static RegistryProcess node() {
+    private static TestServer node() {
         return cluster.node(0);
     }
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.server.auth.AccessConfig;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Authenticator;
+import io.registry.server.auth.DenialReport;
 import io.registry.server.auth.Principal;
-import io.registry.server.auth.RefusalReport;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.persistent.Account;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -42,14 +42,14 @@ class RightsWatchTest {
                 node.core.store,
                 credentials -> Authenticator.Identity.unknown("not asked here"),
                 new AccessConfig(AccessConfig.Login.REQUIRED, AccessConfig.Login.REQUIRED, AccessConfig.Login.OPEN),
-                new RefusalReport(node.core.time::wallMillis));
+                new DenialReport(node.core.time::wallMillis));
         user("bob");
         user("alice");
         new RightsWatch(
                         EVERY,
                         node.manager,
                         node.core.operators.connections(),
-                        new Door(policy, refused -> {}),
+                        new Authorizer(policy, refused -> {}),
                         node.core.loop)
                 .start();
         for (int i = 0; i < 2_500; i++) {

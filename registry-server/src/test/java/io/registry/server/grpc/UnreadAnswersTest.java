@@ -19,7 +19,7 @@ import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.server.auth.AccessConfig;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Authenticator;
-import io.registry.server.auth.RefusalReport;
+import io.registry.server.auth.DenialReport;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.UnkeptLog;
 import io.registry.server.core.command.Readiness;
@@ -62,8 +62,8 @@ class UnreadAnswersTest {
                 core.store,
                 credentials -> Authenticator.Identity.unknown("user not found!"),
                 new AccessConfig(AccessConfig.Login.OPEN, AccessConfig.Login.REQUIRED, AccessConfig.Login.OPEN),
-                new RefusalReport(() -> 0));
-        Door door = new Door(policy, refused -> {});
+                new DenialReport(() -> 0));
+        Authorizer door = new Authorizer(policy, refused -> {});
         ConfigOperator configuration = new ConfigOperator(
                 core.store,
                 new UnkeptLog(core.loop, core.store, core.services::changed, () -> true),

@@ -38,7 +38,7 @@ class BeatTextTest {
             assertThatThrownBy(() -> BeatText.parse(text)).as(text).isInstanceOf(RegistryException.class);
         }
         for (String text : new String[] {"{\"port\":65536}", "{\"port\":\"x\"}", "{\"ip\":\"a b\"}"}) {
-            assertThatThrownBy(() -> BeatText.parse(text)).as(text).isInstanceOf(Refused.class);
+            assertThatThrownBy(() -> BeatText.parse(text)).as(text).isInstanceOf(RejectedRequest.class);
         }
     }
 

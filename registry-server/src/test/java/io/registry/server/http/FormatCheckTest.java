@@ -19,7 +19,7 @@ class FormatCheckTest {
         assertThatThrownBy(() -> check("/v1/ns/instance", query, Dialect.NAMING_V1))
                 .as(query)
                 .isInstanceOfSatisfying(
-                        Refused.class,
+                        RejectedRequest.class,
                         e -> assertThat(e.answer())
                                 .extracting(Answer::status, Answer::contentType, Answer::noCache, Answer::body)
                                 .containsExactly(400, null, true, text + "\r\n"));
@@ -85,8 +85,8 @@ class FormatCheckTest {
         assertThatCode(() -> check("/v1/ns/instance", "namespaceName=a@b", Dialect.NAMING_V1))
                 .doesNotThrowAnyException();
         assertThatThrownBy(() -> check("/v1/console/namespaces", "namespaceName=a@b", Dialect.CONSOLE_V1))
-                .isInstanceOf(Refused.class);
+                .isInstanceOf(RejectedRequest.class);
         assertThatThrownBy(() -> check("/v1/console/namespaces", "customNamespaceId=a%20b", Dialect.CONSOLE_V1))
-                .isInstanceOf(Refused.class);
+                .isInstanceOf(RejectedRequest.class);
     }
 }

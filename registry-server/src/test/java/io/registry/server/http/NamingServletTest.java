@@ -52,7 +52,7 @@ class NamingServletTest {
         }
     };
 
-    private static final CallWitness NOBODY = new CallWitness() {
+    private static final CallListener NOBODY = new CallListener() {
         @Override
         public void answered(Access access, HttpCall call, Answer answer) {}
 
@@ -106,7 +106,7 @@ class NamingServletTest {
                 new NamingServlet(
                         routes(),
                         gate,
-                        new Admission(ANYBODY, NOBODY, new WebPages(List.of())),
+                        new AuthFilter(ANYBODY, NOBODY, new CrossSiteCheck(List.of())),
                         new BodyBudget(BODY_BYTES_MAX, 3 * 1024 * 1024),
                         "this-process"));
         servlet.setAsyncSupported(true);

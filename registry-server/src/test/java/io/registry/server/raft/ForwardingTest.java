@@ -76,7 +76,7 @@ class ForwardingTest {
                 null);
         RaftConfig config = new RaftConfig(directory.resolve("raft"), "test", self, 0, 20_000, several);
         group = new Group(config, several, new GroupMembership(config, loop));
-        StoreMachine machine = new StoreMachine(
+        StoreStateMachine machine = new StoreStateMachine(
                 new PersistentStore(), loop, change -> {}, new Nobody(), new DiskReserve(config.directory(), 0));
         GroupTransport transport = new GroupTransport(group.clients, PeerClients.socketAddress(self.raft()));
         transport.addMembers(List.of(self, other));
@@ -139,7 +139,7 @@ class ForwardingTest {
                 .hasMessageStartingWith("no leader");
     }
 
-    private static final class Nobody implements StoreMachine.Events {
+    private static final class Nobody implements StoreStateMachine.Events {
         @Override
         public void leading() {}
 

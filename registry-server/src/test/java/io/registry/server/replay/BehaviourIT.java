@@ -3,7 +3,7 @@ package io.registry.server.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -33,13 +33,12 @@ class BehaviourIT {
     private static final String SHORT_LIMITS = "\"preserved.heart.beat.interval\":\"1000\","
             + "\"preserved.heart.beat.timeout\":\"2000\",\"preserved.ip.delete.timeout\":\"4000\"";
 
-    private static RegistryProcess server;
+    private static TestServer server;
     private static WireClient client;
 
     @BeforeAll
     static void start() {
-        server = RegistryProcess.start(
-                "--registry.empty-service.expire-after=" + EMPTY_SERVICE_EXPIRY.toSeconds() + "s");
+        server = TestServer.start("--registry.empty-service.expire-after=" + EMPTY_SERVICE_EXPIRY.toSeconds() + "s");
         client = new WireClient(server.port());
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Ports;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -34,7 +34,7 @@ class HealthCheckIT {
     /** The checklist allows 15 s, on a machine with nothing else to do. */
     private static final Duration SOON = Duration.ofSeconds(40);
 
-    private static RegistryProcess server;
+    private static TestServer server;
     private static WireClient client;
     private static HttpServer target;
 
@@ -43,7 +43,7 @@ class HealthCheckIT {
 
     @BeforeAll
     static void start() throws IOException {
-        server = RegistryProcess.start("--registry.health-check.networks=127.0.0.0/8");
+        server = TestServer.start("--registry.health-check.networks=127.0.0.0/8");
         client = new WireClient(server.port());
         target = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 50);
         target.createContext("/", exchange -> {

@@ -2,7 +2,7 @@ package io.registry.server.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -51,7 +51,7 @@ class RecordedHttpIT {
     }
 
     private static Stream<DynamicTest> replay(List<String> files) {
-        RegistryProcess server = RegistryProcess.start();
+        TestServer server = TestServer.start();
         WireClient client = new WireClient(server.port());
         return files.stream()
                 .flatMap(file -> Recording.load(file, server.port()).stream())

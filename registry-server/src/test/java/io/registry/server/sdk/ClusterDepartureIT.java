@@ -7,8 +7,8 @@ import io.registry.api.model.Departure;
 import io.registry.api.model.Instance;
 import io.registry.client.RegistryClient;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryCluster;
 import io.registry.server.testkit.SdkConnection;
+import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.Unique;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,11 +24,11 @@ class ClusterDepartureIT {
 
     private static final Duration SOON = Duration.ofSeconds(10);
 
-    private static RegistryCluster cluster;
+    private static TestCluster cluster;
 
     @BeforeAll
     static void start() {
-        cluster = RegistryCluster.start(3);
+        cluster = TestCluster.start(3);
     }
 
     @AfterAll

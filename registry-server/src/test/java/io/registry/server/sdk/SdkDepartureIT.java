@@ -9,9 +9,9 @@ import io.registry.api.model.Departure;
 import io.registry.api.model.Instance;
 import io.registry.client.RegistryClient;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryProcess;
 import io.registry.server.testkit.SdkConnection;
-import io.registry.server.testkit.SharedRegistry;
+import io.registry.server.testkit.SharedServer;
+import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,16 +21,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Leaving so that nobody calls who has left. */
-@ExtendWith(SharedRegistry.class)
+@ExtendWith(SharedServer.class)
 class SdkDepartureIT {
 
     private static final Duration SOON = Duration.ofSeconds(10);
 
     @SuppressWarnings("NullAway.Init")
-    private static RegistryProcess server;
+    private static TestServer server;
 
     @BeforeAll
-    static void takeServer(RegistryProcess shared) {
+    static void takeServer(TestServer shared) {
         server = shared;
     }
 

@@ -13,8 +13,8 @@ import io.registry.client.RegistryClient;
 import io.registry.client.Transport;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
-import io.registry.server.testkit.RegistryProcess;
-import io.registry.server.testkit.SharedRegistry;
+import io.registry.server.testkit.SharedServer;
+import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -30,16 +30,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Everything over HTTP alone: beats, polling, and a server that forgets. */
-@ExtendWith(SharedRegistry.class)
+@ExtendWith(SharedServer.class)
 class SdkHttpIT {
 
     private static final Duration SOON = Duration.ofSeconds(15);
 
     @SuppressWarnings("NullAway.Init")
-    private static RegistryProcess server;
+    private static TestServer server;
 
     @BeforeAll
-    static void takeServer(RegistryProcess shared) {
+    static void takeServer(TestServer shared) {
         server = shared;
     }
 

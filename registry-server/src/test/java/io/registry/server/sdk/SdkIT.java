@@ -11,8 +11,8 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.client.RegistryClient;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryProcess;
-import io.registry.server.testkit.SharedRegistry;
+import io.registry.server.testkit.SharedServer;
+import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.time.Duration;
 import java.util.List;
@@ -25,19 +25,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What is particular to this client; what all clients do alike is in the contract. */
-@ExtendWith(SharedRegistry.class)
+@ExtendWith(SharedServer.class)
 class SdkIT {
 
     private static final Duration SOON = Duration.ofSeconds(5);
 
     @SuppressWarnings("NullAway.Init")
-    private static RegistryProcess server;
+    private static TestServer server;
 
     @SuppressWarnings("NullAway.Init")
     private NamingService naming;
 
     @BeforeAll
-    static void takeServer(RegistryProcess shared) {
+    static void takeServer(TestServer shared) {
         server = shared;
     }
 

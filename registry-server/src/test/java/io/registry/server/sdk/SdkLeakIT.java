@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.api.NamingService;
 import io.registry.client.RegistryClient;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -30,11 +30,11 @@ class SdkLeakIT {
     private static final Duration SOON = Duration.ofSeconds(10);
 
     @SuppressWarnings("NullAway.Init")
-    private static RegistryProcess server;
+    private static TestServer server;
 
     @BeforeAll
     static void startServer() {
-        server = RegistryProcess.start();
+        server = TestServer.start();
     }
 
     @AfterAll

@@ -12,7 +12,7 @@ import io.registry.api.model.Instance;
 import io.registry.client.RegistryClient;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,11 +34,11 @@ class SdkOutageIT {
     private static final AtomicInteger NUMBER = new AtomicInteger();
 
     @SuppressWarnings("NullAway.Init")
-    private static RegistryProcess server;
+    private static TestServer server;
 
     @BeforeAll
     static void startServer() {
-        server = RegistryProcess.start();
+        server = TestServer.start();
     }
 
     @AfterAll

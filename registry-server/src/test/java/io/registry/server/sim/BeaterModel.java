@@ -1,10 +1,10 @@
 package io.registry.server.sim;
 
 import io.registry.api.model.ServiceKey;
-import io.registry.distro.model.Sum;
+import io.registry.distro.model.Checksum;
 import io.registry.distro.sim.engine.Chance;
 import io.registry.server.core.CoreFixture;
-import io.registry.server.core.command.BeatAnswer;
+import io.registry.server.core.command.HeartbeatResult;
 import io.registry.server.core.command.InstanceOperator;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -279,7 +279,7 @@ final class BeaterModel {
             Outcome outcome = outcome(result, problem);
             noteFailure(outcome);
             String said = name() + " " + outcome + (problem == null ? "" : " " + problem.getMessage());
-            world.trace().note(entry.id(), "call", said, Sum.of(said));
+            world.trace().note(entry.id(), "call", said, Checksum.of(said));
             answerLater(entry, answer, outcome);
         });
     }
@@ -296,7 +296,7 @@ final class BeaterModel {
         if (problem != null) {
             return Outcome.ERROR;
         }
-        boolean asked = result instanceof BeatAnswer beat && beat.code() == BeatAnswer.REGISTER;
+        boolean asked = result instanceof HeartbeatResult beat && beat.code() == HeartbeatResult.NOT_FOUND;
         return asked ? Outcome.REGISTER : Outcome.DONE;
     }
 

@@ -32,8 +32,8 @@ final class FlawedListener implements DistroListener<ServiceKey, ClientData> {
     }
 
     @Override
-    public void buried(DistroRecord<ClientData> tombstone) {
-        listener.buried(tombstone);
+    public void onTombstone(DistroRecord<ClientData> tombstone) {
+        listener.onTombstone(tombstone);
         strike();
     }
 

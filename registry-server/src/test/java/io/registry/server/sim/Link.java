@@ -1,8 +1,8 @@
 package io.registry.server.sim;
 
 import io.registry.api.model.ServiceKey;
+import io.registry.distro.model.Checksum;
 import io.registry.distro.model.ClientId;
-import io.registry.distro.model.Sum;
 import io.registry.distro.sim.engine.Chance;
 import io.registry.server.core.client.ConnectionDetails;
 import io.registry.server.core.push.Push;
@@ -72,7 +72,7 @@ final class Link implements Pusher {
 
     /** Returns a number of this link, the same in every process. */
     long number() {
-        return Sum.of(id.value());
+        return Checksum.of(id.value());
     }
 
     ConnectionDetails details() {

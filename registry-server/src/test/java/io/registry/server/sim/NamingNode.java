@@ -2,7 +2,7 @@ package io.registry.server.sim;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.DistroProtocol;
-import io.registry.distro.Kept;
+import io.registry.distro.SavedRecord;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.sim.KeptOnDisk;
 import io.registry.distro.sim.Troubled;
@@ -101,7 +101,7 @@ final class NamingNode implements Troubled.Machine {
 
     private void start(boolean warm) {
         incarnation++;
-        List<Kept<ClientData>> kept = warm ? snapshot.left(wall.millis()) : List.of();
+        List<SavedRecord<ClientData>> kept = warm ? snapshot.left(wall.millis()) : List.of();
         world.trace().note(id, "start", "incarnation " + incarnation + " with " + kept.size() + " kept", incarnation);
         NodeProcess born = new NodeProcess(world, this, incarnation);
         process = born;

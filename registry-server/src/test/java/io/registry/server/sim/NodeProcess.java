@@ -2,7 +2,7 @@ package io.registry.server.sim;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.DistroProtocol;
-import io.registry.distro.Kept;
+import io.registry.distro.SavedRecord;
 import io.registry.distro.message.DistroMessage;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.NodeId;
@@ -10,7 +10,7 @@ import io.registry.distro.port.Cancellable;
 import io.registry.distro.sim.engine.SimClock;
 import io.registry.distro.sim.engine.SimProcess;
 import io.registry.server.cluster.BalanceConfig;
-import io.registry.server.cluster.Loads;
+import io.registry.server.cluster.MemberLoads;
 import io.registry.server.cluster.PeerCalls;
 import io.registry.server.cluster.Rebalancer;
 import io.registry.server.cluster.ServiceDigests;
@@ -22,7 +22,7 @@ import io.registry.server.core.client.ClientResets;
 import io.registry.server.core.command.ConnectionOperator;
 import io.registry.server.core.command.InstanceOperator;
 import io.registry.server.core.command.NodeLimits;
-import io.registry.server.core.command.PeerDesk;
+import io.registry.server.core.command.PeerRequestHandler;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.core.command.SubscriberSearch;
 import io.registry.server.core.event.RegistryLoop;
@@ -67,7 +67,7 @@ final class NodeProcess {
     private final Core core;
     private final KnownMembers membership;
     private final FlawedListener index;
-    private final PeerDesk answers;
+    private final PeerRequestHandler answers;
     private final Map<ClientId, Link> links = new LinkedHashMap<>();
     private boolean draining;
 
@@ -105,8 +105,8 @@ final class NodeProcess {
         this.answers = answers(peers);
     }
 
-    private PeerDesk answers(PeerCalls peers) {
-        Loads loads = new Loads(membership, peers, core.clients(), this::isReady, () -> 0, () -> 0);
+    private PeerRequestHandler answers(PeerCalls peers) {
+        MemberLoads loads = new MemberLoads(membership, peers, core.clients(), this::isReady, () -> 0, () -> 0);
         Rebalancer rebalancer =
                 new Rebalancer(loop, clock, bound -> 0, membership, loads, core.clients(), new Resets(), UNBALANCED);
         ServiceDigests digests = new ServiceDigests(loop, core.distro(), foundation.services(), membership, peers);
@@ -116,12 +116,12 @@ final class NodeProcess {
         });
         SubscriberSearch search =
                 new SubscriberSearch(clock, core.clients(), core.pushes(), http, membership, peers, Runnable::run);
-        return new PeerDesk(
+        return new PeerRequestHandler(
                 core.operators().router(), digests, core.subscriberWait(), loads, rebalancer, repair, search, List::of);
     }
 
     /** Starts as a server does; the ports open when all is loaded. */
-    void begin(Collection<Kept<ClientData>> kept) {
+    void begin(Collection<SavedRecord<ClientData>> kept) {
         core.connect(List.of(event -> index.strike()));
         new EmptyServiceSweep(loop, clock, foundation.services(), foundation.store(), EMPTY_SERVICE_EXPIRES).start();
         core.replication().keep(kept);
@@ -164,7 +164,7 @@ final class NodeProcess {
         return core.operators().instances();
     }
 
-    PeerDesk answers() {
+    PeerRequestHandler answers() {
         return answers;
     }
 

@@ -1,7 +1,7 @@
 package io.registry.server.sim;
 
 import io.registry.api.model.Instance;
-import io.registry.distro.model.Sum;
+import io.registry.distro.model.Checksum;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.service.ServiceAnswer;
 import io.registry.server.core.service.ServiceView;
@@ -50,6 +50,6 @@ record Said(long revision, long lastRefTime, Map<String, String> instances) {
 
     /** Returns a number of this, the same in every process. */
     long sum() {
-        return Sum.of(Sum.of(instances.toString()), Sum.of(revision, lastRefTime));
+        return Checksum.of(Checksum.of(instances.toString()), Checksum.of(revision, lastRefTime));
     }
 }

@@ -1,8 +1,8 @@
 package io.registry.server.sim;
 
 import io.registry.api.model.ServiceKey;
+import io.registry.distro.model.Checksum;
 import io.registry.distro.model.ClientId;
-import io.registry.distro.model.Sum;
 import io.registry.distro.sim.engine.Chance;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.command.ConnectionOperator;
@@ -228,7 +228,7 @@ final class SdkModel {
                         next.process().id(),
                         "connected",
                         next.id(),
-                        Sum.of(next.id().value()));
+                        Checksum.of(next.id().value()));
         todo.clear();
         published.keySet().forEach(service -> todo.add(new Todo(About.PUBLICATION, service, again)));
         subscribed.forEach(service -> todo.add(new Todo(About.SUBSCRIPTION, service, again)));

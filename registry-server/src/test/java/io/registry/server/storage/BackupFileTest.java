@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The file of a backup, and what comes of it in a store. */
 class BackupFileTest {
 
-    private static final Origin ORIGIN = new Origin(1_700_000_000_000L, "orders größer", "node-1");
+    private static final BackupSource ORIGIN = new BackupSource(1_700_000_000_000L, "orders größer", "node-1");
 
     @TempDir
     private Path directory;
@@ -62,7 +62,7 @@ class BackupFileTest {
 
     @Test
     void nothingCanBeSavedToo() throws IOException {
-        assertThat(check(bytes(PersistentState.EMPTY)).tally()).isEqualTo(new Tally(0, 0, 0, 0, 0, 0, 0, 0));
+        assertThat(check(bytes(PersistentState.EMPTY)).tally()).isEqualTo(new BackupCounts(0, 0, 0, 0, 0, 0, 0, 0));
     }
 
     @Test

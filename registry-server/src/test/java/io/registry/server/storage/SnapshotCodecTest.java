@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
-import io.registry.distro.Kept;
+import io.registry.distro.SavedRecord;
 import io.registry.distro.model.Cause;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
-import io.registry.distro.model.Stamp;
-import io.registry.server.core.client.BeatIds;
+import io.registry.distro.model.Version;
 import io.registry.server.core.client.ClientData;
+import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.client.Publication;
 import io.registry.server.testkit.RandomText;
@@ -46,9 +46,9 @@ class SnapshotCodecTest {
 
     @Test
     void aLongSnapshotIsWrittenInShortPiecesAndReadAsItWas() throws IOException {
-        List<Kept<ClientData>> records = new ArrayList<>();
+        List<SavedRecord<ClientData>> records = new ArrayList<>();
         for (int i = 0; i < 2_000; i++) {
-            records.add(new Kept<>(record(i), Duration.ofSeconds(i)));
+            records.add(new SavedRecord<>(record(i), Duration.ofSeconds(i)));
         }
         Pieces written = new Pieces();
 
@@ -59,7 +59,7 @@ class SnapshotCodecTest {
         byte[] bytes = written.toByteArray();
         assertThat(SnapshotCodec.writtenMillis(new DataInputStream(new ByteArrayInputStream(bytes))))
                 .isEqualTo(7);
-        List<Kept<ClientData>> read = SnapshotCodec.decode(bytes);
+        List<SavedRecord<ClientData>> read = SnapshotCodec.decode(bytes);
         assertThat(read)
                 .extracting(kept -> kept.record().client())
                 .containsExactlyElementsOf(
@@ -69,15 +69,15 @@ class SnapshotCodecTest {
     @Test
     void everyRecordIsReadAsItWasWritten() throws IOException {
         Random random = new Random(1);
-        List<Kept<ClientData>> records = new ArrayList<>();
+        List<SavedRecord<ClientData>> records = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
-            records.add(new Kept<>(record(random), Duration.ofSeconds(i)));
+            records.add(new SavedRecord<>(record(random), Duration.ofSeconds(i)));
         }
         ByteArrayOutputStream written = new ByteArrayOutputStream();
 
         SnapshotCodec.encode(7, records, written);
 
-        List<Kept<ClientData>> read = SnapshotCodec.decode(written.toByteArray());
+        List<SavedRecord<ClientData>> read = SnapshotCodec.decode(written.toByteArray());
         assertThat(read).isEqualTo(records);
         assertThat(read.toString()).as("instances and orders too").isEqualTo(records.toString());
     }
@@ -88,11 +88,11 @@ class SnapshotCodecTest {
                 .metadata(RandomText.whole(random), RandomText.whole(random))
                 .build();
         return new DistroRecord<>(
-                BeatIds.of(service, instance.ip(), instance.port()),
+                HeartbeatIds.of(service, instance.ip(), instance.port()),
                 ClientKind.BEAT,
                 NODE,
                 1,
-                new Stamp(1, 2, 0, NODE, 1),
+                new Version(1, 2, 0, NODE, 1),
                 ClientData.EMPTY.with(service, InstanceBytes.of(instance, service)),
                 Cause.PUBLISHED);
     }
@@ -102,7 +102,7 @@ class SnapshotCodecTest {
                 "", "10.0.0.1", number + 1, 1, true, true, true, "DEFAULT", Map.of("text", "x".repeat(600)));
         ClientData data = ClientData.EMPTY.with(SERVICE, Publication.of(List.of(InstanceBytes.of(instance, SERVICE))));
         ClientId client = new ClientId("c" + number);
-        Stamp stamp = new Stamp(number, number, 0, NODE, 1);
+        Version stamp = new Version(number, number, 0, NODE, 1);
         return new DistroRecord<>(client, ClientKind.CONNECTION, NODE, 1, stamp, data, Cause.PUBLISHED);
     }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.CoreFixture;
-import io.registry.server.core.command.BeatAnswer;
+import io.registry.server.core.command.HeartbeatResult;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -101,13 +101,13 @@ class WarmRestartTest {
         CoreFixture after = new CoreFixture();
         after.start(keeper(after).load());
 
-        BeatAnswer answer = after.operators
+        HeartbeatResult answer = after.operators
                 .instances()
                 .beat(CoreFixture.CALLER, orders, "10.0.0.1", 80, null)
                 .toCompletableFuture()
                 .join();
 
-        assertThat(answer.code()).isEqualTo(BeatAnswer.REGISTER);
+        assertThat(answer.code()).isEqualTo(HeartbeatResult.NOT_FOUND);
         assertThat(after.shown(orders)).containsExactly("10.0.0.1:80");
     }
 

@@ -40,12 +40,12 @@ public final class ThreeNodes {
             slow N MILLIS  packets of a node are late
             """;
 
-    private final RegistryCluster cluster;
+    private final TestCluster cluster;
 
     /** Held by who ends the nodes: the end of the input, or of the process. */
     private final ReentrantLock ending = new ReentrantLock();
 
-    private ThreeNodes(RegistryCluster cluster) {
+    private ThreeNodes(TestCluster cluster) {
         this.cluster = cluster;
     }
 
@@ -64,7 +64,7 @@ public final class ThreeNodes {
         }
         HostNetwork network = apart ? NamespaceNetwork.open() : new LoopbackNetwork(ThreeNodes::port);
         System.out.println("starting three nodes on " + network.description());
-        ThreeNodes nodes = new ThreeNodes(RegistryCluster.startOn(network, 3, options.toArray(String[]::new)));
+        ThreeNodes nodes = new ThreeNodes(TestCluster.startOn(network, 3, options.toArray(String[]::new)));
         Runtime.getRuntime().addShutdownHook(new Thread(nodes::end, "end"));
         System.out.println("ready: " + nodes.cluster.addresses() + "; \"help\" says what can be done to them");
         if (options.stream().noneMatch(option -> option.startsWith(Administrator.OPTION))) {
@@ -115,7 +115,7 @@ public final class ThreeNodes {
 
     private void state() {
         for (int i = 0; i < cluster.nodes().size(); i++) {
-            RegistryProcess node = cluster.node(i);
+            TestServer node = cluster.node(i);
             String state = !node.isAlive()
                     ? "away"
                     : !node.isRunning() ? "stands still" : node.isReady() ? "ready" : "not ready";
@@ -123,7 +123,7 @@ public final class ThreeNodes {
         }
     }
 
-    private RegistryProcess node(List<String> words) {
+    private TestServer node(List<String> words) {
         return cluster.node(number(words, 1));
     }
 

@@ -3,8 +3,8 @@ package io.registry.server.wire;
 import static io.registry.server.wire.WireAssert.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.RegistryProcess;
-import io.registry.server.testkit.SharedRegistry;
+import io.registry.server.testkit.SharedServer;
+import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.net.http.HttpResponse;
 import java.util.Map;
@@ -12,15 +12,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A node without access control: items A07 and A08. */
-@ExtendWith(SharedRegistry.class)
+@ExtendWith(SharedServer.class)
 class AccessWireIT {
 
     private static final String TOKEN = "a.b.c";
 
-    private final RegistryProcess server;
+    private final TestServer server;
     private final Http http;
 
-    AccessWireIT(RegistryProcess server) {
+    AccessWireIT(TestServer server) {
         this.server = server;
         this.http = new Http(server);
     }

@@ -2,7 +2,7 @@ package io.registry.server.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -28,13 +28,12 @@ class AccountsIT {
 
     private static final String PASSWORD = "admin-pass-1";
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
-    private static RegistryProcess server;
+    private static TestServer server;
     private static String admin;
 
     @BeforeAll
     static void start() {
-        server =
-                RegistryProcess.start("--registry.access.clients=open", "--registry.access.admin-password=" + PASSWORD);
+        server = TestServer.start("--registry.access.clients=open", "--registry.access.admin-password=" + PASSWORD);
         admin = token("nacos", PASSWORD);
     }
 
@@ -234,8 +233,8 @@ class AccountsIT {
     @Test
     void aPasswordIsInAFileOfItsOwnAndKeptAsItsHash() throws IOException {
         List<String> openly = new ArrayList<>(List.of("sh", "-c", "umask 022 && exec \"$@\"", "sh"));
-        openly.addAll(RegistryProcess.java(384));
-        try (RegistryProcess fresh = RegistryProcess.startBy(openly, "--registry.access.admin-password=")) {
+        openly.addAll(TestServer.java(384));
+        try (TestServer fresh = TestServer.startBy(openly, "--registry.access.admin-password=")) {
             assertThat(openToOthers(fresh.dataDirectory())).isEmpty();
             Path file = fresh.dataDirectory().resolve("admin-password");
             assertThat(fresh.log()).contains("log in as nacos with the password in " + file + " ");
@@ -273,15 +272,15 @@ class AccountsIT {
     @Test
     void theAdministratorIsGivenAnotherPasswordWhereTheSettingsSaySo() {
         String next = "--registry.access.admin-password=another-pass-2";
-        try (RegistryProcess lost = RegistryProcess.start(
-                "--registry.access.clients=open", "--registry.access.admin-password=" + PASSWORD)) {
+        try (TestServer lost =
+                TestServer.start("--registry.access.clients=open", "--registry.access.admin-password=" + PASSWORD)) {
             lost.stop();
-            RegistryProcess kept = lost.with(next);
+            TestServer kept = lost.with(next);
             kept.restart();
             assertThat(login(kept, PASSWORD).statusCode()).isEqualTo(200);
             kept.stop();
 
-            RegistryProcess reset = lost.with(next, "--registry.access.reset-admin=true");
+            TestServer reset = lost.with(next, "--registry.access.reset-admin=true");
             reset.restart();
 
             assertThat(login(reset, PASSWORD).statusCode()).isEqualTo(403);
@@ -297,7 +296,7 @@ class AccountsIT {
         }
     }
 
-    private static HttpResponse<String> login(RegistryProcess node, String password) {
+    private static HttpResponse<String> login(TestServer node, String password) {
         return send(HttpRequest.newBuilder(node.url("/v1/auth/login?username=nacos&password=" + password))
                 .POST(HttpRequest.BodyPublishers.noBody()));
     }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryCluster;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestServer;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -40,8 +40,8 @@ class BackupIT {
     void aNewServerGetsAllOfIt() throws IOException, InterruptedException {
         Path file = directory.resolve("first.backup");
         Path again = directory.resolve("again.backup");
-        try (RegistryProcess old = RegistryProcess.start();
-                RegistryProcess fresh = RegistryProcess.start()) {
+        try (TestServer old = TestServer.start();
+                TestServer fresh = TestServer.start()) {
             fill(new Http(old));
 
             Ended saved = command("backup", "--server=" + old.address(), file.toString());
@@ -74,8 +74,7 @@ class BackupIT {
         }
     }
 
-    private void refusals(RegistryProcess old, RegistryProcess fresh, Path file)
-            throws IOException, InterruptedException {
+    private void refusals(TestServer old, TestServer fresh, Path file) throws IOException, InterruptedException {
         byte[] whole = Files.readAllBytes(file);
         byte[] damaged = whole.clone();
         damaged[whole.length / 2] ^= 1;
@@ -106,8 +105,8 @@ class BackupIT {
     @Test
     void aWholeClusterGetsItThroughOneOfItsMembers() throws IOException, InterruptedException {
         Path file = directory.resolve("alone.backup");
-        try (RegistryProcess old = RegistryProcess.start();
-                RegistryCluster cluster = RegistryCluster.start(3)) {
+        try (TestServer old = TestServer.start();
+                TestCluster cluster = TestCluster.start(3)) {
             for (int i = 0; i < 100; i++) {
                 register(new Http(old), "orders", i);
             }
@@ -117,7 +116,7 @@ class BackupIT {
             Ended restored = command("restore", "--server=" + cluster.node(1).address(), file.toString());
 
             assertThat(restored.status).as(restored.output).isZero();
-            for (RegistryProcess node : cluster.nodes()) {
+            for (TestServer node : cluster.nodes()) {
                 Await.until(
                         "all instances on " + node.address(),
                         Duration.ofSeconds(20),
@@ -131,7 +130,7 @@ class BackupIT {
     /** One writer, two services in turn: of every state there ever was, the second has as many as the first or one less. */
     @Test
     void aBackupAmidWritesIsOfOneMoment() throws IOException, InterruptedException {
-        try (RegistryProcess server = RegistryProcess.start()) {
+        try (TestServer server = TestServer.start()) {
             Http http = new Http(server);
             AtomicBoolean over = new AtomicBoolean();
             Thread writer = new Thread(() -> {
@@ -212,7 +211,7 @@ class BackupIT {
                 false);
     }
 
-    private static void assertSame(RegistryProcess one, RegistryProcess other) {
+    private static void assertSame(TestServer one, TestServer other) {
         for (int s = 0; s < SERVICES; s++) {
             assertThat(hosts(other, "s" + s)).isEqualTo(hosts(one, "s" + s));
         }
@@ -223,7 +222,7 @@ class BackupIT {
                 .contains("\"defaultPushCacheMillis\":12000");
     }
 
-    private static String hosts(RegistryProcess server, String service) {
+    private static String hosts(TestServer server, String service) {
         String answer = new Http(server).send("GET", "/v1/ns/instance/list", "serviceName", service);
         // The time of the last change is each server's own.
         return answer.replaceAll("\"lastRefTime\":\\d+", "");
@@ -252,7 +251,7 @@ class BackupIT {
         }
     }
 
-    private Path download(RegistryProcess server, int number) throws IOException, InterruptedException {
+    private Path download(TestServer server, int number) throws IOException, InterruptedException {
         HttpRequest request = Administrator.request(server.url("/v3/admin/core/ops/backup"))
                 .timeout(Duration.ofSeconds(30))
                 .build();
@@ -262,8 +261,7 @@ class BackupIT {
         return answer.body();
     }
 
-    private static HttpResponse<String> post(RegistryProcess server, byte[] body)
-            throws IOException, InterruptedException {
+    private static HttpResponse<String> post(TestServer server, byte[] body) throws IOException, InterruptedException {
         HttpRequest request = Administrator.request(server.url(RESTORE))
                 .timeout(Duration.ofSeconds(30))
                 .POST(HttpRequest.BodyPublishers.ofByteArray(body))
@@ -274,7 +272,7 @@ class BackupIT {
     private record Ended(int status, String output) {}
 
     private static Ended command(String... args) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(RegistryProcess.java(512));
+        List<String> command = new ArrayList<>(TestServer.java(512));
         command.addAll(List.of(args));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("REGISTRY_ACCESS_ADMIN_PASSWORD", Administrator.PASSWORD);

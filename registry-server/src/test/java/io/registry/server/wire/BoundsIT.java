@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -46,7 +46,7 @@ class BoundsIT {
     /** A caller's text that nobody needs: 1.5 MB, so that a few dozen of them fill the heap. */
     private static final int LONG = 1_500_000;
 
-    private static RegistryProcess server;
+    private static TestServer server;
     private static Http http;
     private static Naming client;
     private static DatagramSocket pushes;
@@ -133,7 +133,7 @@ class BoundsIT {
     @BeforeAll
     static void start() throws IOException {
         // A snapshot holds copies of all instances for a moment, which would be taken for what a row has left.
-        server = RegistryProcess.startWithHeap(
+        server = TestServer.startWithHeap(
                 HEAP_MEGABYTES, "--registry.limits.persistent-percent=1", "--registry.distro.snapshot-interval=1h");
         http = new Http(server);
         client = Naming.on(server.port());

@@ -2,8 +2,8 @@ package io.registry.server.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.RegistryProcess;
-import io.registry.server.testkit.SharedRegistry;
+import io.registry.server.testkit.SharedServer;
+import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.io.IOException;
 import java.net.Socket;
@@ -14,14 +14,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What pages can do through the browser of somebody who reaches a node, where clients need no login. */
-@ExtendWith(SharedRegistry.class)
+@ExtendWith(SharedServer.class)
 class BrowserIT {
 
     private static final String LIST = "GET /nacos/v1/ns/instance/list?serviceName=orders";
 
-    private final RegistryProcess server;
+    private final TestServer server;
 
-    BrowserIT(RegistryProcess server) {
+    BrowserIT(TestServer server) {
         this.server = server;
     }
 

@@ -7,8 +7,8 @@ import io.registry.api.model.Instance;
 import io.registry.client.RegistryClient;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
-import io.registry.server.testkit.RegistryProcess;
-import io.registry.server.testkit.SharedRegistry;
+import io.registry.server.testkit.SharedServer;
+import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a change of a large service costs those who understand changes, and those who do not. */
-@ExtendWith(SharedRegistry.class)
+@ExtendWith(SharedServer.class)
 class ChangePushIT {
 
     private static final int INSTANCES = 2_000;
@@ -43,7 +43,7 @@ class ChangePushIT {
     }
 
     @Test
-    void aChangeOfALargeServiceIsToldInATwentiethOfTheBytesAndTheEndIsTheSame(RegistryProcess server) {
+    void aChangeOfALargeServiceIsToldInATwentiethOfTheBytesAndTheEndIsTheSame(TestServer server) {
         String service = Unique.name("large");
         List<NamingService> parts = new ArrayList<>();
         try (CutProxy ours = CutProxy.to(server.port());

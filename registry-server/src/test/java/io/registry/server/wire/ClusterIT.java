@@ -3,8 +3,8 @@ package io.registry.server.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryCluster;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -26,12 +26,12 @@ class ClusterIT {
 
     private static final Duration SOON = Duration.ofSeconds(20);
 
-    private static RegistryCluster cluster;
+    private static TestCluster cluster;
 
     @BeforeAll
     static void start() {
         // The addresses of the other tests are nobody's, and are not asked.
-        cluster = RegistryCluster.start(
+        cluster = TestCluster.start(
                 3, "--registry.health-check.networks=127.0.0.0/8", "--registry.access.admin-password=");
         Await.until("a password is shown", SOON, () -> !passwordsShown().isEmpty());
     }
@@ -55,7 +55,7 @@ class ClusterIT {
 
     @Test
     void withoutAMajorityPersistentWritesSaySoAndAllElseGoesOn() {
-        RegistryProcess left = cluster.node(0);
+        TestServer left = cluster.node(0);
         register(left, "majority", 1);
         awaitOnAll("majority", 1);
         cluster.node(1).kill();
@@ -84,7 +84,7 @@ class ClusterIT {
         List<String> shown = passwordsShown();
 
         assertThat(shown).hasSize(1);
-        for (RegistryProcess node : cluster.nodes()) {
+        for (TestServer node : cluster.nodes()) {
             // Whose log has not come so far does not know the administrator yet.
             Await.until(
                     "logged in on " + node.address(),
@@ -162,7 +162,7 @@ class ClusterIT {
     }
 
     private static void awaitHealth(String service, boolean healthy) {
-        for (RegistryProcess node : cluster.nodes()) {
+        for (TestServer node : cluster.nodes()) {
             Await.until(
                     service + " healthy=" + healthy + " on " + node.address(),
                     Duration.ofSeconds(40),
@@ -203,12 +203,12 @@ class ClusterIT {
         }
     }
 
-    private static void register(RegistryProcess node, String service, int number) {
+    private static void register(TestServer node, String service, int number) {
         HttpResponse<String> answer = exchange(node, service, number);
         assertThat(answer.body()).as(node.log()).isEqualTo("ok");
     }
 
-    private static HttpResponse<String> exchange(RegistryProcess node, String service, int number) {
+    private static HttpResponse<String> exchange(TestServer node, String service, int number) {
         return new Http(node)
                 .exchange(
                         "POST",
@@ -223,13 +223,13 @@ class ClusterIT {
                         false);
     }
 
-    private static int shown(RegistryProcess node, String service) {
+    private static int shown(TestServer node, String service) {
         String list = new Http(node).send("GET", "/v1/ns/instance/list", "serviceName", service);
         return list.split("\"instanceId\"", -1).length - 1;
     }
 
     private static void awaitOnAll(String service, int count) {
-        for (RegistryProcess node : cluster.nodes()) {
+        for (TestServer node : cluster.nodes()) {
             Await.until(service + " on " + node.address(), SOON, () -> shown(node, service) == count);
         }
     }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.RegistryCluster;
 import io.registry.server.testkit.SdkConnection;
+import io.registry.server.testkit.TestCluster;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,11 +24,11 @@ class ConfigurationWireIT {
     private static final String CHANGE = "ConfigChangeNotifyRequest";
     private static final String MD5_OF_KV = "5a8a83c40ada249c61f6b20210c9448c";
 
-    private static RegistryCluster cluster;
+    private static TestCluster cluster;
 
     @BeforeAll
     static void start() {
-        cluster = RegistryCluster.start(3);
+        cluster = TestCluster.start(3);
     }
 
     @AfterAll

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryProcess;
 import io.registry.server.testkit.SdkConnection;
+import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,14 +30,14 @@ class ConnectionLimitsIT {
     private static final String THERE = "127.0.0.2";
     private static final int PENDING_MAX = 8;
 
-    private static RegistryProcess server;
+    private static TestServer server;
     private static Http http;
 
     private final List<SdkConnection> opened = new ArrayList<>();
 
     @BeforeAll
     static void start() {
-        server = RegistryProcess.start(
+        server = TestServer.start(
                 "--registry.limits.connections=5",
                 "--registry.limits.connections-per-address=3",
                 "--registry.limits.connections-per-application=2",

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Envelope;
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.RegistryProcess;
 import io.registry.server.testkit.SdkConnection;
-import io.registry.server.testkit.SharedRegistry;
+import io.registry.server.testkit.SharedServer;
+import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transport and connection, the items C01 to C34 that need no server of their own. */
-@ExtendWith(SharedRegistry.class)
+@ExtendWith(SharedServer.class)
 class ConnectionWireIT {
 
     private static final String EMPTY = "{\"headers\":{},\"module\":\"internal\"}";
@@ -31,7 +31,7 @@ class ConnectionWireIT {
     private final int port;
     private final List<AutoCloseable> opened = new ArrayList<>();
 
-    ConnectionWireIT(RegistryProcess server) {
+    ConnectionWireIT(TestServer server) {
         port = server.port();
     }
 

@@ -2,8 +2,8 @@ package io.registry.server.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.RegistryProcess;
 import io.registry.server.testkit.SmallDisk;
+import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ class DataDirectoryIT {
 
     private static final String SERVICE = "kept";
 
-    private final RegistryProcess server = RegistryProcess.start();
+    private final TestServer server = TestServer.start();
     private final Http http = new Http(server);
 
     @AfterEach

@@ -3,7 +3,7 @@ package io.registry.server.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +44,7 @@ final class Doors implements AutoCloseable {
         String register(Map<String, String> written);
     }
 
-    Doors(RegistryProcess server, Random random) {
+    Doors(TestServer server, Random random) {
         this.http = new Http(server);
         this.random = random;
         for (String path :
@@ -85,7 +85,7 @@ final class Doors implements AutoCloseable {
         clients.forEach(Naming::close);
     }
 
-    private Naming client(RegistryProcess server) {
+    private Naming client(TestServer server) {
         Naming client = Naming.on(server.port());
         clients.add(client);
         return client;

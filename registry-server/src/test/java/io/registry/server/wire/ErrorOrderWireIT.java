@@ -6,9 +6,9 @@ import static io.registry.server.wire.WireAssert.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.RegistryProcess;
 import io.registry.server.testkit.SdkConnection;
-import io.registry.server.testkit.SharedRegistry;
+import io.registry.server.testkit.SharedServer;
+import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.util.List;
 import java.util.Map;
@@ -20,13 +20,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Which of several reasons to refuse a request is told, and in which form: a refusal of the request's content comes
  * in its own answer type, since clients repeat what was answered with {@code ErrorResponse} four times.
  */
-@ExtendWith(SharedRegistry.class)
+@ExtendWith(SharedServer.class)
 class ErrorOrderWireIT {
 
     private final SdkConnection fresh;
     private final Naming client;
 
-    ErrorOrderWireIT(RegistryProcess server) {
+    ErrorOrderWireIT(TestServer server) {
         fresh = SdkConnection.open(server.port());
         client = Naming.on(server.port());
     }

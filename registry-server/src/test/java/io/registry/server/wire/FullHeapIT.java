@@ -4,7 +4,7 @@ import static io.registry.server.wire.Naming.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.StatusRuntimeException;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -18,7 +18,7 @@ class FullHeapIT {
 
     @Test
     void theServerEndsAndSaysWhy() {
-        try (RegistryProcess server = RegistryProcess.startWithHeap(128);
+        try (TestServer server = TestServer.startWithHeap(128);
                 Naming client = Naming.on(server.port())) {
             List<Map<String, Object>> instances = IntStream.range(0, 1_000)
                     .mapToObj(i -> instance("10.0.0.1", i, "metadata", Map.of("pad", "x".repeat(900))))

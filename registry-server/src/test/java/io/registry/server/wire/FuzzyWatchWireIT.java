@@ -5,9 +5,9 @@ import static io.registry.server.wire.WireAssert.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.RegistryProcess;
 import io.registry.server.testkit.SdkConnection.Acks;
-import io.registry.server.testkit.SharedRegistry;
+import io.registry.server.testkit.SharedServer;
+import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Fuzzy watch, items F01 to F10. */
-@ExtendWith(SharedRegistry.class)
+@ExtendWith(SharedServer.class)
 class FuzzyWatchWireIT {
 
     private static final String SYNC = "NamingFuzzyWatchSyncRequest";
@@ -30,9 +30,9 @@ class FuzzyWatchWireIT {
     private final String pattern = "public>>" + group + ">>*";
     private final Naming watcher;
     private final Naming publisher;
-    private final RegistryProcess server;
+    private final TestServer server;
 
-    FuzzyWatchWireIT(RegistryProcess server) {
+    FuzzyWatchWireIT(TestServer server) {
         this.server = server;
         watcher = Naming.on(server.port());
         publisher = Naming.on(server.port()).group(group);

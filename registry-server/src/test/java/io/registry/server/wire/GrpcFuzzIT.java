@@ -8,8 +8,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.RegistryProcess;
 import io.registry.server.testkit.SdkConnection;
+import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +50,7 @@ class GrpcFuzzIT {
 
     @Test
     void aMessageBeyondTheBoundEndsTheCallOnly() {
-        try (RegistryProcess server = RegistryProcess.start();
+        try (TestServer server = TestServer.start();
                 Naming client = Naming.on(server.port())) {
             byte[] huge = new byte[MESSAGE_BYTES_MAX + 1_000_000];
             Status.Code code = null;
@@ -67,7 +67,7 @@ class GrpcFuzzIT {
     }
 
     private static void fuzz(long seed, int messages) {
-        try (RegistryProcess server = RegistryProcess.start("--registry.empty-service.expire-after=1s")) {
+        try (TestServer server = TestServer.start("--registry.empty-service.expire-after=1s")) {
             Random random = new Random(seed);
             GrpcMutations mutations = new GrpcMutations(random);
             List<SdkConnection> connections = new ArrayList<>();
@@ -124,7 +124,7 @@ class GrpcFuzzIT {
         }
     }
 
-    private static void nothingLeft(RegistryProcess server) {
+    private static void nothingLeft(TestServer server) {
         Http http = new Http(server);
         for (String figure : List.of("connections", "instances", "subscribers", "services")) {
             Await.until(
@@ -145,7 +145,7 @@ class GrpcFuzzIT {
                         .toList());
     }
 
-    private static void noTraces(RegistryProcess server) {
+    private static void noTraces(TestServer server) {
         assertThat(server.log().lines().filter(line -> line.startsWith("\tat ") || line.contains("Exception")))
                 .isEmpty();
     }

@@ -1,7 +1,7 @@
 package io.registry.server.wire;
 
 import io.registry.server.testkit.Administrator;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;
@@ -15,9 +15,9 @@ import java.time.Duration;
 final class Http {
 
     private final HttpClient http = HttpClient.newHttpClient();
-    private final RegistryProcess server;
+    private final TestServer server;
 
-    Http(RegistryProcess server) {
+    Http(TestServer server) {
         this.server = server;
     }
 

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.registry.api.NamingService;
 import io.registry.client.RegistryClient;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryCluster;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -26,11 +26,11 @@ class HttpReplicationIT {
 
     private static final Duration SOON = Duration.ofSeconds(20);
 
-    private static RegistryCluster cluster;
+    private static TestCluster cluster;
 
     @BeforeAll
     static void start() {
-        cluster = RegistryCluster.start(3, "--registry.distro.transport=http");
+        cluster = TestCluster.start(3, "--registry.distro.transport=http");
     }
 
     @AfterAll
@@ -54,7 +54,7 @@ class HttpReplicationIT {
 
     @Test
     void onlyTheHttpPortIsOpenForIt() throws Exception {
-        for (RegistryProcess node : cluster.nodes()) {
+        for (TestServer node : cluster.nodes()) {
             assertThatThrownBy(() -> connect(node.port() + 1_001)).isInstanceOf(ConnectException.class);
             HttpResponse<String> answer = HttpClient.newHttpClient()
                     .send(
@@ -70,7 +70,7 @@ class HttpReplicationIT {
     @Test
     @Tag("long")
     void aMemberThatWasKilledOrStoppedComesBackWithWhatLives() {
-        RegistryProcess third = cluster.node(2);
+        TestServer third = cluster.node(2);
         try (NamingService lives =
                 RegistryClient.builder().serverAddr(cluster.node(0).address()).build()) {
             lives.registerInstance("kept", "10.0.0.1", 80);
@@ -97,9 +97,9 @@ class HttpReplicationIT {
     @Test
     @Tag("long")
     void aMemberWithTheOtherTransportIsNamedInTheLog() {
-        RegistryProcess third = cluster.node(2);
+        TestServer third = cluster.node(2);
         third.stop();
-        RegistryProcess other = cluster.changed(third, "--registry.distro.transport=grpc");
+        TestServer other = cluster.changed(third, "--registry.distro.transport=grpc");
         other.launch();
 
         Await.until(
@@ -116,7 +116,7 @@ class HttpReplicationIT {
         awaitShown("any", 0);
     }
 
-    private static void awaitDown(RegistryProcess node) {
+    private static void awaitDown(TestServer node) {
         Await.until(
                 "the end is noticed",
                 SOON,
@@ -126,16 +126,16 @@ class HttpReplicationIT {
     }
 
     private static void awaitShown(String service, int instances) {
-        for (RegistryProcess node : cluster.nodes()) {
+        for (TestServer node : cluster.nodes()) {
             Await.until(instances + " instances on " + node.address(), SOON, () -> shown(node, service) == instances);
         }
     }
 
-    private static String instance(RegistryProcess node, String method, String service, int port) {
+    private static String instance(TestServer node, String method, String service, int port) {
         return new Http(node).send(method, "/v1/ns/instance", "serviceName", service, "ip", "10.0.0.1", "port", port);
     }
 
-    private static int shown(RegistryProcess node, String service) {
+    private static int shown(TestServer node, String service) {
         String list = new Http(node).send("GET", "/v1/ns/instance/list", "serviceName", service);
         return list.split("\"instanceId\"", -1).length - 1;
     }

@@ -2,8 +2,8 @@ package io.registry.server.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.RegistryProcess;
-import io.registry.server.testkit.SharedRegistry;
+import io.registry.server.testkit.SharedServer;
+import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Names and addresses that are none, or hard to tell from separators, on every path they can come by. */
-@ExtendWith(SharedRegistry.class)
+@ExtendWith(SharedServer.class)
 class IdentityIT {
 
     private final Http http;
@@ -21,7 +21,7 @@ class IdentityIT {
     private final Naming observer;
     private final Doors doors;
 
-    IdentityIT(RegistryProcess server) {
+    IdentityIT(TestServer server) {
         http = new Http(server);
         client = Naming.on(server.port());
         observer = Naming.on(server.port());

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.StatusRuntimeException;
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.RegistryProcess;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.SdkConnection.Acks;
-import io.registry.server.testkit.SharedRegistry;
+import io.registry.server.testkit.SharedServer;
+import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -22,18 +22,18 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Silent connections, items C21 to C24: with short times, and once with the real ones. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@ExtendWith(SharedRegistry.class)
+@ExtendWith(SharedServer.class)
 class IdleWireIT {
 
     private static final Duration PROBE_AFTER = Duration.ofSeconds(2);
     private static final Duration WAIT = Duration.ofSeconds(1);
     private static final String PROBE = "ClientDetectionRequest";
 
-    private RegistryProcess server;
+    private TestServer server;
 
     @BeforeAll
     void start() {
-        server = RegistryProcess.start(
+        server = TestServer.start(
                 "--registry.connection.idle-probe-after=2s",
                 "--registry.connection.idle-check-interval=200ms",
                 "--registry.connection.probe-wait=1s");
@@ -118,7 +118,7 @@ class IdleWireIT {
 
     @Test
     @Tag("long")
-    void c21ToC24WithTheRealTimes(RegistryProcess shared) {
+    void c21ToC24WithTheRealTimes(TestServer shared) {
         try (Naming silent = Naming.on(shared.port());
                 Naming dead = Naming.on(shared.port());
                 Naming acking = Naming.on(shared.port());

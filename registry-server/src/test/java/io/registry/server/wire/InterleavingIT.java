@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,11 +38,11 @@ class InterleavingIT {
     private static final Duration QUIET = Duration.ofMillis(500);
 
     /** Holds no losses back: clients here cut their connections, and know those instances to be gone. */
-    private static RegistryProcess server = RegistryProcess.elsewhere(0);
+    private static TestServer server = TestServer.elsewhere(0);
 
     @BeforeAll
     static void start() {
-        server = RegistryProcess.start("--registry.loss-guard.enabled=false");
+        server = TestServer.start("--registry.loss-guard.enabled=false");
     }
 
     @AfterAll

@@ -1,8 +1,8 @@
 package io.registry.server.wire;
 
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryCluster;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +36,7 @@ class KilledMembersIT {
     private static void killAndCompare(int rounds, long seed) {
         Random random = new Random(seed);
         ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
-        try (RegistryCluster cluster = RegistryCluster.start(NODES)) {
+        try (TestCluster cluster = TestCluster.start(NODES)) {
             List<Writer> writers = new ArrayList<>();
             for (int i = 0; i < WRITERS; i++) {
                 Writer writer = new Writer(i, seed);
@@ -45,26 +45,26 @@ class KilledMembersIT {
             }
             for (int round = 0; round < rounds; round++) {
                 // All of them every other round, else one, which leads in a third of the cases.
-                List<RegistryProcess> victims =
+                List<TestServer> victims =
                         round % 2 == 0 ? List.of(cluster.node(random.nextInt(NODES))) : cluster.nodes();
                 AtomicInteger count = new AtomicInteger();
                 AtomicBoolean stop = new AtomicBoolean();
                 List<CompletableFuture<Void>> writing = new ArrayList<>();
                 for (int i = 0; i < WRITERS; i++) {
                     Writer writer = writers.get(i);
-                    RegistryProcess node = cluster.node(i % NODES);
+                    TestServer node = cluster.node(i % NODES);
                     writing.add(CompletableFuture.runAsync(() -> writer.write(node, count, stop::get), threads));
                 }
                 int enough = random.nextInt(600);
                 Await.until(enough + " writes of round " + round, Duration.ofSeconds(60), () -> count.get() >= enough);
-                victims.forEach(RegistryProcess::kill);
+                victims.forEach(TestServer::kill);
                 stop.set(true);
                 CompletableFuture.allOf(writing.toArray(CompletableFuture<?>[]::new))
                         .orTimeout(60, TimeUnit.SECONDS)
                         .join();
-                victims.forEach(RegistryProcess::launch);
-                victims.forEach(RegistryProcess::awaitReady);
-                for (RegistryProcess node : cluster.nodes()) {
+                victims.forEach(TestServer::launch);
+                victims.forEach(TestServer::awaitReady);
+                for (TestServer node : cluster.nodes()) {
                     writers.forEach(writer -> compare(writer, node));
                 }
             }
@@ -74,7 +74,7 @@ class KilledMembersIT {
     }
 
     /** What a majority has acknowledged reaches a node that was not asked with the next word of the leader. */
-    private static void compare(Writer writer, RegistryProcess node) {
+    private static void compare(Writer writer, TestServer node) {
         String[] difference = {""};
         try {
             Await.until("as acknowledged", Duration.ofSeconds(20), () -> {

@@ -1,7 +1,7 @@
 package io.registry.server.wire;
 
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,7 @@ class KilledServerIT {
     private static void killAndCompare(int rounds, long seed) {
         Random random = new Random(seed);
         ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
-        try (RegistryProcess server = RegistryProcess.start()) {
+        try (TestServer server = TestServer.start()) {
             List<Writer> writers = new ArrayList<>();
             for (int i = 0; i < WRITERS; i++) {
                 Writer writer = new Writer(i, seed);

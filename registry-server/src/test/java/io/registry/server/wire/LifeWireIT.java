@@ -7,8 +7,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.RegistryProcess;
 import io.registry.server.testkit.SdkConnection;
+import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ class LifeWireIT {
 
     @Test
     void c25AStoppingServerTellsItsClientsToMove() {
-        try (RegistryProcess server = RegistryProcess.start();
+        try (TestServer server = TestServer.start();
                 Naming client = Naming.on(server.port())) {
             client.register("svc", "10.0.0.1", 1);
             Thread stopping = new Thread(server::stop, "stop");
@@ -35,7 +35,7 @@ class LifeWireIT {
 
     @Test
     void c29AStartingServerNeverAcceptsInSilence() {
-        try (RegistryProcess server = RegistryProcess.start()) {
+        try (TestServer server = TestServer.start()) {
             server.stop();
             server.launch();
             AtomicInteger refused = new AtomicInteger();

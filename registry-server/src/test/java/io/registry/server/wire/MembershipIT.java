@@ -3,8 +3,8 @@ package io.registry.server.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryCluster;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestServer;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,11 +28,11 @@ class MembershipIT {
     private static final String MEMBER = "/v3/admin/core/cluster/member";
     private static final JsonMapper JSON = new JsonMapper();
 
-    private static RegistryCluster cluster;
+    private static TestCluster cluster;
 
     @BeforeAll
     static void start() {
-        cluster = RegistryCluster.start(3);
+        cluster = TestCluster.start(3);
     }
 
     @AfterAll
@@ -42,27 +42,27 @@ class MembershipIT {
 
     @Test
     void membersComeAndGoWhileWritesGoOnAndNoneIsLost() {
-        List<RegistryProcess> first = List.copyOf(cluster.nodes());
+        List<TestServer> first = List.copyOf(cluster.nodes());
         ExecutorService threads = Executors.newFixedThreadPool(2);
         try {
             AtomicBoolean stop = new AtomicBoolean();
             AtomicInteger count = new AtomicInteger();
             List<Writer> writers = new ArrayList<>();
             List<CompletableFuture<Void>> writing = new ArrayList<>();
-            RegistryProcess leader = first.stream()
+            TestServer leader = first.stream()
                     .filter(node -> node.address().equals(leader(first.get(0))))
                     .findFirst()
                     .orElseThrow();
-            List<RegistryProcess> others =
+            List<TestServer> others =
                     first.stream().filter(node -> !node.equals(leader)).toList();
-            for (RegistryProcess node : others) {
+            for (TestServer node : others) {
                 Writer writer = new Writer(writers.size(), 5);
                 writer.prepare(node);
                 writers.add(writer);
                 writing.add(CompletableFuture.runAsync(() -> writer.write(node, count, stop::get), threads));
             }
 
-            RegistryProcess fourth = cluster.launchAnother();
+            TestServer fourth = cluster.launchAnother();
             awaitLine(
                     fourth,
                     "waits, not ready, until an operator adds it: POST /nacos" + MEMBER + "?address="
@@ -105,7 +105,7 @@ class MembershipIT {
     @Tag("long")
     void aMemberThatComesBackElsewhereIsFoundThere() {
         cluster.node(1).kill();
-        RegistryProcess moved = cluster.move(cluster.node(1));
+        TestServer moved = cluster.move(cluster.node(1));
 
         moved.restart();
 
@@ -130,7 +130,7 @@ class MembershipIT {
                         .contains("10.9.0.1"));
     }
 
-    private static void restartedWithoutBeingAMember(RegistryProcess removed) {
+    private static void restartedWithoutBeingAMember(TestServer removed) {
         removed.kill();
         int end = removed.log().length();
         removed.launch();
@@ -148,11 +148,11 @@ class MembershipIT {
 
     private static void withoutALivingMajorityNobodyIsRemoved() {
         String leads = leader(cluster.node(0));
-        List<RegistryProcess> others = cluster.nodes().stream()
+        List<TestServer> others = cluster.nodes().stream()
                 .filter(node -> !node.address().equals(leads))
                 .toList();
-        RegistryProcess dead = others.get(0);
-        RegistryProcess living = others.get(1);
+        TestServer dead = others.get(0);
+        TestServer living = others.get(1);
         dead.kill();
 
         HttpResponse<String> refused = new Http(living).exchange("DELETE", MEMBER, "address", living.address());
@@ -165,17 +165,17 @@ class MembershipIT {
         awaitMembers(cluster.nodes());
     }
 
-    private static int change(String method, RegistryProcess node, String address) {
+    private static int change(String method, TestServer node, String address) {
         HttpResponse<String> answer = new Http(node).exchange(method, MEMBER, "address", address);
         assertThat(answer.body()).as(node.log()).contains("\"code\":0");
         return answer.statusCode();
     }
 
-    private static JsonNode members(RegistryProcess node) {
+    private static JsonNode members(TestServer node) {
         return JSON.readTree(new Http(node).send("GET", MEMBER)).get("data");
     }
 
-    private static String leader(RegistryProcess node) {
+    private static String leader(TestServer node) {
         for (JsonNode member : members(node)) {
             if (member.get("leader").asBoolean()) {
                 return member.get("address").asString();
@@ -184,10 +184,10 @@ class MembershipIT {
         throw new AssertionError("no leader: " + members(node));
     }
 
-    private static void awaitMembers(List<RegistryProcess> expected) {
+    private static void awaitMembers(List<TestServer> expected) {
         List<String> addresses =
-                expected.stream().map(RegistryProcess::address).sorted().toList();
-        for (RegistryProcess node : expected) {
+                expected.stream().map(TestServer::address).sorted().toList();
+        for (TestServer node : expected) {
             Await.until("members " + addresses + " on " + node.address(), SOON, () -> {
                 List<String> shown = new ArrayList<>();
                 members(node).forEach(member -> shown.add(member.get("address").asString()));
@@ -201,7 +201,7 @@ class MembershipIT {
         }
     }
 
-    private static void awaitLine(RegistryProcess node, String line) {
+    private static void awaitLine(TestServer node, String line) {
         Await.until(line, SOON, () -> node.log().contains(line));
     }
 }

@@ -3,7 +3,7 @@ package io.registry.server.wire;
 import static io.registry.server.wire.WireAssert.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import org.junit.jupiter.api.Test;
 
 /** What a node tells of itself, and that discovery for Prometheus can be switched off. */
@@ -11,7 +11,7 @@ class MetricsIT {
 
     @Test
     void figuresFollowWhatClientsDoAndDiscoveryIsOffWhereItIsSetSo() {
-        try (RegistryProcess server = RegistryProcess.start("--registry.prometheus-sd.enabled=false");
+        try (TestServer server = TestServer.start("--registry.prometheus-sd.enabled=false");
                 Naming client = Naming.on(server.port())) {
             Http http = new Http(server);
             ok("InstanceResponse", client.register("orders", "192.0.2.7", 80));

@@ -8,8 +8,8 @@ import io.registry.api.model.Instance;
 import io.registry.client.RegistryClient;
 import io.registry.client.Transport;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryCluster;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +39,7 @@ class MovingClientsIT {
     private final Set<String> published = new TreeSet<>();
 
     @SuppressWarnings("NullAway.Init")
-    private RegistryCluster cluster;
+    private TestCluster cluster;
 
     /** A client that follows a service, and keeps which instances it has ever been without, once it knew all. */
     private static final class Follower {
@@ -74,8 +74,8 @@ class MovingClientsIT {
 
     @BeforeEach
     void start() {
-        cluster = RegistryCluster.start(
-                3, "--registry.rebalance.settle=1s", "--registry.rebalance.permille-per-second=100");
+        cluster =
+                TestCluster.start(3, "--registry.rebalance.settle=1s", "--registry.rebalance.permille-per-second=100");
     }
 
     @AfterEach
@@ -86,7 +86,7 @@ class MovingClientsIT {
 
     @Test
     void clientsSpreadOverAMemberThatComesBackAndNobodyMissesAnInstance() {
-        RegistryProcess away = cluster.node(2);
+        TestServer away = cluster.node(2);
         away.stop();
         publish(60, Transport.GRPC);
         follow(6);
@@ -110,7 +110,7 @@ class MovingClientsIT {
         publish(12, Transport.HTTP);
         follow(6);
 
-        for (RegistryProcess node : cluster.nodes()) {
+        for (TestServer node : cluster.nodes()) {
             node.stop();
             assertThat(node.log()).contains("clients are told to move: clients=");
             node.restart();
@@ -157,7 +157,7 @@ class MovingClientsIT {
     }
 
     private NamingService client(String application, Transport transport) {
-        String all = cluster.nodes().stream().map(RegistryProcess::address).collect(Collectors.joining(","));
+        String all = cluster.nodes().stream().map(TestServer::address).collect(Collectors.joining(","));
         NamingService client = RegistryClient.builder()
                 .serverAddr(all)
                 .appName(application)

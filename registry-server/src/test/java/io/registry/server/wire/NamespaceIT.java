@@ -2,7 +2,7 @@ package io.registry.server.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.net.http.HttpResponse;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -17,12 +17,12 @@ class NamespaceIT {
     private static final String V2 = "/v2/console/namespace";
     private static final String V3 = "/v3/admin/core/namespace";
 
-    private static RegistryProcess server;
+    private static TestServer server;
     private static Http http;
 
     @BeforeAll
     static void start() {
-        server = RegistryProcess.start();
+        server = TestServer.start();
         http = new Http(server);
     }
 
@@ -143,7 +143,7 @@ class NamespaceIT {
 
     @Test
     void namespacesOutliveAKilledServer() {
-        try (RegistryProcess other = RegistryProcess.start()) {
+        try (TestServer other = TestServer.start()) {
             Http calls = new Http(other);
             calls.send("POST", V1, "customNamespaceId", "n1", "namespaceName", "one", "namespaceDesc", "first");
             calls.send("POST", V2, "namespaceId", "n2", "namespaceName", "two");

@@ -10,7 +10,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
@@ -28,14 +28,14 @@ class NodeLimitsIT {
     private static final String NO_MORE_INSTANCES = "instances of this node: 4 and 1 more (expected: at most 4)";
     private static final int BODY_BYTES_MAX = 2_048;
 
-    private static RegistryProcess server;
+    private static TestServer server;
     private static Http http;
 
     private Naming client;
 
     @BeforeAll
     static void start() {
-        server = RegistryProcess.start(
+        server = TestServer.start(
                 "--registry.limits.services=3",
                 "--registry.limits.instances=4",
                 "--registry.limits.batch=2",

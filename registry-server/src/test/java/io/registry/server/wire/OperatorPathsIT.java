@@ -2,7 +2,7 @@ package io.registry.server.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.net.http.HttpResponse;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -21,12 +21,12 @@ class OperatorPathsIT {
     private static final String TRUE = "{\"code\":0,\"message\":\"success\",\"data\":true}";
     private static final String FALSE = "{\"code\":0,\"message\":\"success\",\"data\":false}";
 
-    private static RegistryProcess server;
+    private static TestServer server;
     private static Http http;
 
     @BeforeAll
     static void start() {
-        server = RegistryProcess.start();
+        server = TestServer.start();
         http = new Http(server);
         assertThat(http.post("/v1/ns/instance", "serviceName=orders&ip=10.0.0.1&port=1&ephemeral=false")
                         .body())

@@ -5,8 +5,8 @@ import static io.registry.server.wire.WireAssert.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.RegistryProcess;
 import io.registry.server.testkit.SdkConnection;
+import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,8 +23,7 @@ class OverloadIT {
 
     @Test
     void commandsBeyondTheQueueAreRefusedAndTheRestIsServed() throws Exception {
-        try (RegistryProcess server =
-                RegistryProcess.start("--registry.limits.loop-queue=16", "--registry.grpc.workers=16")) {
+        try (TestServer server = TestServer.start("--registry.limits.loop-queue=16", "--registry.grpc.workers=16")) {
             List<Naming> clients = new ArrayList<>();
             for (int i = 0; i < CONNECTIONS; i++) {
                 clients.add(Naming.on(server.port()));

@@ -3,7 +3,7 @@ package io.registry.server.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
@@ -18,12 +18,12 @@ class OverrideIT {
     private static final String PATH = "/v3/admin/ns/override";
     private static final String DONE = "{\"code\":0,\"message\":\"success\",\"data\":\"ok\"}";
 
-    private static RegistryProcess server;
+    private static TestServer server;
     private static Http http;
 
     @BeforeAll
     static void start() {
-        server = RegistryProcess.start(
+        server = TestServer.start(
                 "--registry.override.incarnation-gap=3s",
                 "--registry.distro.owner-lease=1s",
                 "--registry.distro.snapshot-interval=1s");

@@ -2,8 +2,8 @@ package io.registry.server.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.RegistryProcess;
-import io.registry.server.testkit.SharedRegistry;
+import io.registry.server.testkit.SharedServer;
+import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -19,16 +19,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests as people, scripts and clients of other servers send them, without a login, and what comes of them. */
-@ExtendWith(SharedRegistry.class)
+@ExtendWith(SharedServer.class)
 class PeoplesRequestsIT {
 
     private static final String AT = "&ip=127.0.0.9&port=80";
 
-    private final RegistryProcess server;
+    private final TestServer server;
     private final Http http;
     private final String service = Unique.name("people");
 
-    PeoplesRequestsIT(RegistryProcess server) {
+    PeoplesRequestsIT(TestServer server) {
         this.server = server;
         this.http = new Http(server);
     }

@@ -3,8 +3,8 @@ package io.registry.server.wire;
 import static io.registry.server.wire.WireAssert.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.RegistryProcess;
 import io.registry.server.testkit.SdkConnection;
+import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ class PingWireIT {
     @Test
     @Tag("long")
     void c28PingsAreAnsweredAndNotTakenForAnAttack() {
-        try (RegistryProcess server = RegistryProcess.start("--registry.connection.idle-probe-after=1h");
+        try (TestServer server = TestServer.start("--registry.connection.idle-probe-after=1h");
                 SdkConnection connection = SdkConnection.openPinging(EVERY, server.port())) {
             connection.check();
             connection.setup(SdkConnection.SETUP);

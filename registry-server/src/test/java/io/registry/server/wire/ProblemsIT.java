@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryCluster;
-import io.registry.server.testkit.RegistryProcess;
 import io.registry.server.testkit.SdkConnection;
+import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
@@ -25,11 +25,11 @@ class ProblemsIT {
     /** A push waits 10 s for its acknowledgement, and a subscriber may be behind for another 10 s. */
     private static final Duration SOON = Duration.ofSeconds(60);
 
-    private static RegistryCluster cluster;
+    private static TestCluster cluster;
 
     @BeforeAll
     static void start() {
-        cluster = RegistryCluster.start(
+        cluster = TestCluster.start(
                 3, "--registry.distro.owner-lease=8s", "--registry.health-check.networks=127.0.0.0/8");
     }
 
@@ -62,7 +62,7 @@ class ProblemsIT {
                     .as("who sees it")
                     .contains("\"kind\":\"unhealthy\"", "\"" + cluster.node(1).address() + "\"");
             assertThat(cluster.nodes().stream()
-                            .map(RegistryProcess::log)
+                            .map(TestServer::log)
                             .anyMatch(log -> log.contains("instance unhealthy: service=public@@DEFAULT_GROUP@@ill")))
                     .isTrue();
             assertThat(asked.send("GET", "/actuator/prometheus"))
@@ -113,7 +113,7 @@ class ProblemsIT {
     private record Ended(int status, String output) {}
 
     private static Ended status(String server) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(RegistryProcess.java(256));
+        List<String> command = new ArrayList<>(TestServer.java(256));
         command.addAll(List.of("status", "--server=" + server));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("REGISTRY_ACCESS_ADMIN_PASSWORD", Administrator.PASSWORD);

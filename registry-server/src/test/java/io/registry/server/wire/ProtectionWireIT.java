@@ -4,8 +4,8 @@ import static io.registry.server.wire.Naming.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.RegistryProcess;
-import io.registry.server.testkit.SharedRegistry;
+import io.registry.server.testkit.SharedServer;
+import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.util.List;
 import java.util.Map;
@@ -16,14 +16,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
 /** What a protection threshold makes of a service with few healthy instances: items S17 to S19. */
-@ExtendWith(SharedRegistry.class)
+@ExtendWith(SharedServer.class)
 class ProtectionWireIT {
 
     private final String service = Unique.name("svc");
     private final Naming client;
     private final Http http;
 
-    ProtectionWireIT(RegistryProcess server) {
+    ProtectionWireIT(TestServer server) {
         client = Naming.on(server.port());
         http = new Http(server);
     }

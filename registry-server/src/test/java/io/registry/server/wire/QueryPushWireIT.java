@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.Pushes;
-import io.registry.server.testkit.RegistryProcess;
 import io.registry.server.testkit.SdkConnection.Acks;
-import io.registry.server.testkit.SharedRegistry;
+import io.registry.server.testkit.SharedServer;
+import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
 /** Query, list, subscribe and push: items Q01 to Q09 and S01 to S16. */
-@ExtendWith(SharedRegistry.class)
+@ExtendWith(SharedServer.class)
 class QueryPushWireIT {
 
     private static final Duration QUIET = Duration.ofMillis(1_500);
@@ -31,7 +31,7 @@ class QueryPushWireIT {
     private final Naming client;
     private final Naming publisher;
 
-    QueryPushWireIT(RegistryProcess server) {
+    QueryPushWireIT(TestServer server) {
         port = server.port();
         client = Naming.on(port);
         publisher = Naming.on(port);

@@ -6,9 +6,9 @@ import static io.registry.server.wire.WireAssert.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.RegistryProcess;
 import io.registry.server.testkit.SdkConnection;
-import io.registry.server.testkit.SharedRegistry;
+import io.registry.server.testkit.SharedServer;
+import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Registration, items R01 to R30. */
-@ExtendWith(SharedRegistry.class)
+@ExtendWith(SharedServer.class)
 class RegistrationWireIT {
 
     private final String service = Unique.name("svc");
@@ -32,7 +32,7 @@ class RegistrationWireIT {
     private final Naming client;
     private final Naming observer;
 
-    RegistrationWireIT(RegistryProcess server) {
+    RegistrationWireIT(TestServer server) {
         port = server.port();
         client = Naming.on(port);
         observer = Naming.on(port);

@@ -7,9 +7,9 @@ import io.registry.api.model.Departure;
 import io.registry.api.model.Instance;
 import io.registry.client.RegistryClient;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryCluster;
-import io.registry.server.testkit.RegistryProcess;
 import io.registry.server.testkit.SdkConnection;
+import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,12 +26,11 @@ class ReplicationIT {
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final int MANY = 12;
 
-    private static RegistryCluster cluster;
+    private static TestCluster cluster;
 
     @BeforeAll
     static void start() {
-        cluster =
-                RegistryCluster.start(3, "--registry.distro.owner-lease=8s", "--registry.override.incarnation-gap=1s");
+        cluster = TestCluster.start(3, "--registry.distro.owner-lease=8s", "--registry.override.incarnation-gap=1s");
     }
 
     @AfterAll
@@ -47,7 +46,7 @@ class ReplicationIT {
         }
         List<String> records = new ArrayList<>();
 
-        for (RegistryProcess member : cluster.nodes()) {
+        for (TestServer member : cluster.nodes()) {
             Http http = new Http(member);
             String path = "/v3/admin/core/ops/flight";
             Await.until(
@@ -121,7 +120,7 @@ class ReplicationIT {
             String id = new Http(cluster.node(from))
                     .send("GET", "/v3/admin/core/loader/current")
                     .replaceAll(".*\"connectionId\":\"([^\"]+)\"[^}]*\"appName\":\"mover\".*", "$1");
-            for (RegistryProcess node : cluster.nodes()) {
+            for (TestServer node : cluster.nodes()) {
                 assertThat(new Http(node).send("GET", "/v2/core/loader/cluster"))
                         .contains("\"memberCount\":3,\"metricsCount\":3", "\"completed\":true")
                         .containsPattern("\"address\":\"" + cluster.node(from).address()
@@ -168,25 +167,25 @@ class ReplicationIT {
     @Test
     void acknowledgedCallsOverHttpShowWhereTheyWereMadeWhoeverIsResponsible() {
         for (int port = 1; port <= 12; port++) {
-            RegistryProcess asked = cluster.node(port % 3);
+            TestServer asked = cluster.node(port % 3);
             instance(asked, "POST", port);
             assertThat(shown(asked, "beating")).isEqualTo(port);
         }
-        for (RegistryProcess node : cluster.nodes()) {
+        for (TestServer node : cluster.nodes()) {
             Await.until("all instances on " + node.address(), SOON, () -> shown(node, "beating") == 12);
         }
         for (int port = 1; port <= 12; port++) {
             assertThat(beat(cluster.node((port + 1) % 3), port)).contains("\"code\":10200");
         }
         for (int port = 1; port <= 12; port++) {
-            RegistryProcess asked = cluster.node((port + 2) % 3);
+            TestServer asked = cluster.node((port + 2) % 3);
             instance(asked, "DELETE", port);
             assertThat(shown(asked, "beating")).isLessThanOrEqualTo(12 - port + 1);
             assertThat(beat(cluster.node(port % 3), port))
                     .as("a beat that was under way when its instance was deregistered")
                     .contains("\"code\":10200");
         }
-        for (RegistryProcess node : cluster.nodes()) {
+        for (TestServer node : cluster.nodes()) {
             Await.until("no instance on " + node.address(), SOON, () -> shown(node, "beating") == 0);
         }
     }
@@ -254,7 +253,7 @@ class ReplicationIT {
         }
         broken.forEach(SdkConnection::close);
 
-        for (RegistryProcess node : cluster.nodes()) {
+        for (TestServer node : cluster.nodes()) {
             Http http = new Http(node);
             Await.until("none of those who left on " + node.address(), SOON, () -> shown(node, "leaving") == 0);
             Await.until(
@@ -280,7 +279,7 @@ class ReplicationIT {
             new Naming(connection, "public", "DEFAULT_GROUP").register(service, "127.0.1." + i, 80);
             publishers.add(connection);
         }
-        for (RegistryProcess node : cluster.nodes()) {
+        for (TestServer node : cluster.nodes()) {
             Await.until("all on " + node.address(), SOON, () -> shown(node, service) == MANY);
         }
         return publishers;
@@ -319,7 +318,7 @@ class ReplicationIT {
             one.registerInstance("compared", "10.0.0.1", 80);
             one.registerInstance("compared", "10.0.0.2", 80);
             two.registerInstance("compared", "10.0.0.3", 80);
-            for (RegistryProcess node : cluster.nodes()) {
+            for (TestServer node : cluster.nodes()) {
                 Await.until("equal on all, seen from " + node.address(), SOON, () -> {
                     String compared = compared(node);
                     return compared.contains("\"instances\":3,\"publishers\":2,\"equal\":true")
@@ -329,7 +328,7 @@ class ReplicationIT {
             String digest = distro(cluster.node(2), "/service", "serviceName", "compared");
             assertThat(digest).contains("\"instances\":3,\"publishers\":2}").doesNotContain("members");
             assertThat(compared(cluster.node(0))).contains(digest.replaceAll(".*(\"digest\":\"\\w+\").*", "$1"));
-            for (RegistryProcess node : cluster.nodes()) {
+            for (TestServer node : cluster.nodes()) {
                 assertThat(distro(node, "/service/verify", "serviceName", "compared"))
                         .contains("\"equal\":true", "\"differingBuckets\":0", "\"differing\":[]", "\"hidden\":0")
                         .satisfies(found -> assertThat(found.split("\"result\":\"answered\",\"records\":2", -1))
@@ -339,7 +338,7 @@ class ReplicationIT {
 
             String lost = cluster.node(2).address();
             cluster.node(2).kill();
-            for (RegistryProcess node : List.of(cluster.node(0), cluster.node(1))) {
+            for (TestServer node : List.of(cluster.node(0), cluster.node(1))) {
                 Await.until(
                         "down in the status of " + node.address(),
                         SOON,
@@ -389,27 +388,27 @@ class ReplicationIT {
         }
     }
 
-    private static String responsible(RegistryProcess node, String port) {
+    private static String responsible(TestServer node, String port) {
         return new Http(node).send("GET", "/v1/ns/operator/distro/client", "ip", "10.0.0.1", "port", port);
     }
 
-    private static String compared(RegistryProcess node) {
+    private static String compared(TestServer node) {
         return distro(node, "/service", "serviceName", "compared", "compare", true);
     }
 
-    private static String repaired(RegistryProcess node) {
+    private static String repaired(TestServer node) {
         return new Http(node).send("POST", "/v3/admin/core/cluster/distro/service/repair", "serviceName", "compared");
     }
 
-    private static String distro(RegistryProcess node, String path, Object... parameters) {
+    private static String distro(TestServer node, String path, Object... parameters) {
         return new Http(node).send("GET", "/v3/admin/core/cluster/distro" + path, parameters);
     }
 
     /** Returns the addresses of the members that a list for scripts shows in a state. */
-    private static List<String> members(RegistryProcess node, String state) {
+    private static List<String> members(TestServer node, String state) {
         String list = new Http(node).send("GET", "/v3/admin/core/cluster/node/list", "state", state);
         return cluster.nodes().stream()
-                .map(RegistryProcess::address)
+                .map(TestServer::address)
                 .filter(address -> list.contains("\"address\":\"" + address + "\""))
                 .toList();
     }
@@ -428,18 +427,18 @@ class ReplicationIT {
         return sizes.isEmpty() ? -1 : sizes.get(sizes.size() - 1);
     }
 
-    private static void instance(RegistryProcess node, String method, int port) {
+    private static void instance(TestServer node, String method, int port) {
         String answer = new Http(node)
                 .send(method, "/v1/ns/instance", "serviceName", "beating", "ip", "10.0.0.1", "port", port);
         assertThat(answer).isEqualTo("ok");
     }
 
-    private static String beat(RegistryProcess node, int port) {
+    private static String beat(TestServer node, int port) {
         return new Http(node)
                 .send("PUT", "/v1/ns/instance/beat", "serviceName", "beating", "ip", "10.0.0.1", "port", port);
     }
 
-    private static int shown(RegistryProcess node, String service) {
+    private static int shown(TestServer node, String service) {
         String list = new Http(node).send("GET", "/v1/ns/instance/list", "serviceName", service);
         return list.split("\"instanceId\"", -1).length - 1;
     }

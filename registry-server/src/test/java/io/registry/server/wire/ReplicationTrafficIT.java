@@ -3,8 +3,8 @@ package io.registry.server.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryCluster;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ class ReplicationTrafficIT {
 
     @Test
     void aChangeCostsTheSameHoweverMuchItsClientPublishes() {
-        try (RegistryCluster cluster = RegistryCluster.start(3);
+        try (TestCluster cluster = TestCluster.start(3);
                 Naming client = Naming.on(port(cluster))) {
             register(cluster, client, 0, FEW);
             double bytesOfFew = bytesPerChange(cluster, client, "few");
@@ -47,7 +47,7 @@ class ReplicationTrafficIT {
     @Test
     void idleTrafficIsTheSameHoweverManyClientsThereAre() {
         List<Naming> clients = new ArrayList<>();
-        try (RegistryCluster cluster = RegistryCluster.start(3)) {
+        try (TestCluster cluster = TestCluster.start(3)) {
             double without = bytesPerSecond(cluster);
             for (int i = 0; i < CLIENTS; i++) {
                 Naming client = Naming.on(port(cluster));
@@ -65,26 +65,26 @@ class ReplicationTrafficIT {
         }
     }
 
-    private static int port(RegistryCluster cluster) {
+    private static int port(TestCluster cluster) {
         return cluster.node(0).port();
     }
 
-    private static void register(RegistryCluster cluster, Naming client, int from, int to) {
+    private static void register(TestCluster cluster, Naming client, int from, int to) {
         for (int i = from; i < to; i++) {
             client.register("service-" + i, Naming.instance("10.1.0.1", 80));
         }
         awaitInstances(cluster, to);
     }
 
-    private static void awaitInstances(RegistryCluster cluster, int count) {
-        for (RegistryProcess node : cluster.nodes()) {
+    private static void awaitInstances(TestCluster cluster, int count) {
+        for (TestServer node : cluster.nodes()) {
             Await.until(
                     count + " instances on " + node.address(), SOON, () -> figure(node, "registry_instances") == count);
         }
     }
 
     /** What the first node sends for each of some changes, each of which is on the others before the next is made. */
-    private static double bytesPerChange(RegistryCluster cluster, Naming client, String word) {
+    private static double bytesPerChange(TestCluster cluster, Naming client, String word) {
         double idle = bytesPerSecond(cluster);
         double before = sent(cluster);
         long begin = System.nanoTime();
@@ -104,7 +104,7 @@ class ReplicationTrafficIT {
         return (sent(cluster) - before - idle * seconds) / CHANGES;
     }
 
-    private static double bytesPerSecond(RegistryCluster cluster) {
+    private static double bytesPerSecond(TestCluster cluster) {
         double before = sent(cluster);
         long begin = System.nanoTime();
         // Nothing is waited for: it is looked at what happens in a time in which nobody does anything.
@@ -114,12 +114,12 @@ class ReplicationTrafficIT {
         return (sent(cluster) - before) / ((System.nanoTime() - begin) / 1e9);
     }
 
-    private static double sent(RegistryCluster cluster) {
+    private static double sent(TestCluster cluster) {
         return figure(cluster.node(0), "registry_peer_bytes_total{direction=\"out\"");
     }
 
     /** Returns the sum of the figures whose name and labels begin so. */
-    private static double figure(RegistryProcess node, String begin) {
+    private static double figure(TestServer node, String begin) {
         return new Http(node)
                 .send("GET", "/actuator/prometheus")
                 .lines()

@@ -6,7 +6,7 @@ import io.registry.api.check.Names;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.RandomText;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.math.BigDecimal;
 import java.net.http.HttpResponse;
@@ -107,7 +107,7 @@ class RoundTripIT {
 
     private static final JsonMapper JSON = new JsonMapper();
 
-    private final RegistryProcess server = RegistryProcess.start("--registry.health-check.networks=127.0.0.0/8");
+    private final TestServer server = TestServer.start("--registry.health-check.networks=127.0.0.0/8");
     private final Http http = new Http(server);
 
     @AfterAll

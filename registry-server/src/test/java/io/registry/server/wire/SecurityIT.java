@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.server.testkit.Administrator;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.DatagramPacket;
@@ -34,11 +34,11 @@ class SecurityIT {
     private static final String USERS = "/v3/auth/user/list";
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-    private static RegistryProcess server;
+    private static TestServer server;
 
     @BeforeAll
     static void start() {
-        server = RegistryProcess.start("--registry.access.clients=required", "--registry.access.metrics=required");
+        server = TestServer.start("--registry.access.clients=required", "--registry.access.metrics=required");
         // Whose password was right before is not kept waiting by the floods of others.
         assertThat(asAdministrator(LIST).statusCode()).isEqualTo(200);
     }
@@ -348,7 +348,7 @@ class SecurityIT {
     /** As long as clients need not log in, it is listed who would be refused. */
     @Test
     void whoWouldBeRefusedIsListed() {
-        try (RegistryProcess shadow = RegistryProcess.start("--registry.access.clients=report")) {
+        try (TestServer shadow = TestServer.start("--registry.access.clients=report")) {
             Http http = new Http(shadow);
             HttpResponse<String> register =
                     send(HttpRequest.newBuilder(shadow.url("/v1/ns/instance?serviceName=orders&ip=10.0.0.1&port=1"))

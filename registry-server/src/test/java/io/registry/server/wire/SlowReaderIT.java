@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ class SlowReaderIT {
     @Test
     void aClientThatDoesNotReadCostsLittleAndGetsTheNewestStateLater() {
         // It stays silent for as long as this takes, on whatever machine.
-        try (RegistryProcess server = RegistryProcess.start("--registry.connection.idle-probe-after=300s");
+        try (TestServer server = TestServer.start("--registry.connection.idle-probe-after=300s");
                 Naming heavy = Naming.on(server.port());
                 Naming changing = Naming.on(server.port());
                 Naming fast = Naming.on(server.port());
@@ -61,7 +61,7 @@ class SlowReaderIT {
     @Test
     void manyClientsThatDoNotReadEndAndTheOthersAreToldMeanwhile() {
         // What clients have not taken may take a quarter of the heap.
-        try (RegistryProcess server = RegistryProcess.startWithHeap(200);
+        try (TestServer server = TestServer.startWithHeap(200);
                 Naming heavy = Naming.on(server.port());
                 Naming changing = Naming.on(server.port());
                 Naming other = Naming.on(server.port())) {

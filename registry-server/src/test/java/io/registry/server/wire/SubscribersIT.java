@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.api.NamingService;
 import io.registry.client.RegistryClient;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryCluster;
+import io.registry.server.testkit.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ class SubscribersIT {
 
     private final List<NamingService> clients = new ArrayList<>();
 
-    private void subscribe(RegistryCluster cluster, int node, String application) {
+    private void subscribe(TestCluster cluster, int node, String application) {
         NamingService client = RegistryClient.builder()
                 .serverAddr(cluster.node(node).address())
                 .appName(application)
@@ -40,7 +40,7 @@ class SubscribersIT {
 
     @Test
     void thoseOfAllMembersAreListedAndWhoCouldNotBeAskedIsNamed() {
-        try (RegistryCluster cluster = RegistryCluster.start(3)) {
+        try (TestCluster cluster = TestCluster.start(3)) {
             subscribe(cluster, 0, "billing");
             subscribe(cluster, 0, "shop");
             subscribe(cluster, 1, "shop");
@@ -86,7 +86,7 @@ class SubscribersIT {
         }
     }
 
-    private static void oneMemberAlone(RegistryCluster cluster) {
+    private static void oneMemberAlone(TestCluster cluster) {
         String path = "/v1/ns/service/subscribers";
         Http second = new Http(cluster.node(1));
         Http third = new Http(cluster.node(2));
@@ -101,7 +101,7 @@ class SubscribersIT {
     }
 
     /** Every connection is listed where clients are asked for, and its subscriptions wherever it is connected. */
-    private static void connections(RegistryCluster cluster) {
+    private static void connections(TestCluster cluster) {
         Http third = new Http(cluster.node(2));
         String path = "/v3/admin/ns/client";
 

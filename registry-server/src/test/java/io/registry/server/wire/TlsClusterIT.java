@@ -3,9 +3,9 @@ package io.registry.server.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryCluster;
-import io.registry.server.testkit.RegistryProcess;
 import io.registry.server.testkit.TestCertificates;
+import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +26,7 @@ class TlsClusterIT {
 
     @Test
     void whatIsRegisteredReachesTheOthersOverConnectionsThatAreEncrypted() {
-        try (RegistryCluster cluster = RegistryCluster.start(3, options("required"))) {
+        try (TestCluster cluster = TestCluster.start(3, options("required"))) {
             assertHeardByAll("encrypted", cluster.node(0), cluster.nodes());
 
             assertEncrypted(cluster.nodes());
@@ -36,8 +36,8 @@ class TlsClusterIT {
     /** Member by member from no TLS to nothing else, as the documentation has it, and back. */
     @Test
     void aRunningClusterIsChangedOverAndEveryMemberIsHeardAfterEachStep() {
-        try (RegistryCluster cluster = RegistryCluster.start(3)) {
-            List<RegistryProcess> members = new ArrayList<>(cluster.nodes());
+        try (TestCluster cluster = TestCluster.start(3)) {
+            List<TestServer> members = new ArrayList<>(cluster.nodes());
             for (String step : List.of("optional", "preferred", "required", "preferred", "optional", "off")) {
                 for (int i = 0; i < members.size(); i++) {
                     members.get(i).stop();
@@ -69,12 +69,12 @@ class TlsClusterIT {
     }
 
     /** An ephemeral instance goes over the cluster port, a persistent one over the Raft port. */
-    private static void assertHeardByAll(String service, RegistryProcess by, List<RegistryProcess> members) {
+    private static void assertHeardByAll(String service, TestServer by, List<TestServer> members) {
         String path = "/v1/ns/instance";
         new Http(by).send("POST", path, "serviceName", service, "ip", "10.0.0.1", "port", 80);
         new Http(by)
                 .send("POST", path, "serviceName", "p-" + service, "ip", "10.0.0.2", "port", 80, "ephemeral", false);
-        for (RegistryProcess member : members) {
+        for (TestServer member : members) {
             Http http = new Http(member);
             for (String each : List.of(service, "p-" + service)) {
                 Await.until(
@@ -86,11 +86,11 @@ class TlsClusterIT {
         }
     }
 
-    private static void assertEncrypted(List<RegistryProcess> members) {
+    private static void assertEncrypted(List<TestServer> members) {
         for (String port : List.of("cluster", "raft")) {
             String connections = "registry_tls_" + port + "_connections_total{kind=";
             double encrypted = 0;
-            for (RegistryProcess member : members) {
+            for (TestServer member : members) {
                 List<String> figures = new Http(member)
                         .send("GET", "/actuator/prometheus")
                         .lines()

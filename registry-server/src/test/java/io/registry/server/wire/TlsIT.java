@@ -11,8 +11,8 @@ import io.registry.client.RegistryClient;
 import io.registry.client.Transport;
 import io.registry.server.testkit.AnyCertificate;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.RegistryProcess;
 import io.registry.server.testkit.TestCertificates;
+import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -46,7 +46,7 @@ class TlsIT {
     private static TestCertificates certificates;
     private static Path certificate;
     private static Path key;
-    private static RegistryProcess server;
+    private static TestServer server;
 
     @BeforeAll
     static void start() throws IOException {
@@ -54,7 +54,7 @@ class TlsIT {
         certificate = directory.resolve("in-use.pem");
         key = directory.resolve("in-use.key");
         use(certificates.issue("first"));
-        server = RegistryProcess.start(
+        server = TestServer.start(
                 "--registry.tls.http=required",
                 "--registry.tls.grpc=optional",
                 "--registry.tls.cluster=optional",
@@ -140,7 +140,7 @@ class TlsIT {
     void whereTlsIsRequiredOthersAreClosedAndClientsShowTheirCertificate() {
         TestCertificates.Pair own = certificates.issue("client");
         TestCertificates.Pair servers = certificates.issue("strict");
-        try (RegistryProcess strict = strict("grpc", servers)) {
+        try (TestServer strict = strict("grpc", servers)) {
             RegistryClient shows = RegistryClient.builder()
                     .serverAddr(strict.address())
                     .tlsTrust(certificates.authority())
@@ -167,7 +167,7 @@ class TlsIT {
         TestCertificates.Pair servers = certificates.issue("http-strict");
         TestCertificates.Pair foreign = TestCertificates.in(Files.createDirectory(directory.resolve("foreign")))
                 .issue("http-client");
-        try (RegistryProcess strict = strict("http", servers)) {
+        try (TestServer strict = strict("http", servers)) {
             try (NamingService known = overHttp(strict)
                             .tlsCertificate(own.certificate(), own.key())
                             .build();
@@ -186,8 +186,8 @@ class TlsIT {
     }
 
     /** Starts a server that speaks TLS only, on a kind of port, and with those only who show a certificate. */
-    private static RegistryProcess strict(String port, TestCertificates.Pair own) {
-        return RegistryProcess.start(
+    private static TestServer strict(String port, TestCertificates.Pair own) {
+        return TestServer.start(
                 "--registry.tls." + port + "=required",
                 "--registry.tls.certificate=" + own.certificate(),
                 "--registry.tls.private-key=" + own.key(),
@@ -195,7 +195,7 @@ class TlsIT {
                 "--registry.tls.trust-certificate=" + certificates.authority());
     }
 
-    private static RegistryClient overHttp(RegistryProcess to) {
+    private static RegistryClient overHttp(TestServer to) {
         return RegistryClient.builder()
                 .serverAddr("https://" + to.address())
                 .transport(Transport.HTTP)

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.RegistryProcess;
 import io.registry.server.testkit.SdkConnection;
+import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -29,13 +29,13 @@ class TransportLimitsIT {
     private static final int HTTP_CONNECTIONS_MAX = 12;
     private static final int NOT_ANSWERED_MILLIS = 1_500;
 
-    private static RegistryProcess server;
+    private static TestServer server;
 
     private final List<Socket> sockets = new ArrayList<>();
 
     @BeforeAll
     static void start() {
-        server = RegistryProcess.start(
+        server = TestServer.start(
                 "--registry.limits.http-connections=" + HTTP_CONNECTIONS_MAX,
                 "--registry.limits.http-body=40MB",
                 "--registry.limits.calls-per-connection=3",

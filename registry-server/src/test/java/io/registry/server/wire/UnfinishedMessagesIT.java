@@ -9,8 +9,8 @@ import io.grpc.StatusRuntimeException;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Envelope;
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.RegistryProcess;
 import io.registry.server.testkit.SdkConnection;
+import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ class UnfinishedMessagesIT {
     private static final long CONNECTION_BYTES_MAX = 32L * MB;
     private static final long ALL_BYTES_MAX = 64L * MB;
 
-    private static RegistryProcess server;
+    private static TestServer server;
     private static Http http;
 
     private final List<UnendedCalls> transports = new ArrayList<>();
@@ -44,7 +44,7 @@ class UnfinishedMessagesIT {
 
     @BeforeAll
     static void start() {
-        server = RegistryProcess.startWithHeap(160);
+        server = TestServer.startWithHeap(160);
         http = new Http(server);
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,7 +25,7 @@ class WarmRestartIT {
     /** Longer than a start takes on a busy machine: what is older than the lease is not restored. */
     private static final String LEASE = "--registry.distro.owner-lease=25s";
 
-    private final RegistryProcess server = RegistryProcess.start(LEASE, "--registry.distro.snapshot-interval=1s");
+    private final TestServer server = TestServer.start(LEASE, "--registry.distro.snapshot-interval=1s");
     private final Http http = new Http(server);
 
     @AfterEach

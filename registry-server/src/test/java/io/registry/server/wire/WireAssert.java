@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.nio.channels.ClosedChannelException;
 
 /** What is asserted of many answers. */
@@ -40,7 +40,7 @@ final class WireAssert {
     }
 
     /** Ephemeral instances are registered, found and pushed, whatever becomes of what has to be kept. */
-    static void ephemeralTrafficGoesOn(RegistryProcess server) {
+    static void ephemeralTrafficGoesOn(TestServer server) {
         try (Naming client = Naming.on(server.port());
                 Naming consumer = Naming.on(server.port())) {
             assertThat(consumer.subscribe("fleeting").addresses()).isEmpty();

@@ -1,6 +1,6 @@
 package io.registry.server.wire;
 
-import io.registry.server.testkit.RegistryProcess;
+import io.registry.server.testkit.TestServer;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -47,7 +47,7 @@ final class Writer {
     }
 
     /** Makes the instances that overrides are about. */
-    void prepare(RegistryProcess server) {
+    void prepare(TestServer server) {
         Http http = new Http(server);
         for (int i = 0; i < THINGS; i++) {
             http.send("POST", "/v1/ns/instance", instance(ip(100 + i)));
@@ -55,7 +55,7 @@ final class Writer {
     }
 
     /** Writes until a write is not acknowledged, or it is time to stop. */
-    void write(RegistryProcess server, AtomicInteger count, BooleanSupplier stop) {
+    void write(TestServer server, AtomicInteger count, BooleanSupplier stop) {
         Http http = new Http(server);
         List<String> things = new ArrayList<>(acknowledged.keySet());
         while (!stop.getAsBoolean()) {
@@ -109,7 +109,7 @@ final class Writer {
     }
 
     /** Compares what the server has with what it has to have; what it has is the beginning of the next round. */
-    void check(RegistryProcess server) {
+    void check(TestServer server) {
         String difference = difference(server);
         if (!difference.isEmpty()) {
             throw new AssertionError(difference + "\n" + server.log());
@@ -117,7 +117,7 @@ final class Writer {
     }
 
     /** Returns in words how the server differs from what it has to have; empty where it does not. */
-    String difference(RegistryProcess server) {
+    String difference(TestServer server) {
         Map<String, String> actual = read(server);
         for (Map.Entry<String, String> thing : acknowledged.entrySet()) {
             String is = actual.getOrDefault(thing.getKey(), ABSENT);
@@ -132,7 +132,7 @@ final class Writer {
         return "";
     }
 
-    private Map<String, String> read(RegistryProcess server) {
+    private Map<String, String> read(TestServer server) {
         Http http = new Http(server);
         Map<String, String> actual = new LinkedHashMap<>();
         acknowledged.keySet().forEach(thing -> actual.put(thing, thing.startsWith("override") ? "" : ABSENT));

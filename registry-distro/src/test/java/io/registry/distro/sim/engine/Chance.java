@@ -1,6 +1,6 @@
 package io.registry.distro.sim.engine;
 
-import io.registry.distro.model.Sum;
+import io.registry.distro.model.Checksum;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -21,7 +21,7 @@ public final class Chance {
 
     /** Returns another stream of the same seed; the same one for the same name. */
     public Chance of(String name) {
-        return new Chance(Sum.of(seed, Sum.of(name)));
+        return new Chance(Checksum.of(seed, Checksum.of(name)));
     }
 
     /** Returns true so often. */

@@ -1,7 +1,7 @@
 package io.registry.distro.sim.engine;
 
+import io.registry.distro.model.Checksum;
 import io.registry.distro.model.NodeId;
-import io.registry.distro.model.Sum;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -59,8 +59,8 @@ public final class Trace {
     /** Notes an event that tells a reader nothing: it counts for the hash only. */
     public void count(NodeId node, String what, long sum) {
         // String.hashCode is fixed by its specification.
-        long event = Sum.of(loop.nowMillis(), Sum.of(node.value().hashCode(), what.hashCode()));
-        hash = Sum.of(hash, Sum.of(event, sum));
+        long event = Checksum.of(loop.nowMillis(), Checksum.of(node.value().hashCode(), what.hashCode()));
+        hash = Checksum.of(hash, Checksum.of(event, sum));
     }
 
     /** Returns the hash of all that happened. */

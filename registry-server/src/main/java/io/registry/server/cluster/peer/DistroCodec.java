@@ -3,11 +3,11 @@ package io.registry.server.cluster.peer;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.message.DistroMessage;
 import io.registry.distro.model.NodeId;
+import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.MessageReader;
 import io.registry.server.codec.MessageWriter;
-import io.registry.server.codec.UnknownFormException;
 import io.registry.server.core.client.ClientData;
-import io.registry.server.core.client.SharedParts;
+import io.registry.server.core.client.InstanceInterner;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 
@@ -19,15 +19,15 @@ import java.util.OptionalLong;
  */
 public final class DistroCodec {
 
-    private final MessageForms forms;
+    private final MessageCodecs forms;
 
     /**
      * Makes the codec of a sender's messages.
      *
      * @param shared finds what many instances have in common
      */
-    public DistroCodec(NodeId sender, long incarnation, SharedParts shared) {
-        this.forms = new MessageForms(sender, incarnation, new RecordForms(sender, shared));
+    public DistroCodec(NodeId sender, long incarnation, InstanceInterner shared) {
+        this.forms = new MessageCodecs(sender, incarnation, new RecordCodecs(sender, shared));
     }
 
     /**
@@ -59,8 +59,8 @@ public final class DistroCodec {
     /** Returns the number by which the sender knows a message, where that much of it can be read and it has one. */
     private static OptionalLong sequence(ByteBuffer message) {
         try {
-            return MessageReader.readKnown(message, MessageForms.SEQUENCE);
-        } catch (UnknownFormException e) {
+            return MessageReader.readKnown(message, MessageCodecs.SEQUENCE);
+        } catch (DecodeException e) {
             return OptionalLong.empty();
         }
     }

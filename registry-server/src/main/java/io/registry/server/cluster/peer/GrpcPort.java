@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * The port that other nodes connect to, and the streams to theirs. A stranger costs a socket, for as long as a handshake
  * may take, and a few kilobytes.
  */
-final class GrpcPort implements LinePort {
+final class GrpcPort implements LinkPort {
 
     private static final Logger LOG = LoggerFactory.getLogger(GrpcPort.class);
 
@@ -117,8 +117,8 @@ final class GrpcPort implements LinePort {
     }
 
     @Override
-    public OutgoingLine call(InetSocketAddress address, Line.Listener listener) {
-        GrpcOutgoingLine line = new GrpcOutgoingLine(
+    public OutgoingLink call(InetSocketAddress address, PeerLink.Listener listener) {
+        GrpcOutgoingLink line = new GrpcOutgoingLink(
                 address,
                 thread,
                 loops.outgoing(),
@@ -145,7 +145,7 @@ final class GrpcPort implements LinePort {
     }
 
     private ServerCall.Listener<byte[]> accept(ServerCall<byte[], byte[]> call, Acceptor acceptor) {
-        GrpcIncomingLine line = new GrpcIncomingLine(call, call.getAttributes().get(CALLER), sockets);
+        GrpcIncomingLink line = new GrpcIncomingLink(call, call.getAttributes().get(CALLER), sockets);
         line.start(acceptor.accept(line));
         return line;
     }

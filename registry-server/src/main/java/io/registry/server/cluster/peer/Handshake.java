@@ -1,12 +1,12 @@
 package io.registry.server.cluster.peer;
 
 import io.registry.distro.model.NodeId;
-import io.registry.server.cluster.peer.StreamForms.Challenge;
-import io.registry.server.cluster.peer.StreamForms.Hello;
-import io.registry.server.codec.Form;
+import io.registry.server.cluster.peer.StreamCodecs.Challenge;
+import io.registry.server.cluster.peer.StreamCodecs.Hello;
+import io.registry.server.codec.Codec;
+import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.MessageReader;
 import io.registry.server.codec.MessageWriter;
-import io.registry.server.codec.UnknownFormException;
 import io.registry.server.net.PeerSecret;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,7 @@ final class Handshake {
     /** Returns the caller's first message. */
     byte[] hello() {
         byte[] hello = MessageWriter.write(
-                StreamForms.HELLO,
+                StreamCodecs.HELLO,
                 new Hello(
                         config.versions().min(),
                         config.versions().max(),
@@ -55,7 +55,7 @@ final class Handshake {
 
     /** Takes the caller's first message and returns the called's. */
     byte[] challenge(byte[] hello) throws RefusedException {
-        Hello caller = read(hello, StreamForms.HELLO);
+        Hello caller = read(hello, StreamCodecs.HELLO);
         if (!caller.cluster().equals(config.secret().cluster())) {
             throw new RefusedException("registry.cluster.name: " + shown(caller.cluster()) + " (expected: "
                     + config.secret().cluster() + ")");
@@ -72,7 +72,7 @@ final class Handshake {
                     + " another; a data directory was copied, or an address leads back to this node)");
         }
         byte[] challenge = MessageWriter.write(
-                StreamForms.CHALLENGE, new Challenge(version, config.self().value(), config.incarnation(), nonce));
+                StreamCodecs.CHALLENGE, new Challenge(version, config.self().value(), config.incarnation(), nonce));
         say(hello);
         say(challenge);
         return challenge;
@@ -80,7 +80,7 @@ final class Handshake {
 
     /** Takes the called's first message and returns the caller's proof. */
     byte[] prove(byte[] challenge, NodeId expected) throws RefusedException {
-        Challenge called = read(challenge, StreamForms.CHALLENGE);
+        Challenge called = read(challenge, StreamCodecs.CHALLENGE);
         learn(called.node(), called.incarnation(), called.nonce());
         if (!expected.equals(peer)) {
             throw new RefusedException("node: " + shown(called.node()) + " (expected: " + expected
@@ -92,7 +92,7 @@ final class Handshake {
                     + config.versions().min() + ".." + config.versions().max() + ")");
         }
         say(challenge);
-        return MessageWriter.write(StreamForms.PROOF, proof(CALLER, nonce, otherNonce));
+        return MessageWriter.write(StreamCodecs.PROOF, proof(CALLER, nonce, otherNonce));
     }
 
     /** Takes the caller's proof and returns the session. */
@@ -103,7 +103,7 @@ final class Handshake {
 
     /** Returns the called's proof, once it has accepted the caller's. */
     byte[] proveCalled() {
-        return MessageWriter.write(StreamForms.PROOF, proof(CALLED, otherNonce, nonce));
+        return MessageWriter.write(StreamCodecs.PROOF, proof(CALLED, otherNonce, nonce));
     }
 
     /** Takes the called's proof and returns the session. */
@@ -131,7 +131,7 @@ final class Handshake {
     }
 
     private static void check(byte[] message, byte[] expected) throws RefusedException {
-        if (!PeerSecret.same(read(message, StreamForms.PROOF), expected)) {
+        if (!PeerSecret.same(read(message, StreamCodecs.PROOF), expected)) {
             throw new RefusedException("proof: not of the secret of this cluster (expected: the same"
                     + " registry.cluster.secret on every member)");
         }
@@ -157,10 +157,10 @@ final class Handshake {
                 .array();
     }
 
-    private static <T> T read(byte[] message, Form<T> form) throws RefusedException {
+    private static <T> T read(byte[] message, Codec<T> form) throws RefusedException {
         try {
             return MessageReader.readKnown(ByteBuffer.wrap(message), form);
-        } catch (UnknownFormException e) {
+        } catch (DecodeException e) {
             throw new RefusedException("not a member's " + form.name() + ": " + e.getMessage());
         }
     }

@@ -5,10 +5,10 @@ import io.registry.api.model.ServiceKey;
 import io.registry.distro.message.DistroMessage;
 import io.registry.distro.model.NodeId;
 import io.registry.server.cluster.PeerCalls;
+import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.MessageReader;
-import io.registry.server.codec.UnknownFormException;
 import io.registry.server.core.client.ClientData;
-import io.registry.server.core.client.SharedParts;
+import io.registry.server.core.client.InstanceInterner;
 import io.registry.server.core.event.Failures;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletionStage;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threading</b>: on the thread of the port.
  */
-final class IncomingStream implements Line.Listener {
+final class IncomingStream implements PeerLink.Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(IncomingStream.class);
 
@@ -55,9 +55,9 @@ final class IncomingStream implements Line.Listener {
     /** A stream that was admitted. */
     private record Admitted(Session session, DistroCodec codec, PeerCounters counters) {}
 
-    private final IncomingLine line;
+    private final IncomingLink line;
     private final PortContext port;
-    private final SharedParts shared;
+    private final InstanceInterner shared;
     private final Host host;
     private final Handshake handshake;
     private boolean challenged;
@@ -66,7 +66,7 @@ final class IncomingStream implements Line.Listener {
     private int callsUnderWay;
     private @Nullable Admitted admitted;
 
-    IncomingStream(IncomingLine line, PortContext port, SharedParts shared, Host host) {
+    IncomingStream(IncomingLink line, PortContext port, InstanceInterner shared, Host host) {
         this.line = line;
         this.port = port;
         this.shared = shared;
@@ -103,7 +103,7 @@ final class IncomingStream implements Line.Listener {
             }
         } catch (RefusedException e) {
             String cause = String.valueOf(e.getMessage());
-            end(IncomingLine.End.REFUSED, cause);
+            end(IncomingLink.End.REFUSED, cause);
             host.refused(this, cause);
         }
     }
@@ -151,11 +151,11 @@ final class IncomingStream implements Line.Listener {
     }
 
     private void command(Admitted known, byte[] frame) throws RefusedException {
-        StreamForms.Call asked;
+        StreamCodecs.Call asked;
         try {
             asked = MessageReader.readKnown(
-                    ByteBuffer.wrap(frame, Session.HEAD_BYTES, frame.length - Session.EXTRA_BYTES), StreamForms.CALL);
-        } catch (UnknownFormException e) {
+                    ByteBuffer.wrap(frame, Session.HEAD_BYTES, frame.length - Session.EXTRA_BYTES), StreamCodecs.CALL);
+        } catch (DecodeException e) {
             throw new RefusedException("call: " + e.getMessage());
         }
         int max = port.config().limits().callsMax();
@@ -201,7 +201,7 @@ final class IncomingStream implements Line.Listener {
 
     private void reply(Admitted known, long id, byte[] answer, String refusal) {
         byte[] frame =
-                known.session.frame(Session.ANSWER, StreamForms.ANSWER, new StreamForms.Answer(id, answer, refusal));
+                known.session.frame(Session.ANSWER, StreamCodecs.ANSWER, new StreamCodecs.Answer(id, answer, refusal));
         line.send(frame);
         known.counters.sent.increment();
         known.counters.sentBytes.add(frame.length);
@@ -234,7 +234,7 @@ final class IncomingStream implements Line.Listener {
     }
 
     /** Ends the stream; the other side is told the cause. */
-    void end(IncomingLine.End end, String cause) {
+    void end(IncomingLink.End end, String cause) {
         if (!over) {
             over = true;
             line.end(end, cause);

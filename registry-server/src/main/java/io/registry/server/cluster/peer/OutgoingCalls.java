@@ -115,7 +115,7 @@ final class OutgoingCalls {
     }
 
     /** Returns the next call that is sent, or null. */
-    StreamForms.@Nullable Call next() {
+    StreamCodecs.@Nullable Call next() {
         Asking asking = waiting.poll();
         if (asking == null) {
             return null;
@@ -123,11 +123,11 @@ final class OutgoingCalls {
         asking.id = ++lastId;
         sent.put(asking.id, asking);
         counters.calls.increment();
-        return new StreamForms.Call(asking.id, asking.command);
+        return new StreamCodecs.Call(asking.id, asking.command);
     }
 
     /** Takes an answer; one that nobody waits for any more is dropped. */
-    void answered(StreamForms.Answer answer) {
+    void answered(StreamCodecs.Answer answer) {
         Asking asking = sent.remove(answer.id());
         if (asking == null) {
             return;

@@ -36,9 +36,9 @@ final class OutgoingFrames {
         while (true) {
             DistroMessage<ServiceKey, ClientData> message = queue.pollDigest();
             if (message == null) {
-                StreamForms.Call asked = calls.next();
+                StreamCodecs.Call asked = calls.next();
                 if (asked != null) {
-                    return session.frame(Session.CALL, StreamForms.CALL, asked);
+                    return session.frame(Session.CALL, StreamCodecs.CALL, asked);
                 }
                 message = queue.pollOther();
             }

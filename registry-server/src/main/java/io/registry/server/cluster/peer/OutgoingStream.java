@@ -3,8 +3,8 @@ package io.registry.server.cluster.peer;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.message.DistroMessage;
 import io.registry.distro.model.NodeId;
+import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.MessageReader;
-import io.registry.server.codec.UnknownFormException;
 import io.registry.server.core.client.ClientData;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -228,10 +228,10 @@ final class OutgoingStream {
     }
 
     /** One connection, from the look-up of its address to its end. */
-    private final class Attempt implements Line.Listener {
+    private final class Attempt implements PeerLink.Listener {
 
         private final Handshake handshake = new Handshake(port.config());
-        private @Nullable OutgoingLine line;
+        private @Nullable OutgoingLink line;
         private @Nullable Future<?> deadline;
         private boolean proved;
         private boolean over;
@@ -265,14 +265,14 @@ final class OutgoingStream {
             if (over) {
                 return;
             }
-            OutgoingLine opened = port.lines().call(address, this);
+            OutgoingLink opened = port.lines().call(address, this);
             line = opened;
             opened.send(handshake.hello());
         }
 
         @Override
         public void frame(byte[] message) {
-            OutgoingLine stream = line;
+            OutgoingLink stream = line;
             if (over || stream == null) {
                 return;
             }
@@ -312,8 +312,8 @@ final class OutgoingStream {
             try {
                 calls.answered(MessageReader.readKnown(
                         ByteBuffer.wrap(frame, Session.HEAD_BYTES, frame.length - Session.EXTRA_BYTES),
-                        StreamForms.ANSWER));
-            } catch (UnknownFormException e) {
+                        StreamCodecs.ANSWER));
+            } catch (DecodeException e) {
                 throw new RefusedException("answer: " + e.getMessage());
             }
         }
@@ -326,7 +326,7 @@ final class OutgoingStream {
         /** Sends what waits, while the line takes it. */
         void pump() {
             Session known = session;
-            OutgoingLine stream = line;
+            OutgoingLink stream = line;
             if (known == null || stream == null || over) {
                 return;
             }

@@ -11,8 +11,8 @@ import io.registry.server.cluster.Membership;
 import io.registry.server.cluster.PeerCallException;
 import io.registry.server.cluster.PeerCalls;
 import io.registry.server.core.client.ClientData;
-import io.registry.server.core.client.SharedParts;
-import io.registry.server.net.LogGate;
+import io.registry.server.core.client.InstanceInterner;
+import io.registry.server.net.RateLimitedLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,7 +62,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
     }
 
     private final PeerConfig config;
-    private final Lines lines;
+    private final LinkTransport lines;
     private final Membership membership;
     private final Executor loop;
     private final Executor names;
@@ -86,7 +86,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
      */
     public PeerChannel(
             PeerConfig config,
-            Lines lines,
+            LinkTransport lines,
             Membership membership,
             Executor loop,
             Executor names,
@@ -198,8 +198,8 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
         private final PortContext context;
         private final Receiver receiver;
         private final PeerCalls.Answers answers;
-        private final SharedParts shared = new SharedParts();
-        private final LogGate strangers = new LogGate(nanos);
+        private final InstanceInterner shared = new InstanceInterner();
+        private final RateLimitedLog strangers = new RateLimitedLog(nanos);
         private final Map<NodeId, PeerCounters> counters = new HashMap<>();
         private final Map<NodeId, IncomingStream> incoming = new HashMap<>();
 
@@ -209,13 +209,13 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
             this.context = new PortContext(
                     config,
                     lines.port(refusals::increment),
-                    new DistroCodec(config.self(), config.incarnation(), new SharedParts()),
+                    new DistroCodec(config.self(), config.incarnation(), new InstanceInterner()),
                     new Incarnations(),
                     names,
                     jitter,
                     nanos,
                     (peer, message) -> loop.execute(() -> receiver.unsendable(peer, message)),
-                    new LogGate(nanos));
+                    new RateLimitedLog(nanos));
         }
 
         void open() throws IOException {
@@ -310,7 +310,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
         /** Ends every stream of the others. */
         void sayGoodbye() {
             List.copyOf(incoming.values())
-                    .forEach(stream -> stream.end(IncomingLine.End.STOPPING, "the node is stopping"));
+                    .forEach(stream -> stream.end(IncomingLink.End.STOPPING, "the node is stopping"));
         }
 
         @Override
@@ -330,7 +330,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
         }
 
         private void hangUp(IncomingStream stream, String cause) {
-            stream.end(IncomingLine.End.OVER, cause);
+            stream.end(IncomingLink.End.OVER, cause);
         }
 
         @Override

@@ -5,7 +5,7 @@ import io.registry.distro.message.DistroMessage;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.port.Jitter;
 import io.registry.server.core.client.ClientData;
-import io.registry.server.net.LogGate;
+import io.registry.server.net.RateLimitedLog;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
@@ -23,14 +23,14 @@ import java.util.function.LongSupplier;
  */
 record PortContext(
         PeerConfig config,
-        LinePort lines,
+        LinkPort lines,
         DistroCodec codec,
         Incarnations incarnations,
         Executor names,
         Jitter jitter,
         LongSupplier clock,
         BiConsumer<NodeId, DistroMessage<ServiceKey, ClientData>> unsendable,
-        LogGate log) {
+        RateLimitedLog log) {
 
     PeerThread thread() {
         return lines.thread();

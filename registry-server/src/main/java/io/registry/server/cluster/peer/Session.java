@@ -1,10 +1,10 @@
 package io.registry.server.cluster.peer;
 
 import io.registry.distro.model.NodeId;
-import io.registry.server.codec.Form;
+import io.registry.server.codec.Codec;
 import io.registry.server.codec.MessageWriter;
+import io.registry.server.net.FrameMac;
 import io.registry.server.net.PeerSecret;
-import io.registry.server.net.Seal;
 import java.util.Arrays;
 
 /**
@@ -27,20 +27,20 @@ final class Session {
     static final int HEAD_BYTES = 1;
 
     /** What a frame has beside its content. */
-    static final int EXTRA_BYTES = HEAD_BYTES + Seal.BYTES;
+    static final int EXTRA_BYTES = HEAD_BYTES + FrameMac.BYTES;
 
     private final NodeId peer;
     private final long incarnation;
     private final int version;
-    private final Seal sending;
-    private final Seal receiving;
+    private final FrameMac sending;
+    private final FrameMac receiving;
 
     Session(NodeId peer, long incarnation, int version, byte[] sendKey, byte[] receiveKey) {
         this.peer = peer;
         this.incarnation = incarnation;
         this.version = version;
-        this.sending = new Seal(sendKey);
-        this.receiving = new Seal(receiveKey);
+        this.sending = new FrameMac(sendKey);
+        this.receiving = new FrameMac(receiveKey);
     }
 
     /** Returns the other node. */
@@ -59,8 +59,8 @@ final class Session {
     }
 
     /** Returns the next frame that is sent. */
-    <T> byte[] frame(int kind, Form<T> form, T content) {
-        return seal(kind, MessageWriter.framed(HEAD_BYTES, form, content, Seal.BYTES));
+    <T> byte[] frame(int kind, Codec<T> form, T content) {
+        return seal(kind, MessageWriter.framed(HEAD_BYTES, form, content, FrameMac.BYTES));
     }
 
     /** Makes bytes with room for a head and a seal the next frame that is sent. */
@@ -68,7 +68,7 @@ final class Session {
         frame[0] = (byte) kind;
         int length = frame.length - EXTRA_BYTES;
         byte[] seal = sending.next(kind, frame, HEAD_BYTES, length);
-        System.arraycopy(seal, 0, frame, HEAD_BYTES + length, Seal.BYTES);
+        System.arraycopy(seal, 0, frame, HEAD_BYTES + length, FrameMac.BYTES);
         return frame;
     }
 
@@ -84,7 +84,7 @@ final class Session {
             throw new RefusedException("frame: " + frame.length + " bytes (expected: at least " + EXTRA_BYTES + ")");
         }
         int kind = frame[0] & 0xff;
-        byte[] seal = Arrays.copyOfRange(frame, frame.length - Seal.BYTES, frame.length);
+        byte[] seal = Arrays.copyOfRange(frame, frame.length - FrameMac.BYTES, frame.length);
         if (!PeerSecret.same(seal, receiving.next(kind, frame, HEAD_BYTES, length))) {
             throw new RefusedException("frame: changed on its way, or one is missing before it");
         }

@@ -76,13 +76,13 @@ public final class ReplicaListeners implements DistroListener<ServiceKey, Client
     }
 
     @Override
-    public void doubtful(ClientId client) {
-        tell(client, listener -> listener.doubtful(client));
+    public void onConflict(ClientId client) {
+        tell(client, listener -> listener.onConflict(client));
     }
 
     @Override
-    public void buried(DistroRecord<ClientData> tombstone) {
-        tell(tombstone.client(), listener -> listener.buried(tombstone));
+    public void onTombstone(DistroRecord<ClientData> tombstone) {
+        tell(tombstone.client(), listener -> listener.onTombstone(tombstone));
     }
 
     @Override

@@ -3,9 +3,9 @@ package io.registry.server.core.command;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
-import io.registry.server.core.client.BeatIds;
 import io.registry.server.core.client.ClientManager;
 import io.registry.server.core.client.ConnectionDetails;
+import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
@@ -114,7 +114,7 @@ public final class ClientCatalog {
 
     private void publications(ServiceKey service, BiConsumer<String, Instance> each) {
         services.publishers(service).forEach((client, publication) -> {
-            String id = BeatIds.isBeat(client) ? BeatIds.publicName(client) : client.value();
+            String id = HeartbeatIds.isBeat(client) ? HeartbeatIds.publicName(client) : client.value();
             for (InstanceBytes instance : publication.instances()) {
                 each.accept(id, instance.instance());
             }

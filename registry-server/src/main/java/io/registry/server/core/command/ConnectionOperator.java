@@ -7,10 +7,10 @@ import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.DistroProtocol;
 import io.registry.distro.model.ClientId;
-import io.registry.server.core.client.BeatIds;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.ClientManager;
 import io.registry.server.core.client.ConnectionDetails;
+import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.client.Publication;
 import io.registry.server.core.event.Origin;
@@ -128,7 +128,7 @@ public final class ConnectionOperator {
             return;
         }
         if (stays.getAsBoolean()) {
-            distro.drained(client);
+            distro.connectionMoved(client);
         } else if (ephemeral.data(client).publications().isEmpty()) {
             // It had said that all is gone, which other nodes may hear of only now.
             distro.withdraw(client);
@@ -138,8 +138,8 @@ public final class ConnectionOperator {
     }
 
     /** Returns what goes on for a connection; nothing where there is none. */
-    public CompletionStage<Held> held(ClientId client) {
-        return loop.call(() -> new Held(
+    public CompletionStage<ConnectionResources> held(ClientId client) {
+        return loop.call(() -> new ConnectionResources(
                 distro.record(client) == null
                         ? Set.of()
                         : Set.copyOf(ephemeral.data(client).publications().keySet()),
@@ -186,7 +186,7 @@ public final class ConnectionOperator {
             Publication own = ephemeral.data(client).about(service);
             boolean meantOwn = own != null;
             ephemeral.publish(origin, client, service, own == null ? List.of() : others(client, own, ip, port));
-            ClientId address = BeatIds.of(service, ip, port);
+            ClientId address = HeartbeatIds.of(service, ip, port);
             if (services.isLost(service, ip, port)
                     || (!meantOwn && distro.record(address) == null && isOrphaned(service, ip, port))) {
                 // In the way in which all nodes learn of it.

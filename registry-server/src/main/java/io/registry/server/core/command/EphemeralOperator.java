@@ -103,7 +103,7 @@ final class EphemeralOperator {
     }
 
     /** Flips the health of a beating instance that has fallen silent. */
-    void lapse(ClientId client, ServiceKey service) {
+    void heartbeatTimedOut(ClientId client, ServiceKey service) {
         flip(client, service, false);
     }
 
@@ -125,7 +125,7 @@ final class EphemeralOperator {
         if (healthy) {
             distro.revive(client, after, List.of(service));
         } else {
-            distro.lapse(client, after, List.of(service));
+            distro.heartbeatTimedOut(client, after, List.of(service));
         }
     }
 

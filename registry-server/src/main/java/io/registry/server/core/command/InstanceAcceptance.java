@@ -7,7 +7,7 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.PreservedMetadata;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.port.DistroClock;
-import io.registry.server.core.client.SharedParts;
+import io.registry.server.core.client.InstanceInterner;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -24,7 +24,7 @@ public final class InstanceAcceptance {
 
     private final DistroClock clock;
     private final NodeLimits limits;
-    private final SharedParts shared = new SharedParts();
+    private final InstanceInterner shared = new InstanceInterner();
     private final AtomicLong last = new AtomicLong();
 
     /** Accepts instances. */

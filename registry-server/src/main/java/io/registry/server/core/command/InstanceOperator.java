@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InstanceOperator {
 
-    private final BeatOperator beats;
+    private final HeartbeatOperator beats;
     private final ResponsibleRouter router;
     private final ServiceManager services;
     private final PersistentLog log;
@@ -47,7 +47,7 @@ public final class InstanceOperator {
     private final OverrideOperator overrides;
 
     InstanceOperator(
-            BeatOperator beats,
+            HeartbeatOperator beats,
             ResponsibleRouter router,
             ServiceManager services,
             PersistentLog log,
@@ -129,10 +129,10 @@ public final class InstanceOperator {
      *
      * @param full what the beat says of the instance, or null for a light beat
      */
-    public CompletionStage<BeatAnswer> beat(
+    public CompletionStage<HeartbeatResult> beat(
             Origin origin, ServiceKey service, String ip, int port, @Nullable Instance full) {
         return router.run(beats.accept(new PeerCommand.Beat(origin, service, ip, port, full)))
-                .thenApply(reply -> new BeatAnswer(reply.code(), reply.intervalMillis(), reply.light()));
+                .thenApply(reply -> new HeartbeatResult(reply.code(), reply.intervalMillis(), reply.light()));
     }
 
     /**

@@ -5,9 +5,9 @@ import io.registry.distro.DistroProtocol;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.cluster.PeerCalls;
-import io.registry.server.core.client.BeatMonitor;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.ClientManager;
+import io.registry.server.core.client.HeartbeatMonitor;
 import io.registry.server.core.event.Origins;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.PersistentLog;
@@ -49,14 +49,15 @@ public record Operators(
             FuzzyWatch watches,
             ConfigListeners configuration,
             ReferenceTime time,
-            BeatMonitor monitor,
+            HeartbeatMonitor monitor,
             PersistentStore store,
             PersistentLog log,
             Switches switches,
             NodeLimits limits) {
         InstanceAcceptance acceptance = new InstanceAcceptance(clock, limits);
         EphemeralOperator ephemeral = new EphemeralOperator(distro, services, origins, limits);
-        BeatOperator beats = new BeatOperator(loop, distro, ephemeral, monitor, services, switches, acceptance);
+        HeartbeatOperator beats =
+                new HeartbeatOperator(loop, distro, ephemeral, monitor, services, switches, acceptance);
         OverrideOperator overrides = new OverrideOperator(services, store, log, clock, limits);
         ResponsibleRouter router = new ResponsibleRouter(self, loop, distro, beats, peers, origins);
         return new Operators(

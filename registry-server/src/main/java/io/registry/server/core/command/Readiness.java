@@ -5,7 +5,7 @@ import io.registry.distro.DistroChange;
 import io.registry.distro.DistroListener;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.core.client.ClientData;
-import io.registry.server.core.event.LoopWatch;
+import io.registry.server.core.event.LoopWatchdog;
 import io.registry.server.core.event.RegistryLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +60,7 @@ public final class Readiness implements DistroListener<ServiceKey, ClientData> {
      */
     public void follow(RegistryLoop on, DistroClock clock, BooleanSupplier isBehind, Runnable whenCurrent) {
         loop = on;
-        stuck = new LoopWatch(on, clock)::isStuck;
+        stuck = new LoopWatchdog(on, clock)::isStuck;
         behind = isBehind;
         onCurrent = whenCurrent;
     }

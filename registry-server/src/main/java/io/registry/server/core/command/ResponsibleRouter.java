@@ -14,9 +14,9 @@ import io.registry.server.cluster.PeerCalls;
 import io.registry.server.cluster.PeerCommand;
 import io.registry.server.cluster.PeerCommandCodec;
 import io.registry.server.cluster.PeerReply;
-import io.registry.server.codec.UnknownFormException;
-import io.registry.server.core.client.BeatIds;
+import io.registry.server.codec.DecodeException;
 import io.registry.server.core.client.ClientData;
+import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.event.Failures;
 import io.registry.server.core.event.Origins;
 import io.registry.server.core.event.RegistryLoop;
@@ -43,10 +43,10 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
     private final NodeId self;
     private final RegistryLoop loop;
     private final DistroProtocol<ServiceKey, ClientData> distro;
-    private final BeatOperator beats;
+    private final HeartbeatOperator beats;
     private final PeerCalls peers;
     private final Origins origins;
-    private final KnownWaits waits;
+    private final PendingReplication waits;
 
     /** What one turn has come to: a reply, or who is to be asked. */
     private record Turn(@Nullable PeerReply reply, NodeId node) {}
@@ -55,7 +55,7 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
             NodeId self,
             RegistryLoop loop,
             DistroProtocol<ServiceKey, ClientData> distro,
-            BeatOperator beats,
+            HeartbeatOperator beats,
             PeerCalls peers,
             Origins origins) {
         this.self = self;
@@ -64,12 +64,12 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
         this.beats = beats;
         this.peers = peers;
         this.origins = origins;
-        this.waits = new KnownWaits(loop, distro);
+        this.waits = new PendingReplication(loop, distro);
     }
 
     /** Has a command carried out; fails with a {@link RegistryException} where it is refused, or nobody could be asked. */
     CompletionStage<PeerReply> run(PeerCommand.OfInstance command) {
-        BeatOperator.Prepared prepared = beats.prepare(command);
+        HeartbeatOperator.Prepared prepared = beats.prepare(command);
         return loop.call(() -> {
                     NodeId node = distro.responsibleFor(command.address());
                     return node.equals(self) ? new Turn(here(prepared), self) : new Turn(null, node);
@@ -89,7 +89,7 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
      * this process stood still: nobody knows how old the command is, and the client may have said something else since.
      */
     CompletionStage<PeerReply> carryOut(PeerCommand.OfInstance command) {
-        BeatOperator.Prepared prepared = beats.prepare(command);
+        HeartbeatOperator.Prepared prepared = beats.prepare(command);
         return loop.call(() -> {
             if (distro.isBehind()) {
                 throw new RegistryException(
@@ -99,11 +99,11 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
         });
     }
 
-    private PeerReply here(BeatOperator.Prepared prepared) {
-        BeatAnswer answer = origins.during(prepared.command().origin(), () -> beats.run(prepared));
+    private PeerReply here(HeartbeatOperator.Prepared prepared) {
+        HeartbeatResult answer = origins.during(prepared.command().origin(), () -> beats.run(prepared));
         DistroRecord<ClientData> known = distro.known(clientOf(prepared.command()));
-        long told = known == null ? 0 : known.stamp().told();
-        long heard = known == null ? 0 : known.stamp().heard();
+        long told = known == null ? 0 : known.version().contentTime();
+        long heard = known == null ? 0 : known.version().renewedTime();
         return new PeerReply(
                 "",
                 "",
@@ -136,7 +136,7 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
         PeerReply reply;
         try {
             reply = PeerCommandCodec.reply(bytes);
-        } catch (UnknownFormException e) {
+        } catch (DecodeException e) {
             throw new RegistryException(
                     ErrorCode.UNREACHABLE, "reply of the responsible node " + node + ": " + e.getMessage());
         }
@@ -168,7 +168,8 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
             return CompletableFuture.completedFuture(reply);
         }
         CompletableFuture<@Nullable Void> shown = new CompletableFuture<>();
-        loop.post(() -> waits.await(clientOf(command), reply.told(), SHOWN_WITHIN, isKnown -> shown.complete(null)));
+        loop.post(() ->
+                waits.await(clientOf(command), reply.contentTime(), SHOWN_WITHIN, isKnown -> shown.complete(null)));
         return shown.thenApply(ignored -> reply);
     }
 
@@ -178,6 +179,6 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
     }
 
     private static ClientId clientOf(PeerCommand.OfInstance command) {
-        return BeatIds.of(command.service(), command.ip(), command.port());
+        return HeartbeatIds.of(command.service(), command.ip(), command.port());
     }
 }

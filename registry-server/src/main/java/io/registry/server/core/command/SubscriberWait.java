@@ -14,14 +14,14 @@ import io.registry.server.cluster.Membership;
 import io.registry.server.cluster.PeerCalls;
 import io.registry.server.cluster.PeerCommand;
 import io.registry.server.cluster.PeerReply;
-import io.registry.server.cluster.SubscribersSeen;
+import io.registry.server.cluster.SubscriberAcks;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.ClientManager;
 import io.registry.server.core.client.ConnectionDetails;
 import io.registry.server.core.event.Failures;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.push.AckStatus;
 import io.registry.server.core.push.PushService;
-import io.registry.server.core.push.Seen;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +49,7 @@ public final class SubscriberWait implements DistroListener<ServiceKey, ClientDa
     private final PushService pushes;
     private final Membership membership;
     private final LongCalls calls;
-    private final KnownWaits waits;
+    private final PendingReplication waits;
 
     /** Makes the operator. */
     public SubscriberWait(
@@ -67,7 +67,7 @@ public final class SubscriberWait implements DistroListener<ServiceKey, ClientDa
         this.pushes = pushes;
         this.membership = membership;
         this.calls = new LongCalls(loop, clock, peers);
-        this.waits = new KnownWaits(loop, distro);
+        this.waits = new PendingReplication(loop, distro);
     }
 
     /**
@@ -77,15 +77,15 @@ public final class SubscriberWait implements DistroListener<ServiceKey, ClientDa
      * @param client the client; connected to this node
      * @param timeout when the wait ends at the latest; the answer may come a little later
      */
-    public CompletionStage<SubscribersSeen> everywhere(ClientId client, ServiceKey service, Duration timeout) {
-        CompletableFuture<SubscribersSeen> result = new CompletableFuture<>();
+    public CompletionStage<SubscriberAcks> everywhere(ClientId client, ServiceKey service, Duration timeout) {
+        CompletableFuture<SubscriberAcks> result = new CompletableFuture<>();
         return loop.call(() -> {
                     clients.checkConnected(client);
-                    CompletableFuture<SubscribersSeen> seen = onThisNode(service, timeout);
+                    CompletableFuture<SubscriberAcks> seen = onThisNode(service, timeout);
                     DistroRecord<ClientData> written = distro.known(client);
-                    long told = written == null ? 0 : written.stamp().told();
+                    long told = written == null ? 0 : written.version().contentTime();
                     for (ClusterMember member : membership.others()) {
-                        seen = seen.thenCombine(on(member, service, client, told, timeout), SubscribersSeen::plus);
+                        seen = seen.thenCombine(on(member, service, client, told, timeout), SubscriberAcks::plus);
                     }
                     pass(seen, result);
                     return true;
@@ -95,10 +95,10 @@ public final class SubscriberWait implements DistroListener<ServiceKey, ClientDa
 
     /** Answers what another member asks: how it is with the subscribers of this node. */
     CompletionStage<PeerReply> here(PeerCommand.AwaitSubscribers command) {
-        CompletableFuture<SubscribersSeen> seen = new CompletableFuture<>();
+        CompletableFuture<SubscriberAcks> seen = new CompletableFuture<>();
         return loop.call(() -> {
                     long until = clock.monotonicMillis() + command.timeout().toMillis();
-                    waits.await(command.writer(), command.told(), command.timeout(), known -> {
+                    waits.await(command.writer(), command.contentTime(), command.timeout(), known -> {
                         if (known) {
                             long left = Math.max(0, until - clock.monotonicMillis());
                             pass(onThisNode(command.service(), Duration.ofMillis(left)), seen);
@@ -120,8 +120,8 @@ public final class SubscriberWait implements DistroListener<ServiceKey, ClientDa
         waits.changed(change.client());
     }
 
-    private CompletableFuture<SubscribersSeen> onThisNode(ServiceKey service, Duration timeout) {
-        CompletableFuture<SubscribersSeen> seen = new CompletableFuture<>();
+    private CompletableFuture<SubscriberAcks> onThisNode(ServiceKey service, Duration timeout) {
+        CompletableFuture<SubscriberAcks> seen = new CompletableFuture<>();
         try {
             pushes.awaitSeen(service, timeout, found -> seen.complete(named(found)));
         } catch (RegistryException e) {
@@ -130,7 +130,7 @@ public final class SubscriberWait implements DistroListener<ServiceKey, ClientDa
         return seen;
     }
 
-    private CompletableFuture<SubscribersSeen> on(
+    private CompletableFuture<SubscriberAcks> on(
             ClusterMember member, ServiceKey service, ClientId writer, long told, Duration timeout) {
         return calls.ask(
                         member.id(),
@@ -140,30 +140,30 @@ public final class SubscriberWait implements DistroListener<ServiceKey, ClientDa
                 .handle((reply, failure) -> {
                     if (failure != null) {
                         String why = String.valueOf(Failures.cause(failure).getMessage());
-                        return SubscribersSeen.unknown("member " + member.http() + ": " + why);
+                        return SubscriberAcks.unknown("member " + member.http() + ": " + why);
                     }
-                    SubscribersSeen seen = reply.seen();
+                    SubscriberAcks seen = reply.seen();
                     return seen == null
-                            ? SubscribersSeen.unknown("member " + member.http() + ": no answer to what was asked")
+                            ? SubscriberAcks.unknown("member " + member.http() + ": no answer to what was asked")
                             : at(member, seen);
                 });
     }
 
-    private static SubscribersSeen at(ClusterMember member, SubscribersSeen seen) {
+    private static SubscriberAcks at(ClusterMember member, SubscriberAcks seen) {
         List<String> names = seen.missing().stream()
                 .map(name -> name + " at " + member.http())
                 .toList();
-        return new SubscribersSeen(seen.subscribers(), seen.missingCount(), names);
+        return new SubscriberAcks(seen.subscribers(), seen.missingCount(), names);
     }
 
-    private SubscribersSeen named(Seen seen) {
+    private SubscriberAcks named(AckStatus seen) {
         List<String> names = new ArrayList<>();
         for (ClientId client : seen.missing()) {
-            if (names.size() < SubscribersSeen.NAMED_MAX) {
+            if (names.size() < SubscriberAcks.NAMED_MAX) {
                 names.add(shown(client));
             }
         }
-        return new SubscribersSeen(seen.subscribers(), seen.missing().size(), names);
+        return new SubscriberAcks(seen.subscribers(), seen.missing().size(), names);
     }
 
     /** Returns how a client is shown to people: where it is, and its application; its id where it has gone. */

@@ -2,7 +2,7 @@ package io.registry.server.core.config;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.event.StrangersText;
+import io.registry.server.core.event.LogSanitizer;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -143,7 +143,7 @@ public final class ConfigOperator {
                 md5(bytes),
                 TYPES.contains(draft.type()) ? draft.type() : PLAIN,
                 checked("encryptedDataKey", draft.encryptedDataKey()),
-                StrangersText.shown(draft.application()),
+                LogSanitizer.shown(draft.application()),
                 now,
                 now,
                 id);

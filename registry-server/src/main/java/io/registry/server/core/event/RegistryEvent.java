@@ -65,7 +65,7 @@ public sealed interface RegistryEvent {
      * @param why in some words for the log
      * @param origin who has deregistered it; null where nobody has, or another node was asked
      */
-    record LossLetGo(
+    record LossReleased(
             ServiceKey service,
             List<Instance> gone,
             String why,

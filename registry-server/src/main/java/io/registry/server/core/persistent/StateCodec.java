@@ -1,10 +1,10 @@
 package io.registry.server.core.persistent;
 
 import io.registry.api.model.ServiceKey;
-import io.registry.server.codec.Form;
+import io.registry.server.codec.Codec;
+import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.MessageReader;
 import io.registry.server.codec.MessageWriter;
-import io.registry.server.codec.UnknownFormException;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -43,40 +43,40 @@ public final class StateCodec {
 
     private static final int CHUNK = 1 << 16;
 
-    private static final Form<Map.Entry<String, ClusterConfig>> CLUSTER = new Form<>(
+    private static final Codec<Map.Entry<String, ClusterConfig>> CLUSTER = new Codec<>(
             "Cluster",
             (out, entry) -> {
-                out.text(1, entry.getKey());
-                out.message(2, ValueForms.CLUSTER_CONFIG, entry.getValue());
+                out.string(1, entry.getKey());
+                out.message(2, ValueCodecs.CLUSTER_CONFIG, entry.getValue());
             },
-            in -> Map.entry(in.text(1), in.message(2, ValueForms.CLUSTER_CONFIG)));
+            in -> Map.entry(in.string(1), in.message(2, ValueCodecs.CLUSTER_CONFIG)));
 
-    private static final Form<Map.Entry<OverrideTarget, InstanceOverride>> OVERRIDE = new Form<>(
+    private static final Codec<Map.Entry<OverrideTarget, InstanceOverride>> OVERRIDE = new Codec<>(
             "Override",
             (out, entry) -> {
-                out.message(1, ValueForms.TARGET, entry.getKey());
-                out.message(2, ValueForms.OVERRIDE, entry.getValue());
+                out.message(1, ValueCodecs.TARGET, entry.getKey());
+                out.message(2, ValueCodecs.OVERRIDE, entry.getValue());
             },
-            in -> Map.entry(in.message(1, ValueForms.TARGET), in.message(2, ValueForms.OVERRIDE)));
+            in -> Map.entry(in.message(1, ValueCodecs.TARGET), in.message(2, ValueCodecs.OVERRIDE)));
 
-    private static final Form<Map.Entry<ServiceKey, PersistentState.Service>> SERVICE = new Form<>(
+    private static final Codec<Map.Entry<ServiceKey, PersistentState.Service>> SERVICE = new Codec<>(
             "Service",
             (out, entry) -> {
                 PersistentState.Service service = entry.getValue();
-                out.message(1, ValueForms.SERVICE_KEY, entry.getKey());
-                out.optionalMessage(2, ValueForms.SERVICE_METADATA, service.metadata());
-                out.messages(3, ValueForms.INSTANCE, service.instances().values());
+                out.message(1, ValueCodecs.SERVICE_KEY, entry.getKey());
+                out.optionalMessage(2, ValueCodecs.SERVICE_METADATA, service.metadata());
+                out.messages(3, ValueCodecs.INSTANCE, service.instances().values());
                 out.messages(4, CLUSTER, service.clusters().entrySet());
                 out.messages(5, OVERRIDE, service.overrides().entrySet());
             },
-            in -> Map.entry(in.message(1, ValueForms.SERVICE_KEY), service(in)));
+            in -> Map.entry(in.message(1, ValueCodecs.SERVICE_KEY), service(in)));
 
     private StateCodec() {}
 
     private static PersistentState.Service service(MessageReader in) {
-        var metadata = in.optionalMessage(2, ValueForms.SERVICE_METADATA);
+        var metadata = in.optionalMessage(2, ValueCodecs.SERVICE_METADATA);
         var instances = new TreeMap<String, io.registry.api.model.Instance>();
-        in.messages(3, ValueForms.INSTANCE).forEach(instance -> instances.put(instance.address(), instance));
+        in.messages(3, ValueCodecs.INSTANCE).forEach(instance -> instances.put(instance.address(), instance));
         var clusters = new TreeMap<String, ClusterConfig>();
         in.messages(4, CLUSTER).forEach(cluster -> clusters.put(cluster.getKey(), cluster.getValue()));
         var overrides = new TreeMap<OverrideTarget, InstanceOverride>();
@@ -96,29 +96,29 @@ public final class StateCodec {
             record(out, 1, SERVICE, each);
         }
         for (Namespace each : state.namespaces().values()) {
-            record(out, 2, ValueForms.NAMESPACE, each);
+            record(out, 2, ValueCodecs.NAMESPACE, each);
         }
         for (Map.Entry<String, String> each : state.switches().entrySet()) {
-            record(out, 3, Form.PAIR, each);
+            record(out, 3, Codec.PAIR, each);
         }
         for (Account each : state.accounts().users().values()) {
-            record(out, 4, AccountForms.ACCOUNT, each);
+            record(out, 4, AccountCodecs.ACCOUNT, each);
         }
         for (Permission each : state.accounts().permissions()) {
-            record(out, 5, AccountForms.PERMISSION, each);
+            record(out, 5, AccountCodecs.PERMISSION, each);
         }
         for (SigningKey each : state.accounts().keys().values()) {
-            record(out, 6, AccountForms.SIGNING_KEY, each);
+            record(out, 6, AccountCodecs.SIGNING_KEY, each);
         }
         for (Map.Entry<ConfigKey, ConfigEntry> each : state.configuration().entrySet()) {
-            record(out, 7, ConfigForms.KEPT, each);
+            record(out, 7, ConfigCodecs.KEPT, each);
         }
         new MessageWriter().writeDelimitedTo(out);
         out.writeLong(checked.getChecksum().getValue());
         out.flush();
     }
 
-    private static <T> void record(OutputStream out, int field, Form<T> form, T value) throws IOException {
+    private static <T> void record(OutputStream out, int field, Codec<T> form, T value) throws IOException {
         MessageWriter message = new MessageWriter();
         message.message(field, form, value);
         message.writeDelimitedTo(out);
@@ -152,7 +152,7 @@ public final class StateCodec {
      * Reads a state.
      *
      * @throws IOException where the bytes are damaged, or cannot be read
-     * @throws UnknownFormException where this server does not know what they hold
+     * @throws DecodeException where this server does not know what they hold
      */
     public static PersistentState read(InputStream stream) throws IOException {
         Gathered gathered = new Gathered();
@@ -164,7 +164,7 @@ public final class StateCodec {
      * Reads a state without holding all of it. That it is whole is known at the end only.
      *
      * @throws IOException where the bytes are damaged, or cannot be read
-     * @throws UnknownFormException where this server does not know what they hold
+     * @throws DecodeException where this server does not know what they hold
      */
     public static void read(InputStream stream, Records records) throws IOException {
         CheckedInputStream checked = new CheckedInputStream(new BufferedInputStream(stream, CHUNK), new CRC32C());
@@ -176,7 +176,7 @@ public final class StateCodec {
             }
             int version = in.readInt();
             if (version < 1 || version > VERSION) {
-                throw new UnknownFormException("version of a snapshot: " + version + " (expected: 1.." + VERSION
+                throw new DecodeException("version of a snapshot: " + version + " (expected: 1.." + VERSION
                         + "; a newer server has written it)");
             }
             Reading reading = new Reading(records);
@@ -215,7 +215,7 @@ public final class StateCodec {
     private static final class Reading {
 
         private final Records records;
-        private final Form<Integer> form = new Form<>("Record", (out, field) -> {}, this::take);
+        private final Codec<Integer> form = new Codec<>("Record", (out, field) -> {}, this::take);
 
         Reading(Records records) {
             this.records = records;
@@ -228,20 +228,20 @@ public final class StateCodec {
                     var entry = in.message(1, SERVICE);
                     records.service(entry.getKey(), entry.getValue());
                 }
-                case 2 -> records.namespace(in.message(2, ValueForms.NAMESPACE));
+                case 2 -> records.namespace(in.message(2, ValueCodecs.NAMESPACE));
                 case 3 -> {
-                    var entry = in.message(3, Form.PAIR);
+                    var entry = in.message(3, Codec.PAIR);
                     records.setting(entry.getKey(), entry.getValue());
                 }
-                case 4 -> records.account(in.message(4, AccountForms.ACCOUNT));
-                case 5 -> records.permission(in.message(5, AccountForms.PERMISSION));
-                case 6 -> records.key(in.message(6, AccountForms.SIGNING_KEY));
+                case 4 -> records.account(in.message(4, AccountCodecs.ACCOUNT));
+                case 5 -> records.permission(in.message(5, AccountCodecs.PERMISSION));
+                case 6 -> records.key(in.message(6, AccountCodecs.SIGNING_KEY));
                 case 7 -> {
-                    var entry = in.message(7, ConfigForms.KEPT);
+                    var entry = in.message(7, ConfigCodecs.KEPT);
                     records.config(entry.getKey(), entry.getValue());
                 }
                 default ->
-                    throw new UnknownFormException(
+                    throw new DecodeException(
                             "kind of record: " + field + " (expected: 1..7; a newer server has written it)");
             }
             return field;

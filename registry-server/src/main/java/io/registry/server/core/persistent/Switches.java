@@ -71,7 +71,7 @@ public final class Switches {
     }
 
     /** Returns a truth, or the default where it was not set. */
-    public boolean truth(String entry, boolean otherwise) {
+    public boolean bool(String entry, boolean otherwise) {
         String value = set(entry);
         return value == null ? otherwise : value.toLowerCase(Locale.ROOT).equals("true");
     }
@@ -88,22 +88,22 @@ public final class Switches {
 
     /** Returns {@link #LIGHT_BEAT_ENABLED}. */
     public boolean lightBeatEnabled() {
-        return truth(LIGHT_BEAT_ENABLED, true);
+        return bool(LIGHT_BEAT_ENABLED, true);
     }
 
     /** Returns {@link #PUSH_ENABLED}. */
     public boolean pushEnabled() {
-        return truth(PUSH_ENABLED, true);
+        return bool(PUSH_ENABLED, true);
     }
 
     /** Returns {@link #DEFAULT_INSTANCE_EPHEMERAL}. */
     public boolean defaultInstanceEphemeral() {
-        return truth(DEFAULT_INSTANCE_EPHEMERAL, true);
+        return bool(DEFAULT_INSTANCE_EPHEMERAL, true);
     }
 
     /** Returns {@link #CHECK}. */
     public boolean checkEnabled() {
-        return truth(CHECK, true);
+        return bool(CHECK, true);
     }
 
     /** Returns {@link #OVERRIDDEN_SERVER_STATUS}, or null. */

@@ -7,12 +7,12 @@ import io.registry.distro.model.ClientId;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.service.InstanceSnapshot;
 import io.registry.server.core.service.ReferenceTime;
 import io.registry.server.core.service.ServiceAnswer;
 import io.registry.server.core.service.ServiceDelta;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.core.service.ServiceView;
-import io.registry.server.core.service.Shown;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -68,8 +68,8 @@ public final class PushService implements Consumer<RegistryEvent> {
     private final BooleanSupplier held;
     private final PushObserver observer;
     private final Acknowledgements acknowledgements;
-    private final SeenWaits waits;
-    private final Unheard unheard;
+    private final PendingAcks waits;
+    private final FailedPushes unheard;
     private final SubscriptionBytes bytes;
     private final Map<ClientId, Subscriber> subscribers = new ConcurrentHashMap<>();
     private final Map<ServiceKey, Topic> topics = new LinkedHashMap<>();
@@ -110,8 +110,8 @@ public final class PushService implements Consumer<RegistryEvent> {
         this.enabled = enabled;
         this.held = held;
         this.observer = observer;
-        this.waits = new SeenWaits(loop);
-        this.unheard = new Unheard(clock);
+        this.waits = new PendingAcks(loop);
+        this.unheard = new FailedPushes(clock);
         this.bytes = new SubscriptionBytes(config.subscriptionBytes());
         this.acknowledgements = new Acknowledgements(loop, clock, config.ackTimeout());
     }
@@ -277,7 +277,7 @@ public final class PushService implements Consumer<RegistryEvent> {
     }
 
     /** Has something done when those who subscribe to a service now have acknowledged it as it is now, or in time. */
-    public void awaitSeen(ServiceKey service, Duration timeout, Consumer<Seen> then) {
+    public void awaitSeen(ServiceKey service, Duration timeout, Consumer<AckStatus> then) {
         Topic topic = topics.get(service);
         waits.await(service, services.revision(service), topic == null ? Set.of() : topic.slots, timeout, then);
     }
@@ -350,7 +350,7 @@ public final class PushService implements Consumer<RegistryEvent> {
     }
 
     /** Returns the subscriptions that may have an old list, since pushes are not acknowledged. On the loop. */
-    public List<Behind> behind() {
+    public List<LaggingSubscription> behind() {
         return unheard.list();
     }
 
@@ -396,7 +396,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         });
     }
 
-    private void begin(Topic topic, Wave wave, long dirtySince) {
+    private void begin(Topic topic, PushBatch wave, long dirtySince) {
         if (enabled.getAsBoolean()) {
             wave(wave, topic.slots.toArray(new PushSlot[0]), 0, null, dirtySince);
         } else {
@@ -425,7 +425,7 @@ public final class PushService implements Consumer<RegistryEvent> {
     }
 
     /** Tells some of the slots, and the rest in further turns, so that other turns come in between. */
-    private void wave(Wave wave, PushSlot[] all, int from, @Nullable PushSlot toldBefore, long dirtySince) {
+    private void wave(PushBatch wave, PushSlot[] all, int from, @Nullable PushSlot toldBefore, long dirtySince) {
         PushSlot told = toldBefore;
         int sent = 0;
         int i = from;
@@ -525,7 +525,7 @@ public final class PushService implements Consumer<RegistryEvent> {
 
     /** Returns the change since the last push where the subscriber understands it and it is worth it; null for the whole. */
     private @Nullable ServiceDelta delta(PushSlot slot, ServiceAnswer answer) {
-        Shown told = slot.told;
+        InstanceSnapshot told = slot.told;
         Topic topic = topics.get(slot.service);
         return told == null || topic == null ? null : topic.deltas.between(told, answer.payload());
     }

@@ -1,7 +1,7 @@
 package io.registry.server.core.push;
 
 import io.registry.api.model.ServiceKey;
-import io.registry.server.core.service.Shown;
+import io.registry.server.core.service.InstanceSnapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +32,7 @@ final class PushSlot {
      * told the whole. Kept only for who is not behind, so that a slow subscriber holds no old list.
      */
     @Nullable
-    Shown told;
+    InstanceSnapshot told;
 
     /** No push before this time of the monotonic clock. */
     volatile long settleUntilMillis;

@@ -18,7 +18,7 @@ final class Topic {
     /** Pushes what has changed. */
     interface Waves {
         /** Begins a wave; the change that was seen first was seen at {@code dirtySinceNanos}. */
-        void begin(Topic topic, Wave wave, long dirtySinceNanos);
+        void begin(Topic topic, PushBatch wave, long dirtySinceNanos);
     }
 
     final ServiceKey service;
@@ -30,7 +30,7 @@ final class Topic {
     private final long gatherMillis;
     private final Waves waves;
     private boolean scheduled;
-    private Wave last = Wave.NONE;
+    private PushBatch last = PushBatch.NONE;
     private long dirtySinceNanos;
 
     Topic(ServiceKey service, RegistryLoop loop, LongSupplier millis, Duration gather, Waves waves) {
@@ -69,7 +69,7 @@ final class Topic {
             return;
         }
         scheduled = false;
-        last = Wave.begin(now);
+        last = PushBatch.begin(now);
         long since = dirtySinceNanos;
         dirtySinceNanos = 0;
         waves.begin(this, last, since);

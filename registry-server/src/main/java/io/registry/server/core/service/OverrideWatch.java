@@ -110,7 +110,7 @@ public final class OverrideWatch implements Consumer<RegistryEvent> {
             if (service != null) {
                 moved(service, moved);
             }
-        } else if (event instanceof RegistryEvent.LossLetGo loss) {
+        } else if (event instanceof RegistryEvent.LossReleased loss) {
             Watched service = watched.get(loss.service());
             if (service != null) {
                 loss.gone().forEach(instance -> absent(service, instance));

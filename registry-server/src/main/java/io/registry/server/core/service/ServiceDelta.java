@@ -30,7 +30,7 @@ public record ServiceDelta(long from, byte[] edits, ServicePayload put) {
     private static final int PLACE_BYTES = 6;
 
     /** Returns the delta between two lists; null where the newer list is better sent as it is. */
-    public static @Nullable ServiceDelta between(Shown before, ServicePayload now) {
+    public static @Nullable ServiceDelta between(InstanceSnapshot before, ServicePayload now) {
         if (now.length() < WORTH_FROM_BYTES) {
             return null;
         }
@@ -42,7 +42,7 @@ public record ServiceDelta(long from, byte[] edits, ServicePayload put) {
             put.add(now.shown().instances().get(place));
         }
         ServicePayload difference =
-                new ServicePayload(new Shown(now.revision(), put), now.reachProtectionThreshold(), false);
+                new ServicePayload(new InstanceSnapshot(now.revision(), put), now.reachProtectionThreshold(), false);
         long bytes = difference.length() + (long) PLACE_BYTES * (edits.put.count + edits.removed.count);
         if (bytes * WORTH_TIMES > now.length()) {
             return null;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class ServiceEntry {
 
     private final ServiceKey key;
-    private final SaidTimes times = new SaidTimes();
+    private final SentTimes times = new SentTimes();
     private volatile ServiceState state;
     private volatile @Nullable ServiceView view;
 

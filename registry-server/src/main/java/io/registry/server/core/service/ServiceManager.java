@@ -9,8 +9,8 @@ import io.registry.distro.model.Cause;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.port.DistroClock;
-import io.registry.server.core.client.BeatIds;
 import io.registry.server.core.client.ClientData;
+import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.client.Publication;
 import io.registry.server.core.client.Published;
@@ -51,7 +51,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     private final EventBus events;
     private final DistroClock clock;
     private final PersistentStore store;
-    private final LossGuard guard;
+    private final MassLossProtection guard;
     private final Origins origins;
     private final Map<ServiceKey, ServiceEntry> byKey = new ConcurrentHashMap<>();
     private final ConcurrentSkipListMap<ServiceKey, ServiceEntry> inOrder = new ConcurrentSkipListMap<>();
@@ -65,7 +65,8 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
      * @param guard says which lost instances are still to be shown
      * @param origins says who asked for what changes
      */
-    public ServiceManager(EventBus events, DistroClock clock, PersistentStore store, LossGuard guard, Origins origins) {
+    public ServiceManager(
+            EventBus events, DistroClock clock, PersistentStore store, MassLossProtection guard, Origins origins) {
         this.events = events;
         this.clock = clock;
         this.store = store;
@@ -196,7 +197,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
             ServiceState state = entry.state();
             entry.publish(state.withEphemeral(
                     state.revision(),
-                    state.publications().plus(client, new Published(held.stamp(), publication)),
+                    state.publications().plus(client, new Published(held.version(), publication)),
                     state.held(),
                     state.leftOnPurpose()));
         });
@@ -223,7 +224,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
             publish(entry, state.withEphemeral(++revision, publications, state.held(), onPurpose));
             return;
         }
-        LossGuard.Verdict verdict = guard.changed(key, state.publications(), client, now, change.cause());
+        MassLossProtection.Verdict verdict = guard.changed(key, state.publications(), client, now, change.cause());
         count(state.publications().get(client), now);
         if (verdict.visible()) {
             publish(entry, state.withEphemeral(++revision, publications, verdict.held(), onPurpose));
@@ -277,7 +278,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
             @Nullable Publication now) {
         return now == null || record == null
                 ? before.minus(client)
-                : before.plus(client, new Published(record.stamp(), now));
+                : before.plus(client, new Published(record.version(), now));
     }
 
     private static List<InstanceBytes> instances(@Nullable Publication publication) {
@@ -299,10 +300,14 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     }
 
     @Override
-    public void buried(DistroRecord<ClientData> tombstone) {
+    public void onTombstone(DistroRecord<ClientData> tombstone) {
         ClientId client = tombstone.client();
-        if (tombstone.cause() == Cause.WITHDRAWN && BeatIds.isBeat(client)) {
-            guard.deregistered(BeatIds.service(client), BeatIds.ip(client), BeatIds.port(client), origins.present());
+        if (tombstone.cause() == Cause.WITHDRAWN && HeartbeatIds.isBeat(client)) {
+            guard.deregistered(
+                    HeartbeatIds.service(client),
+                    HeartbeatIds.ip(client),
+                    HeartbeatIds.port(client),
+                    origins.present());
         }
     }
 

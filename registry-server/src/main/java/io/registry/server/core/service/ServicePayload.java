@@ -13,13 +13,13 @@ public final class ServicePayload {
 
     private static final byte[] NOTHING = new byte[0];
 
-    private final Shown shown;
+    private final InstanceSnapshot shown;
     private final long length;
     private final boolean reachProtectionThreshold;
     private final boolean emptyOnPurpose;
     private volatile byte @Nullable [] joined;
 
-    ServicePayload(Shown shown, boolean reachProtectionThreshold, boolean emptyOnPurpose) {
+    ServicePayload(InstanceSnapshot shown, boolean reachProtectionThreshold, boolean emptyOnPurpose) {
         this.shown = shown;
         this.reachProtectionThreshold = reachProtectionThreshold;
         this.emptyOnPurpose = emptyOnPurpose;
@@ -36,7 +36,7 @@ public final class ServicePayload {
     }
 
     /** Returns the instances themselves. */
-    public Shown shown() {
+    public InstanceSnapshot shown() {
         return shown;
     }
 

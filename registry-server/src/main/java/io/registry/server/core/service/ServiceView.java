@@ -4,7 +4,7 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
-import io.registry.distro.model.Stamp;
+import io.registry.distro.model.Version;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.client.Published;
 import io.registry.server.core.persistent.ClusterConfig;
@@ -45,7 +45,7 @@ public final class ServiceView {
 
     private final ServiceKey key;
     private final ServiceState state;
-    private final @Nullable SaidTimes times;
+    private final @Nullable SentTimes times;
     private final Map<Filter, ServicePayload> payloads = new ConcurrentHashMap<>(2);
     private final AtomicLong payloadBytes = new AtomicLong();
     private volatile @Nullable List<InstanceBytes> instances;
@@ -57,7 +57,7 @@ public final class ServiceView {
      *
      * @param times when what was said of the service; null where it is not there
      */
-    ServiceView(ServiceKey key, ServiceState state, @Nullable SaidTimes times) {
+    ServiceView(ServiceKey key, ServiceState state, @Nullable SentTimes times) {
         this.key = key;
         this.state = state;
         this.times = times;
@@ -246,7 +246,8 @@ public final class ServiceView {
             chosen.replaceAll(instance -> InstanceBytes.of(instance.instance().withHealthy(true), key));
         }
         boolean onPurpose = chosen.isEmpty() && (state.hasInstances() || state.leftOnPurpose());
-        return new ServicePayload(new Shown(revision(), Collections.unmodifiableList(chosen)), protect, onPurpose);
+        return new ServicePayload(
+                new InstanceSnapshot(revision(), Collections.unmodifiableList(chosen)), protect, onPurpose);
     }
 
     private List<InstanceBytes> all() {
@@ -295,7 +296,7 @@ public final class ServiceView {
 
     /** Two clients may name the same instance, an old connection and its successor: the newer word counts. */
     private List<InstanceBytes> newest() {
-        record Candidate(Stamp stamp, InstanceBytes instance) {}
+        record Candidate(Version stamp, InstanceBytes instance) {}
         Map<InstanceKey, Candidate> newest = new LinkedHashMap<>();
         // What is held stands where it stood, so that a list which shows the same is the same.
         TreePMap<ClientId, Published> shown = state.held().plusAll(state.publications());

@@ -1,12 +1,12 @@
 package io.registry.server.http.admin;
 
 import io.registry.proto.json.Utf8Json;
-import io.registry.server.auth.RefusalReport;
+import io.registry.server.auth.DenialReport;
 import io.registry.server.auth.Verb;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.Envelope;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import java.util.Locale;
 
@@ -18,22 +18,22 @@ public final class AccessReportRoutes {
 
     private static final String PATH = "/v3/admin/core/access/report";
 
-    private final RefusalReport report;
+    private final DenialReport report;
 
     /** Makes the handlers. */
-    public AccessReportRoutes(RefusalReport report) {
+    public AccessReportRoutes(DenialReport report) {
         this.report = report;
     }
 
     /** Adds the routes to a table. */
     public void addTo(Routes routes) {
-        routes.add("GET", PATH, Access.ADMINISTER, Dialect.ENVELOPE, call -> Envelope.success(lines()))
+        routes.add("GET", PATH, Access.ADMINISTER, Dialect.ENVELOPE, call -> ResultBody.success(lines()))
                 .add("DELETE", PATH, Access.ADMINISTER, Dialect.ENVELOPE, call -> clear());
     }
 
     private Answer clear() {
         report.clear();
-        return Envelope.OK;
+        return ResultBody.OK;
     }
 
     private Utf8Json lines() {
@@ -43,7 +43,7 @@ public final class AccessReportRoutes {
                 .field("unlisted", report.unlisted())
                 .name("refusals")
                 .beginArray();
-        for (RefusalReport.Line line : report.lines()) {
+        for (DenialReport.Line line : report.lines()) {
             Verb verb = line.rule().verb();
             body.beginObject()
                     .field("user", line.user())

@@ -14,12 +14,12 @@ import io.registry.server.core.persistent.SigningKey;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.Envelope;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.PageBody;
-import io.registry.server.http.Refused;
+import io.registry.server.http.RejectedRequest;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -90,11 +90,11 @@ public final class AccountRoutes {
                         ? Answer.json(permissions(call).toBytes())
                         : exists(call));
         Table three = new Table(routes, Dialect.ENVELOPE);
-        three.admin("GET", USER[1] + "/list", call -> Envelope.success(users(call)));
-        three.admin("GET", ROLE[1] + "/list", call -> Envelope.success(roles(call)));
-        three.admin("GET", PERMISSION[1] + "/list", call -> Envelope.success(permissions(call)));
+        three.admin("GET", USER[1] + "/list", call -> ResultBody.success(users(call)));
+        three.admin("GET", ROLE[1] + "/list", call -> ResultBody.success(roles(call)));
+        three.admin("GET", PERMISSION[1] + "/list", call -> ResultBody.success(permissions(call)));
         three.admin("GET", PERMISSION[1], this::exists);
-        three.admin("GET", KEY, call -> Envelope.success(keys()));
+        three.admin("GET", KEY, call -> ResultBody.success(keys()));
         three.admin("POST", KEY, this::rotate);
     }
 
@@ -117,7 +117,7 @@ public final class AccountRoutes {
     private Answer create(HttpCall call, boolean first) {
         String name = required(call, "username");
         if (first && name.equals(Account.ADMINISTRATOR)) {
-            throw new Refused(Answer.json(new Utf8Json(128)
+            throw new RejectedRequest(Answer.json(new Utf8Json(128)
                     .beginObject()
                     .field("code", 409)
                     .field("message", (String) null)
@@ -167,7 +167,7 @@ public final class AccountRoutes {
     }
 
     private Answer exists(HttpCall call) {
-        return Envelope.success(new Utf8Json(8).value(accounts.isGranted(permission(call))));
+        return ResultBody.success(new Utf8Json(8).value(accounts.isGranted(permission(call))));
     }
 
     /** The others stay valid for as long as a token of theirs may live, unless they shall end at once. */
@@ -186,7 +186,7 @@ public final class AccountRoutes {
         SigningKey key = secrets.signingKey(now);
         call.await(accounts.rotate(
                 key, keep.equals("true") ? now + tokens.takenFor().toMillis() : now));
-        return Envelope.success(new Utf8Json(32).value(key.id()));
+        return ResultBody.success(new Utf8Json(32).value(key.id()));
     }
 
     private Utf8Json keys() {
@@ -266,7 +266,7 @@ public final class AccountRoutes {
         Utf8Json body = new Utf8Json(256).beginArray();
         names.forEach(body::value);
         body.endArray();
-        return first ? Answer.json(body.toBytes()) : Envelope.success(body);
+        return first ? Answer.json(body.toBytes()) : ResultBody.success(body);
     }
 
     /** Exactly what the parameter says, or, where the search is {@code blur}, with {@code *} for any text. */
@@ -303,7 +303,7 @@ public final class AccountRoutes {
                         .field("data", text)
                         .endObject()
                         .toBytes())
-                : Envelope.success(new Utf8Json(64).value(text));
+                : ResultBody.success(new Utf8Json(64).value(text));
     }
 
     private static String required(HttpCall call, String name) {

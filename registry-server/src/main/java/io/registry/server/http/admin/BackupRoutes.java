@@ -9,14 +9,14 @@ import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.Envelope;
 import io.registry.server.http.HttpErrors;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
+import io.registry.server.storage.BackupCounts;
 import io.registry.server.storage.BackupFile;
-import io.registry.server.storage.Origin;
+import io.registry.server.storage.BackupSource;
 import io.registry.server.storage.PrivateFiles;
 import io.registry.server.storage.Restore;
-import io.registry.server.storage.Tally;
 import io.registry.server.storage.UnusableBackupException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -72,7 +72,7 @@ public final class BackupRoutes {
     @FunctionalInterface
     public interface Source {
         /** Returns the origin, with the present time. */
-        Origin now();
+        BackupSource now();
     }
 
     /**
@@ -117,7 +117,7 @@ public final class BackupRoutes {
                 (request, response) -> alone(() -> take(request)));
         routes.add("GET", RESTORE, Access.ADMINISTER, Dialect.ENVELOPE, call -> {
             Restore.Progress progress = restore.progress();
-            return Envelope.success(new Utf8Json(64)
+            return ResultBody.success(new Utf8Json(64)
                     .beginObject()
                     .field("done", progress.done())
                     .field("total", progress.total())
@@ -156,7 +156,7 @@ public final class BackupRoutes {
 
     private @Nullable Answer give(HttpServletResponse response) throws IOException {
         PersistentState state = store.state();
-        Origin origin = source.now();
+        BackupSource origin = source.now();
         response.setStatus(200);
         response.setContentType("application/octet-stream");
         response.setHeader(
@@ -197,7 +197,7 @@ public final class BackupRoutes {
             LOG.info("restore begins: changes={} from={}", backup.tally().changes(), backup.origin());
             restore.run(backup);
             LOG.info("restore is complete: changes={}", backup.tally().changes());
-            return Envelope.success(shown(backup));
+            return ResultBody.success(shown(backup));
         } catch (UnusableBackupException e) {
             throw new RegistryException(ErrorCode.INVALID_PARAMETER, String.valueOf(e.getMessage()));
         } catch (SocketTimeoutException e) {
@@ -237,7 +237,7 @@ public final class BackupRoutes {
     }
 
     private static Utf8Json shown(BackupFile backup) {
-        Tally tally = backup.tally();
+        BackupCounts tally = backup.tally();
         return new Utf8Json(256)
                 .beginObject()
                 .field("changes", tally.changes())

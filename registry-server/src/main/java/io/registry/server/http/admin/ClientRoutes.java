@@ -13,10 +13,10 @@ import io.registry.server.core.service.ReferenceTime;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.Envelope;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.PageBody;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
 import java.util.HashSet;
@@ -54,7 +54,7 @@ public final class ClientRoutes {
                             Access.inspect(Subject.ALL),
                             Dialect.ENVELOPE,
                             routes.fewAtATime(call ->
-                                    Envelope.success(PageBody.list(new Utf8Json(1024), clients.ids(), OF_A_SERVICE))))
+                                    ResultBody.success(PageBody.list(new Utf8Json(1024), clients.ids(), OF_A_SERVICE))))
                     .add(
                             "GET",
                             base,
@@ -110,7 +110,7 @@ public final class ClientRoutes {
                     .field("appName", connection.appName())
                     .field("version", connection.version());
         }
-        return Envelope.success(body.field("clientIp", client.ip())
+        return ResultBody.success(body.field("clientIp", client.ip())
                 .field("clientPort", Integer.toString(client.port()))
                 .endObject());
     }
@@ -118,7 +118,7 @@ public final class ClientRoutes {
     private Answer detailV3(HttpCall call) {
         ClientCatalog.Summary client = found(call);
         ConnectionDetails connection = client.connection();
-        return Envelope.success(common(client)
+        return ResultBody.success(common(client)
                 .field("connectType", connection == null ? null : "GRPC")
                 .field("appName", connection == null ? null : connection.appName())
                 .field("version", connection == null ? null : connection.version())
@@ -156,7 +156,7 @@ public final class ClientRoutes {
             }
             body.endObject();
         }
-        return Envelope.success(body.endArray());
+        return ResultBody.success(body.endArray());
     }
 
     /** A client that this node does not know may be connected to another member. */
@@ -164,7 +164,7 @@ public final class ClientRoutes {
         FormParams params = new FormParams(call);
         String id = params.argument("clientId");
         boolean known = clients.find(id) != null;
-        boolean everywhere = params.truth("aggregation", true) && !known;
+        boolean everywhere = params.bool("aggregation", true) && !known;
         Utf8Json body = new Utf8Json(1024).beginArray();
         Set<ServiceKey> services = new HashSet<>();
         List<String> unreachable =
@@ -188,7 +188,7 @@ public final class ClientRoutes {
         if (!known && services.isEmpty() && unreachable.isEmpty()) {
             throw unknown(id);
         }
-        return Envelope.success(body.endArray(), unreachable);
+        return ResultBody.success(body.endArray(), unreachable);
     }
 
     private static void service(ServiceKey service, boolean v3, Utf8Json body) {
@@ -201,7 +201,7 @@ public final class ClientRoutes {
     private Answer publishers(HttpCall call, boolean v3) {
         FormParams params = new FormParams(call);
         ServiceKey service = params.argumentService();
-        boolean ephemeral = params.truth("ephemeral", true);
+        boolean ephemeral = params.bool("ephemeral", true);
         String ip = params.text("ip");
         int port = params.integer("port", -1);
         Utf8Json body = new Utf8Json(1024).beginArray();
@@ -218,13 +218,13 @@ public final class ClientRoutes {
                     .field(v3 ? "clusterName" : "cluster", instance.cluster())
                     .endObject();
         }
-        return Envelope.success(body.endArray());
+        return ResultBody.success(body.endArray());
     }
 
     private Answer subscribersOf(HttpCall call) {
         FormParams params = new FormParams(call);
         SubscriptionFilter filter = SubscriptionFilter.of(params.argumentService());
-        boolean everywhere = params.truth("aggregation", true);
+        boolean everywhere = params.bool("aggregation", true);
         String ip = params.text("ip");
         int port = params.integer("port", -1);
         Utf8Json body = new Utf8Json(1024).beginArray();
@@ -239,7 +239,7 @@ public final class ClientRoutes {
                         .endObject();
             }
         }));
-        return Envelope.success(body.endArray(), unreachable);
+        return ResultBody.success(body.endArray(), unreachable);
     }
 
     private static boolean matches(@Nullable String wantedIp, int wantedPort, String ip, int port) {

@@ -11,9 +11,9 @@ import io.registry.server.core.command.ResponsibleRouter;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.Envelope;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
 import java.util.Locale;
@@ -27,11 +27,15 @@ public final class DistroRoutes {
     private final ServiceDigests digests;
     private final ResponsibleRouter router;
     private final Membership membership;
-    private final Self self;
+    private final NodeInfo self;
 
     /** Makes the handlers. */
     public DistroRoutes(
-            DistroSampler sampler, ServiceDigests digests, ResponsibleRouter router, Membership membership, Self self) {
+            DistroSampler sampler,
+            ServiceDigests digests,
+            ResponsibleRouter router,
+            Membership membership,
+            NodeInfo self) {
         this.sampler = sampler;
         this.digests = digests;
         this.router = router;
@@ -46,14 +50,14 @@ public final class DistroRoutes {
                         PATH,
                         Access.inspect(Subject.ALL),
                         Dialect.ENVELOPE,
-                        call -> Envelope.success(status(call.await(sampler.now()))))
+                        call -> ResultBody.success(status(call.await(sampler.now()))))
                 .add("GET", PATH + "/service", Access.inspect(Subject.SERVICE), Dialect.ENVELOPE, this::service)
                 .add(
                         "GET",
                         "/v3/admin/ns/client/distro",
                         Access.inspect(Subject.ALL),
                         Dialect.ENVELOPE,
-                        call -> Envelope.success(responsible(call)));
+                        call -> ResultBody.success(responsible(call)));
         for (String base : new String[] {"/v1/ns/operator", "/v1/ns/ops"}) {
             routes.add(
                     "GET",
@@ -100,10 +104,10 @@ public final class DistroRoutes {
     private Answer service(HttpCall call) {
         FormParams params = new FormParams(call);
         ServiceKey service = params.argumentService();
-        if (!params.truth("compare", false)) {
+        if (!params.bool("compare", false)) {
             Utf8Json body = new Utf8Json(256).beginObject();
             digest(body, call.await(digests.here(service)));
-            return Envelope.success(body.endObject());
+            return ResultBody.success(body.endObject());
         }
         ServiceDigests.Comparison comparison = call.await(digests.compare(service));
         Utf8Json body = new Utf8Json(1024).beginObject();
@@ -122,7 +126,7 @@ public final class DistroRoutes {
             }
             body.endObject();
         }
-        return Envelope.success(body.endArray().endObject());
+        return ResultBody.success(body.endArray().endObject());
     }
 
     private void digest(Utf8Json body, ServiceDigest digest) {

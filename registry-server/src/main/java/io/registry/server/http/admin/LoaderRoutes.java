@@ -5,18 +5,18 @@ import io.registry.api.error.RegistryException;
 import io.registry.distro.model.ClientId;
 import io.registry.proto.json.Utf8Json;
 import io.registry.server.cluster.HostPort;
-import io.registry.server.cluster.Loads;
 import io.registry.server.cluster.MemberLoad;
+import io.registry.server.cluster.MemberLoads;
 import io.registry.server.cluster.PeerCalls;
 import io.registry.server.cluster.Rebalancer;
 import io.registry.server.core.client.ClientManager;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.Envelope;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.PageBody;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
 import java.util.List;
@@ -32,11 +32,11 @@ public final class LoaderRoutes {
     private static final double FACTOR = 0.1;
 
     private final ClientManager clients;
-    private final Loads loads;
+    private final MemberLoads loads;
     private final Rebalancer rebalancer;
 
     /** Makes the handlers. */
-    public LoaderRoutes(ClientManager clients, Loads loads, Rebalancer rebalancer) {
+    public LoaderRoutes(ClientManager clients, MemberLoads loads, Rebalancer rebalancer) {
         this.clients = clients;
         this.loads = loads;
         this.rebalancer = rebalancer;
@@ -61,27 +61,27 @@ public final class LoaderRoutes {
                         V3 + "/current",
                         Access.inspect(Subject.ALL),
                         Dialect.ENVELOPE,
-                        routes.fewAtATime(call -> Envelope.success(current())))
+                        routes.fewAtATime(call -> ResultBody.success(current())))
                 .add(
                         "GET",
                         V3 + "/cluster",
                         Access.inspect(Subject.ALL),
                         Dialect.ENVELOPE,
-                        call -> Envelope.success(members(call)))
+                        call -> ResultBody.success(members(call)))
                 .add("POST", V3 + "/reloadCurrent", Access.ADMINISTER, Dialect.ENVELOPE, call -> {
                     shed(call);
-                    return Envelope.OK;
+                    return ResultBody.OK;
                 })
                 .add("POST", V3 + "/reloadClient", Access.ADMINISTER, Dialect.ENVELOPE, call -> {
                     move(call);
-                    return Envelope.OK;
+                    return ResultBody.OK;
                 })
                 .add(
                         "POST",
                         V3 + "/smartReloadCluster",
                         Access.ADMINISTER,
                         Dialect.ENVELOPE,
-                        call -> Envelope.success(new Utf8Json(8).value(even(call))));
+                        call -> ResultBody.success(new Utf8Json(8).value(even(call))));
         // The version before has them as questions, and answers with a word.
         routes.add("GET", V2 + "/reloadCurrent", Access.ADMINISTER, Dialect.CONSOLE_V1, call -> {
                     shed(call);
@@ -105,7 +105,7 @@ public final class LoaderRoutes {
         if (keep < 0) {
             throw refused("count", Integer.toString(keep), "how many clients stay, at least 0");
         }
-        call.await(rebalancer.shed(keep, redirect(params)));
+        call.await(rebalancer.drainTo(keep, redirect(params)));
     }
 
     private void move(HttpCall call) {
@@ -119,7 +119,7 @@ public final class LoaderRoutes {
     }
 
     private String even(HttpCall call) {
-        double factor = new FormParams(call).real("loaderFactor", FACTOR);
+        double factor = new FormParams(call).decimal("loaderFactor", FACTOR);
         if (!(factor >= 0 && factor <= 1)) {
             throw refused("loaderFactor", Double.toString(factor), "0 to 1");
         }
@@ -174,9 +174,9 @@ public final class LoaderRoutes {
 
     /** The figures are of the members that have answered. */
     private Utf8Json members(HttpCall call) {
-        List<Loads.Known> members = call.await(loads.everywhere(PeerCalls.DEADLINE));
+        List<MemberLoads.Known> members = call.await(loads.everywhere(PeerCalls.DEADLINE));
         int[] counts = members.stream()
-                .map(Loads.Known::load)
+                .map(MemberLoads.Known::load)
                 .filter(Objects::nonNull)
                 .mapToInt(MemberLoad::clients)
                 .toArray();
@@ -192,7 +192,7 @@ public final class LoaderRoutes {
                 .field("threshold", average * (1 + FACTOR))
                 .name("detail")
                 .beginArray();
-        for (Loads.Known known : members) {
+        for (MemberLoads.Known known : members) {
             MemberLoad load = known.load();
             if (load != null) {
                 body.beginObject()

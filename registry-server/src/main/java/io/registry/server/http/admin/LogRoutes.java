@@ -6,10 +6,10 @@ import io.registry.server.audit.InstanceJournal;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.Envelope;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.MetadataText;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import java.util.Arrays;
 import java.util.List;
@@ -61,7 +61,7 @@ public final class LogRoutes {
         for (String path : new String[] {"/v2/ns/operator/log", "/v2/ns/ops/log", "/v3/admin/ns/ops/log"}) {
             routes.add("PUT", path, Access.ADMINISTER, Dialect.ENVELOPE, call -> {
                 set(call);
-                return Envelope.OK;
+                return ResultBody.OK;
             });
         }
     }

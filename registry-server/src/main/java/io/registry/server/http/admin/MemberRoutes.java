@@ -13,9 +13,9 @@ import io.registry.server.cluster.Membership;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.Envelope;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
 import java.util.List;
@@ -41,12 +41,12 @@ public final class MemberRoutes {
         "naming_service_metadata"
     };
 
-    private final Self self;
+    private final NodeInfo self;
     private final Membership membership;
     private final DistroSampler sampler;
 
     /** Makes the handlers. */
-    public MemberRoutes(Self self, Membership membership, DistroSampler sampler) {
+    public MemberRoutes(NodeInfo self, Membership membership, DistroSampler sampler) {
         this.self = self;
         this.membership = membership;
         this.sampler = sampler;
@@ -198,7 +198,7 @@ public final class MemberRoutes {
 
     private Answer servers(HttpCall call) {
         Utf8Json body = new Utf8Json(1024).beginObject().name("servers").beginArray();
-        boolean upOnly = new FormParams(call).truth("healthy", false);
+        boolean upOnly = new FormParams(call).bool("healthy", false);
         all(call).stream().filter(each -> each.up() || !upOnly).forEach(each -> member(body, each));
         return Answer.json(body.endArray().endObject().toBytes());
     }
@@ -244,7 +244,7 @@ public final class MemberRoutes {
                 .field("raftPort", member.raftPort())
                 .field("readyToUpgrade", true)
                 .field("supportGrayModel", true)
-                .field("version", Self.PROTOCOL_VERSION)
+                .field("version", NodeInfo.PROTOCOL_VERSION)
                 .endObject()
                 .field("address", member.address())
                 .field("failAccessCnt", 0)
@@ -271,7 +271,7 @@ public final class MemberRoutes {
     private static Answer success(Consumer<Utf8Json> data) {
         Utf8Json body = new Utf8Json(1024);
         data.accept(body);
-        return Envelope.success(body);
+        return ResultBody.success(body);
     }
 
     /** Wraps data in the envelope of the first console. */

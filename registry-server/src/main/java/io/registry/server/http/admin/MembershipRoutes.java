@@ -9,9 +9,9 @@ import io.registry.server.cluster.Membership;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.Envelope;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpErrors;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
 import java.util.Optional;
@@ -32,7 +32,7 @@ public final class MembershipRoutes {
 
     /** Adds the routes to a table. */
     public void addTo(Routes routes) {
-        routes.add("GET", PATH, Access.inspect(Subject.ALL), Dialect.ENVELOPE, call -> Envelope.success(members()))
+        routes.add("GET", PATH, Access.inspect(Subject.ALL), Dialect.ENVELOPE, call -> ResultBody.success(members()))
                 .add(
                         "POST",
                         PATH,
@@ -54,7 +54,7 @@ public final class MembershipRoutes {
     private static Answer changed(Runnable change) {
         try {
             change.run();
-            return Envelope.OK;
+            return ResultBody.OK;
         } catch (RegistryException e) {
             if (e.code() == ErrorCode.ILLEGAL_STATE) {
                 return HttpErrors.answer(Dialect.ENVELOPE, 409, e.code(), e.getMessage());

@@ -9,13 +9,13 @@ import io.registry.server.core.service.ServiceManager;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.Envelope;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
-import io.registry.server.metrics.PushFigures;
+import io.registry.server.metrics.PushMetrics;
 import java.lang.management.ManagementFactory;
 import java.lang.management.OperatingSystemMXBean;
 import java.util.Collection;
@@ -28,7 +28,7 @@ public final class MetricsRoutes {
     private final ClientManager clients;
     private final ClientCatalog catalog;
     private final PushService pushes;
-    private final PushFigures figures;
+    private final PushMetrics figures;
 
     /** Makes the handlers. */
     public MetricsRoutes(
@@ -37,7 +37,7 @@ public final class MetricsRoutes {
             ClientManager clients,
             ClientCatalog catalog,
             PushService pushes,
-            PushFigures figures) {
+            PushMetrics figures) {
         this.readiness = readiness;
         this.services = services;
         this.clients = clients;
@@ -66,14 +66,14 @@ public final class MetricsRoutes {
                     base + "/metrics",
                     Access.inspect(Subject.ALL).openWhere(MetricsRoutes::statusOnly),
                     Dialect.ENVELOPE,
-                    apart(routes, call -> Envelope.success(metrics(call, false, true))));
+                    apart(routes, call -> ResultBody.success(metrics(call, false, true))));
         }
         routes.add(
                 "GET",
                 "/v3/admin/ns/ops/metrics",
                 Access.inspect(Subject.ALL).openWhere(MetricsRoutes::statusOnly),
                 Dialect.ENVELOPE,
-                apart(routes, call -> Envelope.success(metrics(call, false, false))));
+                apart(routes, call -> ResultBody.success(metrics(call, false, false))));
     }
 
     /** Who asks for the status only does not wait for those who have all clients counted. */

@@ -9,10 +9,10 @@ import io.registry.server.core.persistent.Namespace;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.Envelope;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.HttpParams;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +48,7 @@ public final class NamespaceRoutes {
                         V2 + "/list",
                         Access.ANY_USER,
                         Dialect.ENVELOPE,
-                        routes.fewAtATime(call -> Envelope.success(list(OLD))))
+                        routes.fewAtATime(call -> ResultBody.success(list(OLD))))
                 .add("GET", V2, Access.ANY_USER, Dialect.ENVELOPE, call -> detail(call, OLD))
                 .add("POST", V2, Access.ARRANGE, Dialect.ENVELOPE, this::createV2)
                 .add("PUT", V2, Access.ARRANGE, Dialect.ENVELOPE, this::update)
@@ -59,7 +59,7 @@ public final class NamespaceRoutes {
                             path + "/list",
                             Access.ANY_USER,
                             Dialect.ENVELOPE,
-                            routes.fewAtATime(call -> Envelope.success(list(NEW))))
+                            routes.fewAtATime(call -> ResultBody.success(list(NEW))))
                     .add("GET", path, Access.ANY_USER, Dialect.ENVELOPE, call -> detail(call, NEW))
                     .add("POST", path, Access.ARRANGE, Dialect.ENVELOPE, this::createV3)
                     .add("PUT", path, Access.ARRANGE, Dialect.ENVELOPE, this::update)
@@ -70,14 +70,14 @@ public final class NamespaceRoutes {
                         V3[0] + "/check",
                         Access.ANY_USER,
                         Dialect.ENVELOPE,
-                        call -> Envelope.success(new Utf8Json(8)
+                        call -> ResultBody.success(new Utf8Json(8)
                                 .value(namespaces.find(new FormParams(call).argument("namespaceId")) == null ? 0 : 1)))
                 .add(
                         "GET",
                         V3[1] + "/exist",
                         Access.ANY_USER,
                         Dialect.ENVELOPE,
-                        call -> Envelope.success(new Utf8Json(8)
+                        call -> ResultBody.success(new Utf8Json(8)
                                 .value(namespaces.exists(new FormParams(call).argument("customNamespaceId")))));
     }
 
@@ -138,9 +138,9 @@ public final class NamespaceRoutes {
         Namespace namespace = form(call);
         return call.await(namespaces.create(namespace))
                 ? success(true)
-                : Envelope.error(
+                : ResultBody.error(
                         400,
-                        Envelope.Code.NAMESPACE_ILLEGAL,
+                        ResultBody.Code.NAMESPACE_ILLEGAL,
                         "the namespaceId is existed, namespaceId: " + namespace.id());
     }
 
@@ -183,7 +183,7 @@ public final class NamespaceRoutes {
     private Answer detail(HttpCall call, Look look) {
         Utf8Json body = new Utf8Json(256);
         write(new FormParams(call).argument("namespaceId"), look, body);
-        return Envelope.success(body);
+        return ResultBody.success(body);
     }
 
     private Utf8Json list(Look look) {
@@ -227,7 +227,7 @@ public final class NamespaceRoutes {
     }
 
     private static Answer success(boolean value) {
-        return Envelope.success(new Utf8Json(8).value(value));
+        return ResultBody.success(new Utf8Json(8).value(value));
     }
 
     private static RegistryException missing(String text) {

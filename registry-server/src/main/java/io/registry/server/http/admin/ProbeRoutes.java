@@ -6,8 +6,8 @@ import io.registry.server.core.service.ServiceManager;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.Envelope;
 import io.registry.server.http.HttpCall;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 
 /** Whether the node lives, and whether clients may come, in the forms that four generations have asked for. */
@@ -36,11 +36,11 @@ public final class ProbeRoutes {
                         Access.OPEN,
                         Dialect.CONSOLE_V1,
                         call -> readiness.isReady() ? alive : Answer.text(500, NOT_READY))
-                .add("GET", "/v2/console/health/liveness", Access.OPEN, Dialect.ENVELOPE, call -> Envelope.OK)
+                .add("GET", "/v2/console/health/liveness", Access.OPEN, Dialect.ENVELOPE, call -> ResultBody.OK)
                 .add("GET", "/v2/console/health/readiness", Access.OPEN, Dialect.ENVELOPE, call -> ready(200))
-                .add("GET", "/v3/admin/core/state/liveness", Access.OPEN, Dialect.ENVELOPE, call -> Envelope.OK)
+                .add("GET", "/v3/admin/core/state/liveness", Access.OPEN, Dialect.ENVELOPE, call -> ResultBody.OK)
                 .add("GET", "/v3/admin/core/state/readiness", Access.OPEN, Dialect.ENVELOPE, call -> ready(200))
-                .add("GET", "/v3/console/health/liveness", Access.OPEN, Dialect.ENVELOPE, call -> Envelope.OK)
+                .add("GET", "/v3/console/health/liveness", Access.OPEN, Dialect.ENVELOPE, call -> ResultBody.OK)
                 .add("GET", "/v3/console/health/readiness", Access.OPEN, Dialect.ENVELOPE, call -> ready(500))
                 .add("GET", "/v1/ns/health/server", Access.OPEN, Dialect.NAMING_V1, this::hello);
     }
@@ -48,8 +48,8 @@ public final class ProbeRoutes {
     /** Some generations say in the status that the node is not ready, others only in the body. */
     private Answer ready(int otherwise) {
         return readiness.isReady()
-                ? Envelope.OK
-                : Envelope.error(otherwise, Envelope.Code.SERVER_ERROR, NOT_READY, null);
+                ? ResultBody.OK
+                : ResultBody.error(otherwise, ResultBody.Code.SERVER_ERROR, NOT_READY, null);
     }
 
     private Answer hello(HttpCall call) {

@@ -6,8 +6,8 @@ import io.registry.server.diagnostics.ClusterProblems;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.Envelope;
 import io.registry.server.http.HttpCall;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
 import java.util.List;
@@ -35,7 +35,7 @@ public final class ProblemRoutes {
             Problem problem = seen.problem();
             body.beginObject()
                     .field("severity", problem.severity().word())
-                    .field("kind", problem.kind().word())
+                    .field("kind", problem.kind().externalName())
                     .field("subject", problem.subject())
                     .field("text", problem.text())
                     .field("advice", problem.advice())
@@ -45,6 +45,6 @@ public final class ProblemRoutes {
             seen.members().forEach(body::value);
             body.endArray().endObject();
         }
-        return Envelope.success(body.endArray());
+        return ResultBody.success(body.endArray());
     }
 }

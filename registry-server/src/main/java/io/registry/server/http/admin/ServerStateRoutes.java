@@ -4,7 +4,7 @@ import io.registry.proto.json.Utf8Json;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.Envelope;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -24,7 +24,7 @@ public final class ServerStateRoutes {
      *
      * @param access whether clients have to log in
      */
-    public ServerStateRoutes(Self self, boolean access) {
+    public ServerStateRoutes(NodeInfo self, boolean access) {
         Utf8Json body = new Utf8Json(768).beginObject();
         values(self, access).forEach(body::field);
         this.state = body.endObject().toBytes();
@@ -37,7 +37,7 @@ public final class ServerStateRoutes {
         routes.add("GET", "/", Access.OPEN, Dialect.CONSOLE_V1, call -> page)
                 .add("GET", "/v1/console/server/state", Access.OPEN, Dialect.CONSOLE_V1, call -> bare)
                 .add("GET", "/v3/console/server/state", Access.OPEN, Dialect.ENVELOPE, call -> bare)
-                .add("GET", "/v3/admin/core/state", Access.OPEN, Dialect.ENVELOPE, call -> Envelope.success(bare))
+                .add("GET", "/v3/admin/core/state", Access.OPEN, Dialect.ENVELOPE, call -> ResultBody.success(bare))
                 .add(
                         "GET",
                         "/v1/console/server/announcement",
@@ -55,18 +55,18 @@ public final class ServerStateRoutes {
                         "/v3/console/server/announcement",
                         Access.ANY_USER,
                         Dialect.ENVELOPE,
-                        call -> Envelope.success(new Utf8Json(8).value("")))
+                        call -> ResultBody.success(new Utf8Json(8).value("")))
                 .add(
                         "GET",
                         "/v3/console/server/guide",
                         Access.ANY_USER,
                         Dialect.ENVELOPE,
-                        call -> Envelope.success(new Utf8Json(8).value("")));
+                        call -> ResultBody.success(new Utf8Json(8).value("")));
     }
 
-    private static Map<String, @Nullable String> values(Self self, boolean access) {
+    private static Map<String, @Nullable String> values(NodeInfo self, boolean access) {
         Map<String, @Nullable String> values = new LinkedHashMap<>();
-        values.put("version", Self.PROTOCOL_VERSION);
+        values.put("version", NodeInfo.PROTOCOL_VERSION);
         values.put("startup_mode", "standalone");
         values.put("function_mode", null);
         values.put("server_port", Integer.toString(self.port()));

@@ -7,10 +7,10 @@ import io.registry.server.core.persistent.Switches;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.Envelope;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.HttpParams;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
 
@@ -34,7 +34,7 @@ public final class SwitchRoutes {
                             path,
                             Access.inspect(Subject.ALL),
                             Dialect.NAMING_V1,
-                            call -> Answer.json(SwitchTable.show(switches).toBytes()))
+                            call -> Answer.json(SwitchValidator.show(switches).toBytes()))
                     .add("PUT", path, Access.ADMINISTER, Dialect.NAMING_V1, this::setV1);
         }
         for (String path :
@@ -44,7 +44,7 @@ public final class SwitchRoutes {
                             path,
                             Access.inspect(Subject.ALL),
                             Dialect.ENVELOPE,
-                            call -> Envelope.success(SwitchTable.show(switches, path.startsWith("/v3/"))))
+                            call -> ResultBody.success(SwitchValidator.show(switches, path.startsWith("/v3/"))))
                     .add("PUT", path, Access.ADMINISTER, Dialect.ENVELOPE, this::set);
         }
     }
@@ -68,12 +68,12 @@ public final class SwitchRoutes {
         String entry = params.required("entry");
         // Blank is a value here: it clears what can be cleared.
         String value = call.params().has("value") ? params.text("value", "") : params.required("value");
-        set(call, entry, value, params.truth("debug", false));
-        return Envelope.OK;
+        set(call, entry, value, params.bool("debug", false));
+        return ResultBody.OK;
     }
 
     private void set(HttpCall call, String entry, String value, boolean hereOnly) {
-        SwitchTable.Setting setting = SwitchTable.check(entry, value);
+        SwitchValidator.Setting setting = SwitchValidator.check(entry, value);
         if (setting != null) {
             call.await(operator.set(setting.entry(), setting.value(), hereOnly));
         }

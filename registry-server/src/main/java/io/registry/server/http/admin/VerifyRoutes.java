@@ -4,7 +4,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
-import io.registry.distro.model.Stamp;
+import io.registry.distro.model.Version;
 import io.registry.proto.json.Utf8Json;
 import io.registry.server.cluster.ServiceRecords;
 import io.registry.server.cluster.ServiceRepair;
@@ -15,10 +15,10 @@ import io.registry.server.core.service.ServiceManager;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.Envelope;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.HttpErrors;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
 import java.util.List;
@@ -55,7 +55,7 @@ public final class VerifyRoutes {
         write(found, body);
         writeHidden(services.hidden(service), body);
         writeOrphans(call.await(repair.orphans(service)), body);
-        return Envelope.success(body.endObject());
+        return ResultBody.success(body.endObject());
     }
 
     private Answer repair(HttpCall call) {
@@ -87,7 +87,7 @@ public final class VerifyRoutes {
         }
         body.endArray().name("after").beginObject();
         write(repaired.after(), body);
-        return Envelope.success(body.endObject().endObject());
+        return ResultBody.success(body.endObject().endObject());
     }
 
     private static void write(ServiceVerification found, Utf8Json body) {
@@ -120,15 +120,15 @@ public final class VerifyRoutes {
 
     private static void write(ServiceVerification.Difference difference, Utf8Json body) {
         ServiceRecords.Entry newest = difference.newest();
-        Stamp stamp = newest.stamp();
+        Version stamp = newest.stamp();
         body.beginObject()
                 .field("client", newest.client().value())
                 .field("owner", newest.owner().value())
                 .field("ownerIncarnation", newest.ownerIncarnation())
                 .field("instances", newest.instances())
-                .field("told", stamp.told())
-                .field("heard", stamp.heard())
-                .field("lapse", stamp.lapse())
+                .field("told", stamp.contentTime())
+                .field("heard", stamp.renewedTime())
+                .field("lapse", stamp.timeouts())
                 .name("members")
                 .beginArray();
         difference

@@ -9,10 +9,10 @@ import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.http.Answer;
-import io.registry.server.http.Envelope;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.HttpParams;
-import io.registry.server.http.Refused;
+import io.registry.server.http.RejectedRequest;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Subject;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -93,12 +93,12 @@ final class ConfigCalls {
     }
 
     /** Returns what a conditional write is told that came too late: clients know it by its status. */
-    private static Refused outrun(HttpCall call) {
+    private static RejectedRequest outrun(HttpCall call) {
         String text = "caused: " + ConfigOperator.CAS_FAILED + ";";
-        return new Refused(
+        return new RejectedRequest(
                 call.path().startsWith("/v1/")
                         ? Answer.text(500, text)
-                        : Envelope.error(500, Envelope.Code.CONFLICT, ConfigOperator.CAS_FAILED));
+                        : ResultBody.error(500, ResultBody.Code.CONFLICT, ConfigOperator.CAS_FAILED));
     }
 
     /** Removes the entry that a call names. */

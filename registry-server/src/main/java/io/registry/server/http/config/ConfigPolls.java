@@ -12,8 +12,8 @@ import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.http.Answer;
-import io.registry.server.http.HoldingHandler;
 import io.registry.server.http.HttpCall;
+import io.registry.server.http.LongPollHandler;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading</b>: from any thread; changes come on the loop.
  */
-public final class ConfigPolls implements HoldingHandler, Consumer<RegistryEvent> {
+public final class ConfigPolls implements LongPollHandler, Consumer<RegistryEvent> {
 
     private static final String LISTENED = "Listening-Configs";
     private static final char FIELD = '\u0002';

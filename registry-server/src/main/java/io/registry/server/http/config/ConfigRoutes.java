@@ -11,10 +11,10 @@ import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.Envelope;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.PageBody;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -89,11 +89,11 @@ public final class ConfigRoutes {
         for (String path : new String[] {V2, ADMIN}) {
             routes.add("POST", path, WRITE, Dialect.ENVELOPE, call -> {
                         calls.publish(call);
-                        return Envelope.success(new Utf8Json(8).value(true));
+                        return ResultBody.success(new Utf8Json(8).value(true));
                     })
                     .add("DELETE", path, WRITE, Dialect.ENVELOPE, call -> {
                         calls.remove(call);
-                        return Envelope.success(new Utf8Json(8).value(true));
+                        return ResultBody.success(new Utf8Json(8).value(true));
                     });
         }
         routes.add("GET", "/v1/cs/health", Access.OPEN, Dialect.CONSOLE_V1, call -> Answer.text(200, "UP"));
@@ -105,7 +105,7 @@ public final class ConfigRoutes {
                         path,
                         Access.OPEN,
                         Dialect.ENVELOPE,
-                        call -> Envelope.error(501, Envelope.Code.SERVER_ERROR, LEFT_OUT));
+                        call -> ResultBody.error(501, ResultBody.Code.SERVER_ERROR, LEFT_OUT));
             }
         }
     }
@@ -135,18 +135,18 @@ public final class ConfigRoutes {
         ConfigEntry entry = calls.get(call);
         return entry == null
                 ? Answer.bare(404, ABSENT_V2)
-                : Envelope.success(new Utf8Json(entry.text().length() + 32).value(entry.text()));
+                : ResultBody.success(new Utf8Json(entry.text().length() + 32).value(entry.text()));
     }
 
     private Answer detail(HttpCall call, int absentStatus) {
         ConfigEntry entry = calls.get(call);
         return entry == null
-                ? Envelope.error(absentStatus, Envelope.Code.NOT_FOUND, ConfigAnswers.ABSENT)
-                : Envelope.success(entry(ConfigCalls.key(call), entry, true));
+                ? ResultBody.error(absentStatus, ResultBody.Code.NOT_FOUND, ConfigAnswers.ABSENT)
+                : ResultBody.success(entry(ConfigCalls.key(call), entry, true));
     }
 
     private Answer listV3(HttpCall call) {
-        return Envelope.success(list(call, call.params().text("groupName", "")));
+        return ResultBody.success(list(call, call.params().text("groupName", "")));
     }
 
     private Utf8Json list(HttpCall call, String group) {

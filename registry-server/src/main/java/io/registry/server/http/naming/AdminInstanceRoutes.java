@@ -10,10 +10,10 @@ import io.registry.server.core.service.ServiceView;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.Envelope;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.PageBody;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
 import java.util.List;
@@ -67,28 +67,28 @@ public final class AdminInstanceRoutes {
     private Answer changeMetadata(HttpCall call) {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
-        return Envelope.success(batch.change(call, service, params.required("metadata")));
+        return ResultBody.success(batch.change(call, service, params.required("metadata")));
     }
 
     private Answer detail(HttpCall call) {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
         Instance instance = instances.detail(service, params.instance());
-        return Envelope.success(new Utf8Json(8).rawValue(InstanceJson.encode(instance, service)));
+        return ResultBody.success(new Utf8Json(8).rawValue(InstanceJson.encode(instance, service)));
     }
 
     private Answer list(HttpCall call) {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
         Utf8Json body = new Utf8Json(1024).beginArray();
-        boolean healthyOnly = params.truth("healthyOnly", false);
+        boolean healthyOnly = params.bool("healthyOnly", false);
         for (Instance host : hosts(service, params.text("clusterName"))) {
             if (!healthyOnly || host.healthy()) {
                 PageBody.checkRoom(body, PageBody.BYTES_MAX, SHORTER);
                 body.rawValue(InstanceJson.encode(host, service));
             }
         }
-        return Envelope.success(body.endArray());
+        return ResultBody.success(body.endArray());
     }
 
     private Answer page(HttpCall call) {
@@ -99,7 +99,7 @@ public final class AdminInstanceRoutes {
         int size = Math.min(PAGE_SIZE_MAX, PageBody.positive(params, "pageSize", 100));
         Utf8Json body = PageBody.begin(hosts.size(), page, size);
         CatalogBodies.page(hosts, page, size).forEach(host -> body.rawValue(InstanceJson.encode(host, service)));
-        return Envelope.success(PageBody.end(body));
+        return ResultBody.success(PageBody.end(body));
     }
 
     /** Returns the instances of a cluster, or of all; what is not there is refused in the words of a failure. */

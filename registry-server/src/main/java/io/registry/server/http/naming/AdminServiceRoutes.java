@@ -10,10 +10,10 @@ import io.registry.server.core.service.ServiceView;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.Envelope;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.PageBody;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
 import java.util.function.Predicate;
@@ -64,7 +64,7 @@ public final class AdminServiceRoutes {
                             path + "/selector/types",
                             Access.ANY_USER,
                             Dialect.ENVELOPE,
-                            call -> Envelope.success(new Utf8Json(32).value(Selector.TYPES)));
+                            call -> ResultBody.success(new Utf8Json(32).value(Selector.TYPES)));
         }
         routes.add("PUT", "/v3/admin/ns/cluster", Access.check(Subject.SERVICE), Dialect.ENVELOPE, forms::updateCluster)
                 .add(
@@ -84,7 +84,7 @@ public final class AdminServiceRoutes {
                         "/v3/admin/ns/health/checkers",
                         Access.ANY_USER,
                         Dialect.ENVELOPE,
-                        call -> Envelope.success(Checkers.all()));
+                        call -> ResultBody.success(Checkers.all()));
     }
 
     private Answer list(HttpCall call) {
@@ -93,8 +93,8 @@ public final class AdminServiceRoutes {
         int size = Math.min(PAGE_SIZE_MAX, PageBody.positive(params, "pageSize", 100));
         Predicate<String> name = Patterns.containing(params.text("serviceNameParam"));
         Predicate<String> group = Patterns.containing(params.text("groupNameParam"));
-        boolean nonEmpty = params.truth("ignoreEmptyService", false);
-        boolean withInstances = params.truth("withInstances", false);
+        boolean nonEmpty = params.bool("ignoreEmptyService", false);
+        boolean withInstances = params.bool("withInstances", false);
         ServiceCatalog.Page<ServiceView> found = catalog.views(
                 params.namespace(),
                 view -> name.test(view.key().name())
@@ -110,7 +110,7 @@ public final class AdminServiceRoutes {
                 CatalogBodies.summary(view, body);
             }
         }
-        return Envelope.success(PageBody.end(body));
+        return ResultBody.success(PageBody.end(body));
     }
 
     private static void withInstances(ServiceView view, Utf8Json body) {
@@ -145,8 +145,7 @@ public final class AdminServiceRoutes {
         ServiceKey service = params.service();
         int page = PageBody.positive(params, "pageNo", 1);
         int size = Math.min(PAGE_SIZE_MAX, PageBody.positive(params, "pageSize", 100));
-        SubscriberList.Page found =
-                call.await(subscribers.page(service, params.truth("aggregation", true), page, size));
+        SubscriberList.Page found = call.await(subscribers.page(service, params.bool("aggregation", true), page, size));
         Utf8Json body = PageBody.begin(found.total(), page, size);
         for (SubscriberList.Row row : found.rows()) {
             body.beginObject()
@@ -160,6 +159,6 @@ public final class AdminServiceRoutes {
                     .field("address", row.address())
                     .endObject();
         }
-        return Envelope.success(PageBody.end(body), found.unreachable());
+        return ResultBody.success(PageBody.end(body), found.unreachable());
     }
 }

@@ -11,10 +11,10 @@ import io.registry.server.http.Subject;
 /** {@code /v1/ns/instance/beat}. */
 public final class BeatRoutes {
 
-    private final Beating beating;
+    private final HeartbeatApi beating;
 
     /** Makes the handler. */
-    public BeatRoutes(Beating beating) {
+    public BeatRoutes(HeartbeatApi beating) {
         this.beating = beating;
     }
 

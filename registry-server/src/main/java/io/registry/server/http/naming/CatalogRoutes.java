@@ -50,7 +50,7 @@ public final class CatalogRoutes {
         V1Params params = new V1Params(call);
         Predicate<String> name = Patterns.containing(params.text("serviceNameParam"));
         Predicate<String> group = Patterns.containing(params.text("groupNameParam"));
-        boolean nonEmpty = params.truth("hasIpCount", false);
+        boolean nonEmpty = params.bool("hasIpCount", false);
         ServiceCatalog.Page<ServiceView> page = catalog.views(
                 params.namespace(),
                 view -> name.test(view.key().name())
@@ -59,7 +59,7 @@ public final class CatalogRoutes {
                 params.integer("pageNo", 1),
                 V1Params.pageSize(params.integer("pageSize", 20)));
         Utf8Json body = new Utf8Json(1024);
-        if (params.truth("withInstances", false)) {
+        if (params.bool("withInstances", false)) {
             body.beginArray();
             page.items().forEach(view -> withInstances(view, body));
             return Answer.json(body.endArray().toBytes());

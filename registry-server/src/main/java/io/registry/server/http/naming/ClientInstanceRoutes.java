@@ -1,15 +1,15 @@
 package io.registry.server.http.naming;
 
 import io.registry.api.model.ServiceKey;
-import io.registry.server.core.command.BeatAnswer;
+import io.registry.server.core.command.HeartbeatResult;
 import io.registry.server.core.command.InstanceOperator;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.Envelope;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
 
@@ -40,23 +40,23 @@ public final class ClientInstanceRoutes {
 
     private Answer register(HttpCall call) {
         FormParams params = new FormParams(call);
-        if (!params.truth("heartBeat", false)) {
+        if (!params.bool("heartBeat", false)) {
             return forms.register(call);
         }
         ServiceKey service = params.service();
-        BeatAnswer answer = call.await(
+        HeartbeatResult answer = call.await(
                 beats.beat(call.origin(), service, params.required("ip"), params.requiredInteger("port"), null));
-        return answer.code() == BeatAnswer.HEARD
-                ? Envelope.OK
-                : Envelope.error(200, Envelope.Code.INSTANCE_NOT_FOUND, null);
+        return answer.code() == HeartbeatResult.OK
+                ? ResultBody.OK
+                : ResultBody.error(200, ResultBody.Code.INSTANCE_NOT_FOUND, null);
     }
 
     private Answer list(HttpCall call) {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
         byte[] hosts = services.viewOrAbsent(service)
-                .payload(params.text("clusterName", ""), params.truth("healthyOnly", false))
+                .payload(params.text("clusterName", ""), params.bool("healthyOnly", false))
                 .hosts();
-        return Envelope.success(Answer.json(BEGIN, hosts, END));
+        return ResultBody.success(Answer.json(BEGIN, hosts, END));
     }
 }

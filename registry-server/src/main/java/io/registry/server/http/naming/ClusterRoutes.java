@@ -40,7 +40,7 @@ public final class ClusterRoutes {
         ServiceKey service = params.service();
         String cluster = params.required("clusterName");
         int checkPort = params.requiredInteger("checkPort");
-        boolean useInstancePort = params.requiredTruth("useInstancePort4Check");
+        boolean useInstancePort = params.requiredBool("useInstancePort4Check");
         HealthCheck check = Checkers.parse(params.required("healthChecker"));
         call.await(services.updateCluster(
                 service,
@@ -52,8 +52,8 @@ public final class ClusterRoutes {
     private Answer setHealth(HttpCall call) {
         V1Params params = new V1Params(call);
         ServiceKey service = params.service();
-        Boolean valid = params.truth("valid");
-        boolean healthy = valid == null ? params.requiredTruth("healthy") : params.truth("healthy", valid);
+        Boolean valid = params.bool("valid");
+        boolean healthy = valid == null ? params.requiredBool("healthy") : params.bool("healthy", valid);
         call.await(services.setHealth(
                 call.origin(),
                 service,

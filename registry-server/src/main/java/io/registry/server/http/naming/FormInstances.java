@@ -10,10 +10,10 @@ import io.registry.server.core.command.InstanceRef;
 import io.registry.server.core.persistent.InstancePatch;
 import io.registry.server.core.persistent.Switches;
 import io.registry.server.http.Answer;
-import io.registry.server.http.Envelope;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.MetadataText;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Values;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,7 @@ public final class FormInstances {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
         call.await(instances.register(call.origin(), service, read(params)));
-        return Envelope.OK;
+        return ResultBody.OK;
     }
 
     /** Deregisters an instance. */
@@ -43,7 +43,7 @@ public final class FormInstances {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
         call.await(instances.deregister(call.origin(), service, params.instance()));
-        return Envelope.OK;
+        return ResultBody.OK;
     }
 
     /** Sets everything that operators may set about an instance. */
@@ -60,7 +60,7 @@ public final class FormInstances {
                     ? new RegistryException(ErrorCode.INSTANCE, e.getMessage())
                     : e;
         }
-        return Envelope.OK;
+        return ResultBody.OK;
     }
 
     /** Sets what the form names, and leaves the rest as it is. */
@@ -68,9 +68,9 @@ public final class FormInstances {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
         InstanceRef instance = params.instance();
-        InstancePatch patch = patch(params.text("weight"), params.truth("enabled"), params.text("metadata"));
+        InstancePatch patch = patch(params.text("weight"), params.bool("enabled"), params.text("metadata"));
         call.await(instances.patch(service, instance, patch));
-        return Envelope.OK;
+        return ResultBody.OK;
     }
 
     /**
@@ -89,7 +89,7 @@ public final class FormInstances {
     private Instance read(FormParams params) {
         String ip = params.required("ip");
         int port = params.requiredInteger("port");
-        double weight = params.real("weight", 1);
+        double weight = params.decimal("weight", 1);
         Map<String, String> metadata = MetadataText.parse(params.text("metadata"));
         String cluster = params.text("clusterName", Instance.DEFAULT_CLUSTER);
         Names.checkInstance(weight, cluster, metadata);
@@ -98,9 +98,9 @@ public final class FormInstances {
                 ip,
                 port,
                 weight,
-                params.truth("healthy", true),
-                params.truth("enabled", true),
-                params.truth("ephemeral", switches.defaultInstanceEphemeral()),
+                params.bool("healthy", true),
+                params.bool("enabled", true),
+                params.bool("ephemeral", switches.defaultInstanceEphemeral()),
                 cluster,
                 metadata);
     }

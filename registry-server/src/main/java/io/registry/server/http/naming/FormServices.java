@@ -9,10 +9,10 @@ import io.registry.server.core.persistent.HealthCheck;
 import io.registry.server.core.persistent.ServiceMetadata;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.http.Answer;
-import io.registry.server.http.Envelope;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.MetadataText;
+import io.registry.server.http.ResultBody;
 
 /** The calls about services, clusters and health that v2 and v3 have in common. */
 public final class FormServices {
@@ -29,7 +29,7 @@ public final class FormServices {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
         call.await(services.create(service, metadata(params)));
-        return Envelope.OK;
+        return ResultBody.OK;
     }
 
     /** Replaces what is said about a service. */
@@ -37,12 +37,12 @@ public final class FormServices {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
         call.await(services.update(service, metadata(params)));
-        return Envelope.OK;
+        return ResultBody.OK;
     }
 
     private static ServiceMetadata metadata(FormParams params) {
         return new ServiceMetadata(
-                params.truth("ephemeral", false),
+                params.bool("ephemeral", false),
                 Thresholds.parse(params.text("protectThreshold")),
                 MetadataText.parse(params.text("metadata")),
                 Selectors.parse(params.text("selector")));
@@ -51,7 +51,7 @@ public final class FormServices {
     /** Deletes a service without instances. */
     public Answer delete(HttpCall call) {
         call.await(services.delete(new FormParams(call).argumentService()));
-        return Envelope.OK;
+        return ResultBody.OK;
     }
 
     /**
@@ -78,7 +78,7 @@ public final class FormServices {
         }
         body.endObject();
         CatalogBodies.settings(view, body, "metadata", "protectThreshold", "selector");
-        return Envelope.success(body.field("ephemeral", view.ephemeral()).endObject());
+        return ResultBody.success(body.field("ephemeral", view.ephemeral()).endObject());
     }
 
     /** Sets how the health of a cluster's instances is judged. */
@@ -87,13 +87,13 @@ public final class FormServices {
         ServiceKey service = params.service();
         String cluster = params.required("clusterName");
         int checkPort = params.requiredInteger("checkPort");
-        boolean useInstancePort = params.requiredTruth("useInstancePort4Check");
+        boolean useInstancePort = params.requiredBool("useInstancePort4Check");
         HealthCheck check = Checkers.parse(params.required("healthChecker"));
         call.await(services.updateCluster(
                 service,
                 cluster,
                 new ClusterConfig(checkPort, useInstancePort, check, MetadataText.parse(params.text("metadata")))));
-        return Envelope.OK;
+        return ResultBody.OK;
     }
 
     /** Sets the health of an instance by hand. */
@@ -102,9 +102,9 @@ public final class FormServices {
         ServiceKey service = params.service();
         String ip = params.required("ip");
         int port = params.requiredInteger("port");
-        boolean healthy = params.requiredTruth("healthy");
+        boolean healthy = params.requiredBool("healthy");
         String cluster = params.text("clusterName", Instance.DEFAULT_CLUSTER);
         call.await(services.setHealth(call.origin(), service, ip, port, cluster, healthy));
-        return Envelope.OK;
+        return ResultBody.OK;
     }
 }

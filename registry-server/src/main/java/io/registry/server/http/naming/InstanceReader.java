@@ -22,8 +22,8 @@ final class InstanceReader {
         String ip = params.required("ip");
         int port = params.requiredInteger("port");
         double weight = params.real("weight", 1);
-        boolean healthy = params.truth("healthy", true);
-        Boolean enabled = params.truth("enabled");
+        boolean healthy = params.bool("healthy", true);
+        Boolean enabled = params.bool("enabled");
         Map<String, String> metadata = MetadataText.parse(params.text("metadata"));
         String cluster = params.cluster();
         Names.checkInstance(weight, cluster, metadata);
@@ -33,8 +33,8 @@ final class InstanceReader {
                 port,
                 weight,
                 healthy,
-                enabled == null ? params.truth("enable", true) : enabled,
-                params.truth("ephemeral", switches.defaultInstanceEphemeral()),
+                enabled == null ? params.bool("enable", true) : enabled,
+                params.bool("ephemeral", switches.defaultInstanceEphemeral()),
                 cluster,
                 metadata);
     }

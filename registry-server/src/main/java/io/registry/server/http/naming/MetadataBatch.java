@@ -11,7 +11,7 @@ import io.registry.server.http.Answer;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.JsonText;
 import io.registry.server.http.MetadataText;
-import io.registry.server.http.Refused;
+import io.registry.server.http.RejectedRequest;
 import io.registry.server.http.Values;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,7 +88,7 @@ public final class MetadataBatch {
 
     private static void refuse(@Nullable String text) {
         if (text != null) {
-            throw new Refused(Answer.malformed(text));
+            throw new RejectedRequest(Answer.malformed(text));
         }
     }
 }

@@ -14,11 +14,11 @@ import io.registry.server.core.persistent.OverrideTarget;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.Envelope;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.MetadataText;
 import io.registry.server.http.PageBody;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
 import java.util.List;
@@ -57,17 +57,16 @@ public final class OverrideRoutes {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
         OverrideTarget target = target(params);
-        InstancePatch set =
-                FormInstances.patch(params.text("weight"), params.truth("enabled"), params.text("metadata"));
+        InstancePatch set = FormInstances.patch(params.text("weight"), params.bool("enabled"), params.text("metadata"));
         call.await(overrides.set(service, target, set, end(params)));
-        return Envelope.OK;
+        return ResultBody.OK;
     }
 
     private Answer remove(HttpCall call) {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
         boolean removed = call.await(overrides.remove(service, target(params)));
-        return Envelope.success(new Utf8Json(8).value(removed));
+        return ResultBody.success(new Utf8Json(8).value(removed));
     }
 
     private Answer list(HttpCall call) {
@@ -78,7 +77,7 @@ public final class OverrideRoutes {
                 params.text("serviceName") == null ? overrides.of(params.namespace()) : overrides.of(params.service());
         Utf8Json body = PageBody.begin(found.size(), page, size);
         CatalogBodies.page(found, page, size).forEach(entry -> write(entry, body));
-        return Envelope.success(PageBody.end(body));
+        return ResultBody.success(PageBody.end(body));
     }
 
     private static void write(OverrideOperator.Entry entry, Utf8Json body) {

@@ -22,12 +22,13 @@ public final class V1InstanceRoutes {
 
     private final InstanceOperator instances;
     private final ServiceManager services;
-    private final Listing listing;
+    private final InstanceListApi listing;
     private final MetadataBatch batch;
     private final InstanceReader reader;
 
     /** Makes the handlers. */
-    public V1InstanceRoutes(InstanceOperator instances, ServiceManager services, Listing listing, Switches switches) {
+    public V1InstanceRoutes(
+            InstanceOperator instances, ServiceManager services, InstanceListApi listing, Switches switches) {
         this.instances = instances;
         this.services = services;
         this.listing = listing;
@@ -93,7 +94,7 @@ public final class V1InstanceRoutes {
         ServiceKey service = params.service();
         InstanceRef instance = params.instance();
         InstancePatch patch =
-                FormInstances.patch(params.text("weight"), params.truth("enabled"), params.text("metadata"));
+                FormInstances.patch(params.text("weight"), params.bool("enabled"), params.text("metadata"));
         call.await(instances.patch(service, instance, patch));
         return Answer.OK;
     }
@@ -113,7 +114,7 @@ public final class V1InstanceRoutes {
                 call,
                 params.service(),
                 params.text("clusters", ""),
-                params.truth("healthyOnly", false),
+                params.bool("healthyOnly", false),
                 params.integer("udpPort", 0),
                 params.text("app", ""));
     }

@@ -74,20 +74,20 @@ final class V1Params {
         return value == null ? otherwise : Values.real(name, value);
     }
 
-    boolean truth(String name, boolean otherwise) {
+    boolean bool(String name, boolean otherwise) {
         String value = params.text(name);
-        return value == null ? otherwise : Values.truth(name, value);
+        return value == null ? otherwise : Values.bool(name, value);
     }
 
     /** Returns a yes or no; null where it is absent or blank. */
     @Nullable
-    Boolean truth(String name) {
+    Boolean bool(String name) {
         String value = params.text(name);
-        return value == null ? null : Values.truth(name, value);
+        return value == null ? null : Values.bool(name, value);
     }
 
-    boolean requiredTruth(String name) {
-        return Values.truth(name, required(name));
+    boolean requiredBool(String name) {
+        return Values.bool(name, required(name));
     }
 
     /** Returns the service that the call names. */
@@ -106,7 +106,7 @@ final class V1Params {
 
     /** Returns the instance that the call names. */
     InstanceRef instance() {
-        return new InstanceRef(required("ip"), requiredInteger("port"), namedCluster(), truth("ephemeral"));
+        return new InstanceRef(required("ip"), requiredInteger("port"), namedCluster(), bool("ephemeral"));
     }
 
     String cluster() {

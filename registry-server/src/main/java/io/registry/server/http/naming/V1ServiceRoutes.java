@@ -159,7 +159,7 @@ public final class V1ServiceRoutes {
         V1Params params = new V1Params(call);
         SubscriberList.Page page = call.await(subscribers.page(
                 params.boundService(),
-                params.truth("aggregation", true),
+                params.bool("aggregation", true),
                 params.integer("pageNo", 1),
                 params.integer("pageSize", SubscriberList.SIZE_MAX)));
         Utf8Json body = new Utf8Json(1024).beginObject().name("subscribers").beginArray();

@@ -10,9 +10,9 @@ import io.registry.server.core.service.ServiceManager;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.Envelope;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import io.registry.server.http.ServiceNames;
 import io.registry.server.http.Subject;
@@ -25,8 +25,8 @@ public final class V2InstanceRoutes {
 
     private final InstanceOperator instances;
     private final ServiceManager services;
-    private final Listing listing;
-    private final Beating beating;
+    private final InstanceListApi listing;
+    private final HeartbeatApi beating;
     private final FormInstances forms;
     private final MetadataBatch batch;
 
@@ -34,8 +34,8 @@ public final class V2InstanceRoutes {
     public V2InstanceRoutes(
             InstanceOperator instances,
             ServiceManager services,
-            Listing listing,
-            Beating beating,
+            InstanceListApi listing,
+            HeartbeatApi beating,
             FormInstances forms) {
         this.instances = instances;
         this.services = services;
@@ -81,7 +81,7 @@ public final class V2InstanceRoutes {
         InstanceRef instance =
                 new InstanceRef(params.argument("ip"), params.integerArgument("port"), params.text("cluster"), null);
         String weight = params.argument("weight", "Double");
-        boolean enabled = Values.truth("enabled", params.argument("enabled", "Boolean"));
+        boolean enabled = Values.bool("enabled", params.argument("enabled", "Boolean"));
         String metadata = params.argument("metadata");
         ServiceKey service = ServiceNames.grouped(params.namespace(), serviceName);
         InstancePatch patch = FormInstances.patch(weight, enabled, metadata);
@@ -95,18 +95,18 @@ public final class V2InstanceRoutes {
         Instance instance = instances.detail(service, params.argumentInstance());
         Utf8Json body = new Utf8Json(256);
         InstanceBodies.detail("serviceName", service, instance, body);
-        return Envelope.success(body.field("enabled", instance.enabled())
+        return ResultBody.success(body.field("enabled", instance.enabled())
                 .field("ephemeral", instance.ephemeral())
                 .endObject());
     }
 
     private Answer list(HttpCall call) {
         FormParams params = new FormParams(call);
-        return Envelope.success(listing.answer(
+        return ResultBody.success(listing.answer(
                 call,
                 params.argumentService(),
                 params.text("clusterName", ""),
-                params.truth("healthyOnly", false),
+                params.bool("healthyOnly", false),
                 params.integer("port", 0),
                 params.text("app", "")));
     }
@@ -125,7 +125,7 @@ public final class V2InstanceRoutes {
 
     private Answer changeMetadata(HttpCall call) {
         FormParams params = new FormParams(call);
-        return Envelope.success(batch.change(call, params.service(), params.required("metadata")));
+        return ResultBody.success(batch.change(call, params.service(), params.required("metadata")));
     }
 
     private Answer statuses(HttpCall call) {

@@ -12,9 +12,9 @@ import io.registry.server.core.service.ServiceView;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.Envelope;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import io.registry.server.http.ServiceNames;
 import io.registry.server.http.Subject;
@@ -72,7 +72,7 @@ public final class V2ServiceRoutes {
                 params.text("groupName", ServiceKey.DEFAULT_GROUP),
                 params.integer("pageNo", 1),
                 Math.min(params.integer("pageSize", 20), PAGE_SIZE_MAX));
-        return Envelope.success(new Utf8Json(256)
+        return ResultBody.success(new Utf8Json(256)
                 .beginObject()
                 .field("count", names.total())
                 .name("services")
@@ -84,8 +84,8 @@ public final class V2ServiceRoutes {
         FormParams params = new FormParams(call);
         ServiceKey service = ServiceNames.grouped(params.namespace(), params.argument("serviceName"));
         String cluster = params.text("clusterName");
-        Boolean healthy = params.truth("healthyOnly");
-        Boolean enabled = params.truth("enabledOnly");
+        Boolean healthy = params.bool("healthyOnly");
+        Boolean enabled = params.bool("enabledOnly");
         List<Instance> found = new ArrayList<>();
         for (Instance instance : found(service).instances()) {
             if ((cluster == null || cluster.equals(instance.cluster()))
@@ -102,7 +102,7 @@ public final class V2ServiceRoutes {
             page.forEach(instance -> body.rawValue(InstanceJson.encode(instance, service)));
             body.endArray();
         }
-        return Envelope.success(body.field("count", found.size()).endObject());
+        return ResultBody.success(body.field("count", found.size()).endObject());
     }
 
     private ServiceView found(ServiceKey service) {

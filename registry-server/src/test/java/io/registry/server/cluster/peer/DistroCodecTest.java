@@ -13,11 +13,11 @@ import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
-import io.registry.distro.model.Stamp;
+import io.registry.distro.model.Version;
 import io.registry.server.codec.SchemaText;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.InstanceBytes;
-import io.registry.server.core.client.SharedParts;
+import io.registry.server.core.client.InstanceInterner;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -45,7 +45,7 @@ class DistroCodecTest {
     private static final Descriptors.Descriptor MESSAGE =
             SchemaText.read("distro.proto").findMessageTypeByName("Message");
 
-    private final DistroCodec codec = new DistroCodec(SENDER, INCARNATION, new SharedParts());
+    private final DistroCodec codec = new DistroCodec(SENDER, INCARNATION, new InstanceInterner());
 
     static IntStream kinds() {
         return IntStream.range(0, RandomMessages.KINDS);
@@ -211,7 +211,7 @@ class DistroCodecTest {
     }
 
     private static DistroMessage<ServiceKey, ClientData> sync(ClientData data) {
-        Stamp stamp = new Stamp(1, 1, 0, SENDER, INCARNATION);
+        Version stamp = new Version(1, 1, 0, SENDER, INCARNATION);
         return new DistroMessage.Sync<>(
                 SENDER,
                 INCARNATION,

@@ -15,7 +15,7 @@ import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.model.NodeState;
-import io.registry.distro.model.Stamp;
+import io.registry.distro.model.Version;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.client.Publication;
@@ -231,7 +231,7 @@ abstract class DistroTransportContract {
                         ClientKind.CONNECTION,
                         from.id(),
                         from.incarnation(),
-                        new Stamp(number, number, 0, from.id(), from.incarnation()),
+                        new Version(number, number, 0, from.id(), from.incarnation()),
                         ClientData.EMPTY.with(service, content),
                         Cause.PUBLISHED))));
     }

@@ -123,7 +123,7 @@ class HandshakeTest {
     @Test
     void whatWasChangedBetweenThemIsNoticed() throws RefusedException {
         byte[] hello = MessageWriter.write(
-                StreamForms.HELLO, new StreamForms.Hello(1, 1, "registry", "one", 99, new byte[16]));
+                StreamCodecs.HELLO, new StreamCodecs.Hello(1, 1, "registry", "one", 99, new byte[16]));
         Handshake honest = new Handshake(config("one", 3, SECRET, Versions.CURRENT));
         honest.hello();
         byte[] challenge = called.challenge(hello);
@@ -208,7 +208,7 @@ class HandshakeTest {
 
     private static byte[] frame(Session session, String text) {
         return session.frame(
-                Session.CALL, StreamForms.CALL, new StreamForms.Call(1, text.getBytes(StandardCharsets.UTF_8)));
+                Session.CALL, StreamCodecs.CALL, new StreamCodecs.Call(1, text.getBytes(StandardCharsets.UTF_8)));
     }
 
     private static PeerConfig config(String id, long incarnation, PeerSecret secret, Versions versions) {

@@ -13,7 +13,7 @@ import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
-import io.registry.distro.model.Stamp;
+import io.registry.distro.model.Version;
 import io.registry.server.cluster.peer.PeerConfig.Versions;
 import io.registry.server.cluster.peer.PeerFixture.TestNode;
 import io.registry.server.core.client.ClientData;
@@ -197,7 +197,7 @@ abstract class PeerChannelContract {
         ServiceKey service = new ServiceKey("public", "DEFAULT_GROUP", "orders");
         ClientData data = ClientData.EMPTY.with(
                 service, InstanceBytes.encoded(Instance.of("10.0.0.1", 80), instance.getBytes(StandardCharsets.UTF_8)));
-        Stamp stamp = new Stamp(1, 1, 0, from.id(), from.incarnation());
+        Version stamp = new Version(1, 1, 0, from.id(), from.incarnation());
         DistroRecord<ClientData> record = new DistroRecord<>(
                 new ClientId("client"),
                 ClientKind.CONNECTION,

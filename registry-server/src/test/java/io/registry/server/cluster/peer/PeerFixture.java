@@ -6,7 +6,7 @@ import io.registry.distro.model.NodeId;
 import io.registry.server.cluster.ClusterMember;
 import io.registry.server.cluster.Membership;
 import io.registry.server.cluster.PeerCalls;
-import io.registry.server.cluster.peer.http.HttpLines;
+import io.registry.server.cluster.peer.http.HttpLinks;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.net.MemberTls;
@@ -175,9 +175,9 @@ final class PeerFixture implements AutoCloseable {
             this.membership = new TestMembership(config.self());
             this.membership.add(member());
             this.container = over == Over.HTTP ? new PeerContainer(port()) : null;
-            Lines lines = container == null
-                    ? new GrpcLines(config, tls)
-                    : new HttpLines(config, container.servlet(), "/nacos");
+            LinkTransport lines = container == null
+                    ? new GrpcLinks(config, tls)
+                    : new HttpLinks(config, container.servlet(), "/nacos");
             this.channel = new PeerChannel(
                     config,
                     lines,

@@ -13,7 +13,7 @@ import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.model.NodeState;
-import io.registry.distro.model.Stamp;
+import io.registry.distro.model.Version;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.client.Publication;
@@ -100,8 +100,8 @@ public final class RandomMessages {
                 some(3, () -> new DistroMessage.Orphaned(client(), random.nextInt(60_000))));
     }
 
-    private DistroMessage.Want want() {
-        return new DistroMessage.Want(client(), random.nextBoolean() ? stamp() : null);
+    private DistroMessage.RecordRequest want() {
+        return new DistroMessage.RecordRequest(client(), random.nextBoolean() ? stamp() : null);
     }
 
     private RecordUpdate<ServiceKey, ClientData> update() {
@@ -114,7 +114,7 @@ public final class RandomMessages {
             }
             case 2 -> {
                 int count = 1 + random.nextInt(3);
-                return new RecordUpdate.Piece<>(
+                return new RecordUpdate.Chunk<>(
                         client(),
                         kind(),
                         node(),
@@ -129,7 +129,7 @@ public final class RandomMessages {
                         random.nextLong());
             }
             default -> {
-                return new RecordUpdate.Mention<>(
+                return new RecordUpdate.Reference<>(
                         client(), node(), time(), stamp(), random.nextLong(), random.nextBoolean());
             }
         }
@@ -151,8 +151,8 @@ public final class RandomMessages {
         return random.nextBoolean() ? sender : new NodeId("node-" + random.nextInt(4));
     }
 
-    private Stamp stamp() {
-        return new Stamp(time(), time(), random.nextInt(4), node(), time());
+    private Version stamp() {
+        return new Version(time(), time(), random.nextInt(4), node(), time());
     }
 
     private ServiceKey service() {

@@ -8,15 +8,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
-import io.registry.distro.Kept;
+import io.registry.distro.SavedRecord;
 import io.registry.distro.model.Cause;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
-import io.registry.distro.model.Stamp;
+import io.registry.distro.model.Version;
 import io.registry.server.core.CoreFixture;
-import io.registry.server.core.command.BeatAnswer;
+import io.registry.server.core.command.HeartbeatResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +91,7 @@ class BeatTest {
         register(instance("10.0.0.1", 80));
         for (int i = 0; i < 60; i++) {
             core.time.advance(Duration.ofSeconds(5));
-            assertThat(beat(null).code()).isEqualTo(BeatAnswer.HEARD);
+            assertThat(beat(null).code()).isEqualTo(HeartbeatResult.OK);
         }
 
         assertThat(healthy()).isTrue();
@@ -132,13 +132,13 @@ class BeatTest {
 
     @Test
     void aLightBeatOfAnUnknownInstanceAsksItToRegister() {
-        assertThat(beat(null)).isEqualTo(new BeatAnswer(BeatAnswer.REGISTER, 5_000, true));
+        assertThat(beat(null)).isEqualTo(new HeartbeatResult(HeartbeatResult.NOT_FOUND, 5_000, true));
         assertThat(core.services.serviceCount()).isZero();
     }
 
     @Test
     void aFullBeatOfAnUnknownInstanceRegistersIt() {
-        assertThat(beat(instance("10.0.0.1", 80)).code()).isEqualTo(BeatAnswer.HEARD);
+        assertThat(beat(instance("10.0.0.1", 80)).code()).isEqualTo(HeartbeatResult.OK);
         assertThat(core.shown(orders)).containsExactly("10.0.0.1:80");
     }
 
@@ -147,10 +147,10 @@ class BeatTest {
         register(instance("10.0.0.1", 80));
         core.operators.instances().deregister(CoreFixture.CALLER, orders, CoreFixture.at("10.0.0.1", 80));
 
-        assertThat(beat(instance("10.0.0.1", 80)).code()).isEqualTo(BeatAnswer.HEARD);
+        assertThat(beat(instance("10.0.0.1", 80)).code()).isEqualTo(HeartbeatResult.OK);
         assertThat(core.shown(orders)).isEmpty();
         core.time.advance(Duration.ofSeconds(6));
-        assertThat(beat(instance("10.0.0.1", 80)).code()).isEqualTo(BeatAnswer.REGISTER);
+        assertThat(beat(instance("10.0.0.1", 80)).code()).isEqualTo(HeartbeatResult.NOT_FOUND);
         assertThat(core.shown(orders)).isEmpty();
     }
 
@@ -167,12 +167,12 @@ class BeatTest {
     @Test
     void anAddressThatCouldNotBeRegisteredAnyMoreIsShownAndHeardAndCanBeRemoved() {
         Instance odd = instance("127.0.0.1:80#true|", 80);
-        ClientId client = BeatIds.of(orders, odd.ip(), odd.port());
+        ClientId client = HeartbeatIds.of(orders, odd.ip(), odd.port());
         NodeId node = new NodeId("n1");
         ClientData data = ClientData.EMPTY.with(orders, InstanceBytes.of(odd, orders));
-        core.start(List.of(new Kept<>(
+        core.start(List.of(new SavedRecord<>(
                 new DistroRecord<>(
-                        client, ClientKind.BEAT, node, 0, new Stamp(1, 1, 0, node, 0), data, Cause.PUBLISHED),
+                        client, ClientKind.BEAT, node, 0, new Version(1, 1, 0, node, 0), data, Cause.PUBLISHED),
                 Duration.ofSeconds(60))));
 
         for (int i = 0; i < 60; i++) {
@@ -195,7 +195,7 @@ class BeatTest {
                 .join();
     }
 
-    private BeatAnswer beat(@Nullable Instance full) {
+    private HeartbeatResult beat(@Nullable Instance full) {
         return core.operators
                 .instances()
                 .beat(CoreFixture.CALLER, orders, "10.0.0.1", 80, full)

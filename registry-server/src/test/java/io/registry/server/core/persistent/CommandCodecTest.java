@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
-import io.registry.server.codec.Form;
+import io.registry.server.codec.Codec;
+import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.MessageWriter;
 import io.registry.server.codec.SchemaText;
-import io.registry.server.codec.UnknownFormException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -25,8 +25,8 @@ class CommandCodecTest {
     private static final Descriptors.Descriptor ENTRY =
             SchemaText.read("persistent.proto").findMessageTypeByName("Entry");
 
-    private static final Form<Double> WEIGHT_ALONE =
-            new Form<>("InstanceOverride", (out, weight) -> out.optionalReal(1, weight), in -> 0.0);
+    private static final Codec<Double> WEIGHT_ALONE =
+            new Codec<>("InstanceOverride", (out, weight) -> out.optionalFloat64(1, weight), in -> 0.0);
 
     static List<Class<? extends PersistentCommand>> kinds() {
         return RandomCommands.kinds();
@@ -65,14 +65,14 @@ class CommandCodecTest {
     @Test
     void anOverrideOfTheFirstFormIsOneOfThatIncarnation() {
         MessageWriter out = new MessageWriter();
-        out.number(1, 1);
+        out.int64(1, 1);
         out.message(
                 8,
-                new Form<String>(
+                new Codec<String>(
                         "PutOverride",
                         (put, name) -> {
-                            put.message(1, ValueForms.SERVICE_KEY, new ServiceKey("public", "DEFAULT_GROUP", name));
-                            put.message(2, ValueForms.INSTANCE_KEY, new InstanceKey("10.0.0.1", 80, "DEFAULT"));
+                            put.message(1, ValueCodecs.SERVICE_KEY, new ServiceKey("public", "DEFAULT_GROUP", name));
+                            put.message(2, ValueCodecs.INSTANCE_KEY, new InstanceKey("10.0.0.1", 80, "DEFAULT"));
                             put.message(3, WEIGHT_ALONE, 5.0);
                         },
                         in -> ""),
@@ -88,41 +88,41 @@ class CommandCodecTest {
     @Test
     void aNewerVersionIsRefused() {
         MessageWriter out = new MessageWriter();
-        out.number(1, CommandCodec.VERSION + 1);
+        out.int64(1, CommandCodec.VERSION + 1);
 
         assertThatThrownBy(() -> CommandCodec.decode(ByteBuffer.wrap(out.toBytes())))
-                .isInstanceOf(UnknownFormException.class)
+                .isInstanceOf(DecodeException.class)
                 .hasMessage("version of an entry: 2 (expected: 1..1; a newer server has written it)");
     }
 
     @Test
     void aKindThatNobodyKnowsIsRefused() {
         MessageWriter out = new MessageWriter();
-        out.number(1, 1);
-        out.message(99, Form.PAIR, Map.entry("a", "b"));
+        out.int64(1, 1);
+        out.message(99, Codec.PAIR, Map.entry("a", "b"));
 
         assertThatThrownBy(() -> CommandCodec.decode(ByteBuffer.wrap(out.toBytes())))
-                .isInstanceOf(UnknownFormException.class)
+                .isInstanceOf(DecodeException.class)
                 .hasMessage("kind of command: 99 (expected: 2..22 or 24..26; a newer server has written it)");
     }
 
     @Test
     void aFieldThatNobodyKnowsIsRefused() {
         MessageWriter out = new MessageWriter();
-        out.number(1, 1);
+        out.int64(1, 1);
         out.message(
                 13,
-                new Form<String>(
+                new Codec<String>(
                         "RemoveNamespace",
                         (inner, id) -> {
-                            inner.text(1, id);
-                            inner.truth(2, true);
+                            inner.string(1, id);
+                            inner.bool(2, true);
                         },
                         in -> ""),
                 "dev");
 
         assertThatThrownBy(() -> CommandCodec.decode(ByteBuffer.wrap(out.toBytes())))
-                .isInstanceOf(UnknownFormException.class)
+                .isInstanceOf(DecodeException.class)
                 .hasMessage("field 2 of RemoveNamespace (expected: one that this server knows)");
     }
 
@@ -134,7 +134,7 @@ class CommandCodecTest {
 
             assertThatThrownBy(() -> CommandCodec.decode(ByteBuffer.wrap(cut)))
                     .as("%s bytes", length)
-                    .isInstanceOf(UnknownFormException.class);
+                    .isInstanceOf(DecodeException.class);
         }
     }
 }

@@ -3,7 +3,7 @@ package io.registry.server.core.persistent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.registry.server.codec.UnknownFormException;
+import io.registry.server.codec.DecodeException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -88,7 +88,7 @@ class StateCodecTest {
 
             assertThatThrownBy(() -> StateCodec.read(new ByteArrayInputStream(damaged)))
                     .as("byte %s of %s", at, whole.length)
-                    .isInstanceOfAny(IOException.class, UnknownFormException.class);
+                    .isInstanceOfAny(IOException.class, DecodeException.class);
         }
     }
 
@@ -110,7 +110,7 @@ class StateCodecTest {
         whole[7] = StateCodec.VERSION + 1;
 
         assertThatThrownBy(() -> StateCodec.read(new ByteArrayInputStream(whole)))
-                .isInstanceOf(UnknownFormException.class)
+                .isInstanceOf(DecodeException.class)
                 .hasMessage("version of a snapshot: 2 (expected: 1..1; a newer server has written it)");
     }
 

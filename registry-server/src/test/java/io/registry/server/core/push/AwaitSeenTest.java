@@ -36,16 +36,16 @@ class AwaitSeenTest {
         core.operators.connections().acknowledged(receiver.client, last, true);
     }
 
-    private CompletableFuture<Seen> leave(Duration timeout) {
+    private CompletableFuture<AckStatus> leave(Duration timeout) {
         core.operators.connections().deregister(CoreFixture.CALLER, publisher.client, orders);
-        CompletableFuture<Seen> seen = new CompletableFuture<>();
+        CompletableFuture<AckStatus> seen = new CompletableFuture<>();
         core.loop.post(() -> core.pushes.awaitSeen(orders, timeout, seen::complete));
         return seen;
     }
 
     @Test
     void theAnswerWaitsForTheLastAcknowledgement() {
-        CompletableFuture<Seen> seen = leave(Duration.ofSeconds(3));
+        CompletableFuture<AckStatus> seen = leave(Duration.ofSeconds(3));
         core.time.advance(Duration.ofMillis(100));
         acknowledge(first);
         assertThat(seen).isNotDone();
@@ -57,7 +57,7 @@ class AwaitSeenTest {
 
     @Test
     void whoHasNotAcknowledgedInTimeIsNamed() {
-        CompletableFuture<Seen> seen = leave(Duration.ofSeconds(3));
+        CompletableFuture<AckStatus> seen = leave(Duration.ofSeconds(3));
         core.time.advance(Duration.ofMillis(100));
         acknowledge(first);
         core.time.advance(Duration.ofSeconds(3));
@@ -67,7 +67,7 @@ class AwaitSeenTest {
 
     @Test
     void aSubscriberThatGoesIsNotWaitedFor() {
-        CompletableFuture<Seen> seen = leave(Duration.ofSeconds(3));
+        CompletableFuture<AckStatus> seen = leave(Duration.ofSeconds(3));
         core.time.advance(Duration.ofMillis(100));
         acknowledge(first);
         core.operators.connections().gone(second.client, false);
@@ -77,7 +77,7 @@ class AwaitSeenTest {
 
     @Test
     void oneThatUnsubscribesIsNotWaitedFor() {
-        CompletableFuture<Seen> seen = leave(Duration.ofSeconds(3));
+        CompletableFuture<AckStatus> seen = leave(Duration.ofSeconds(3));
         core.time.advance(Duration.ofMillis(100));
         acknowledge(first);
         core.operators.connections().unsubscribe(second.client, orders, "c1");
@@ -89,7 +89,7 @@ class AwaitSeenTest {
     void anAcknowledgementOfAnOlderStateDoesNotCount() {
         core.operators.connections().register(CoreFixture.CALLER, publisher.client, orders, instance("10.0.0.1", 2));
         core.time.advance(Duration.ofMillis(1));
-        CompletableFuture<Seen> seen = leave(Duration.ofSeconds(3));
+        CompletableFuture<AckStatus> seen = leave(Duration.ofSeconds(3));
         acknowledge(first);
         acknowledge(second);
 
@@ -106,7 +106,7 @@ class AwaitSeenTest {
         core.operators.connections().gone(first.client, false);
         core.operators.connections().gone(second.client, false);
 
-        assertThat(leave(Duration.ofSeconds(3)).join()).isEqualTo(new Seen(0, java.util.List.of()));
+        assertThat(leave(Duration.ofSeconds(3)).join()).isEqualTo(new AckStatus(0, java.util.List.of()));
     }
 
     @Test

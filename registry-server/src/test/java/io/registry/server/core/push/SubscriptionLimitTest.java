@@ -9,7 +9,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.distro.model.ClientId;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.service.ReferenceTime;
-import io.registry.server.metrics.PushFigures;
+import io.registry.server.metrics.PushMetrics;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,7 @@ class SubscriptionLimitTest {
             new PushConfig(Duration.ZERO, Duration.ZERO, Duration.ofSeconds(5), Duration.ofSeconds(1), BYTES_MAX),
             () -> true,
             () -> false,
-            new PushFigures(new SimpleMeterRegistry()));
+            new PushMetrics(new SimpleMeterRegistry()));
     private int names;
 
     private ClientId client(String id) {

@@ -21,8 +21,8 @@ abstract class Publishers {
 
     static final Duration MILLI = Duration.ofMillis(1);
     static final Duration SECOND = Duration.ofSeconds(1);
-    static final Duration WINDOW = LossGuardConfig.defaults().window();
-    static final Duration HOLD = LossGuardConfig.defaults().hold();
+    static final Duration WINDOW = MassLossConfig.defaults().window();
+    static final Duration HOLD = MassLossConfig.defaults().hold();
 
     final CoreFixture core = new CoreFixture();
     final ServiceKey orders = service("orders");
@@ -52,7 +52,7 @@ abstract class Publishers {
     }
 
     final int letGo() {
-        return core.loop.call(() -> core.guard.letGo(orders)).join();
+        return core.loop.call(() -> core.guard.release(orders)).join();
     }
 
     static long begun(CoreFixture core, String cause) {

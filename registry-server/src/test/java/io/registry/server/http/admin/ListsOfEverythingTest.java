@@ -11,7 +11,7 @@ import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.NodeId;
 import io.registry.server.cluster.BalanceConfig;
-import io.registry.server.cluster.Loads;
+import io.registry.server.cluster.MemberLoads;
 import io.registry.server.cluster.Membership;
 import io.registry.server.cluster.PeerCalls;
 import io.registry.server.cluster.Rebalancer;
@@ -92,8 +92,8 @@ class ListsOfEverythingTest {
                 .addTo(routes);
     }
 
-    private Loads loads() {
-        return new Loads(alone, NOBODY, node.clients, () -> true, () -> 0, () -> 0);
+    private MemberLoads loads() {
+        return new MemberLoads(alone, NOBODY, node.clients, () -> true, () -> 0, () -> 0);
     }
 
     private Rebalancer rebalancer() {

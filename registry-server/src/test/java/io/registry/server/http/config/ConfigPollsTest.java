@@ -8,7 +8,7 @@ import io.registry.distro.model.NodeId;
 import io.registry.server.auth.AccessConfig;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Authenticator;
-import io.registry.server.auth.RefusalReport;
+import io.registry.server.auth.DenialReport;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.ManualTime;
 import io.registry.server.core.UnkeptLog;
@@ -64,7 +64,7 @@ class ConfigPollsTest {
                 store,
                 credentials -> Authenticator.Identity.unknown("nobody is known"),
                 new AccessConfig(AccessConfig.Login.OPEN, AccessConfig.Login.OPEN, AccessConfig.Login.OPEN),
-                new RefusalReport(() -> 0));
+                new DenialReport(() -> 0));
     }
 
     private CompletableFuture<Answer> poll(String entries) {

@@ -1,10 +1,10 @@
 package io.registry.server.cluster.peer.http;
 
-import io.registry.server.cluster.peer.IncomingLine;
-import io.registry.server.cluster.peer.Line;
-import io.registry.server.cluster.peer.LinePort;
-import io.registry.server.cluster.peer.OutgoingLine;
+import io.registry.server.cluster.peer.IncomingLink;
+import io.registry.server.cluster.peer.LinkPort;
+import io.registry.server.cluster.peer.OutgoingLink;
 import io.registry.server.cluster.peer.PeerConfig;
+import io.registry.server.cluster.peer.PeerLink;
 import io.registry.server.cluster.peer.PeerThread;
 import io.registry.server.net.EventLoops;
 import io.registry.server.net.PeerSecret;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p><b>Threading</b>: {@link #entry}, {@link #take} and {@link #refused} by container threads, the rest on the thread of
  * the port. The maps and counters are what both look at.
  */
-final class HttpPort implements LinePort {
+final class HttpPort implements LinkPort {
 
     /** What a caller is told when nobody is there to take a line. */
     static final String CLOSED = "the node takes no streams: it is starting or stopping";
@@ -47,7 +47,7 @@ final class HttpPort implements LinePort {
     private final Runnable refused;
     private final EventLoops loops = new EventLoops();
     private final PeerThread thread = new PeerThread(loops.start(1, "registry-peer"));
-    private final ConcurrentMap<String, HttpIncomingLine> lines = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, HttpIncomingLink> lines = new ConcurrentHashMap<>();
     private final AtomicInteger strangers = new AtomicInteger();
     private final BodyLimit ofStrangers = new BodyLimit(STRANGER_BYTES_MAX, null);
     private final BodyLimit ofMembers;
@@ -94,14 +94,14 @@ final class HttpPort implements LinePort {
     }
 
     @Override
-    public OutgoingLine call(InetSocketAddress address, Line.Listener listener) {
+    public OutgoingLink call(InetSocketAddress address, PeerLink.Listener listener) {
         HttpTarget target = new HttpTarget(
                 address,
                 path,
                 thread,
                 loops.outgoing(),
                 FrameQueue.bodyBytesMax(config.limits().frameBytesMax()));
-        return new HttpOutgoingLine(target, listener);
+        return new HttpOutgoingLink(target, listener);
     }
 
     @Override
@@ -113,13 +113,13 @@ final class HttpPort implements LinePort {
     void hangUp() {
         acceptor = null;
         thread.execute(() -> List.copyOf(lines.values())
-                .forEach(line -> line.breakOff(IncomingLine.End.STOPPING, "the node is stopping")));
+                .forEach(line -> line.breakOff(IncomingLink.End.STOPPING, "the node is stopping")));
     }
 
     /** Returns whether and how a request is let in. */
     Entry entry(DatumRequest asked) {
         String name = asked.stream();
-        HttpIncomingLine line = name == null ? null : lines.get(name);
+        HttpIncomingLink line = name == null ? null : lines.get(name);
         Duration ofStranger = config.limits().handshake().plusSeconds(1);
         if (line != null && line.isAdmitted()) {
             return new Entry(ofMembers, MEMBER_WITHIN, 0, null);
@@ -152,7 +152,7 @@ final class HttpPort implements LinePort {
             open(exchange);
             return;
         }
-        HttpIncomingLine line = lines.get(name);
+        HttpIncomingLink line = lines.get(name);
         if (line == null) {
             exchange.refuse(HttpServletResponse.SC_NOT_FOUND, unknown());
         } else {
@@ -173,7 +173,7 @@ final class HttpPort implements LinePort {
         }
         strangers.incrementAndGet();
         String name = HexFormat.of().formatHex(PeerSecret.nonce());
-        HttpIncomingLine line = new HttpIncomingLine(
+        HttpIncomingLink line = new HttpIncomingLink(
                 name, exchange.remote(), this, config.limits().handshake());
         lines.put(name, line);
         line.start(accepting.accept(line), exchange);

@@ -1,0 +1,61 @@
+package io.registry.client.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.client.runtime.Patience;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The simulation objects to clients that lack one of their rules. */
+class ClientSimulationAblationTest {
+
+    private static final long SEEDS = 1_000;
+    private static final Duration NEVER = Duration.ofDays(1);
+    private static final Patience GOOD = Patience.ORDINARY;
+
+    static Stream<Arguments> rulesSwitchedOff() {
+        return Stream.of(
+                Arguments.of(
+                        "what was refused is asked for again",
+                        new Patience(GOOD.connection(), GOOD.token(), NEVER, NEVER, GOOD.newcomer(), GOOD.executor()),
+                        "registered for"),
+                Arguments.of(
+                        "lists shrink on evidence only",
+                        new Patience(
+                                GOOD.connection(),
+                                GOOD.token(),
+                                GOOD.refusedFirst(),
+                                GOOD.refusedLast(),
+                                Duration.ZERO,
+                                GOOD.executor()),
+                        "has lost"),
+                Arguments.of(
+                        "a listener is called again whose executor failed",
+                        new Patience(
+                                GOOD.connection(),
+                                GOOD.token(),
+                                GOOD.refusedFirst(),
+                                GOOD.refusedLast(),
+                                GOOD.newcomer(),
+                                NEVER),
+                        "was told of"));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("rulesSwitchedOff")
+    void itObjects(String rule, Patience without, String objection) {
+        Optional<String> found = LongStream.range(0, SEEDS)
+                .mapToObj(seed -> ClientSimulation.run(seed, without))
+                .filter(Objects::nonNull)
+                .filter(each -> each.contains(objection))
+                .findFirst();
+
+        assertThat(found).as(rule).isPresent();
+    }
+}

@@ -1,0 +1,115 @@
+package io.registry.server.audit;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One search through the segments, from the newest entry to the oldest, as far as its bounds let it go.
+ *
+ * <p><b>Threading</b>: for one thread, whichever; reads what is being written.
+ */
+final class AuditSearch {
+
+    /** So much is looked through at once; more than a segment, so that each search comes further. Some 50 ms. */
+    private static final long READ_MAX = 16L << 20;
+
+    /** So much is found at once, in bytes as they are kept. */
+    private static final long FOUND_MAX = 1L << 20;
+
+    private final AuditQuery query;
+    private final ByteBuffer block = ByteBuffer.allocate(AuditFile.BLOCK);
+    private final int[] starts = new int[AuditFile.BLOCK / AuditEntryCodec.FRAME + 1];
+    private final List<AuditEntry> found = new ArrayList<>();
+    private long foundBytes;
+    private long readBytes;
+
+    /** The smallest number that was looked at. */
+    private long lowest;
+
+    private AuditSearch(AuditQuery query) {
+        this.query = query;
+        this.lowest = query.before();
+    }
+
+    /** Searches. */
+    static AuditPage of(AuditQuery query, List<AuditFile.Segment> segments) throws IOException {
+        AuditSearch search = new AuditSearch(query);
+        for (int i = segments.size() - 1; i >= 0; i--) {
+            AuditFile.Segment segment = segments.get(i);
+            if (segment.first() < query.before() && !search.through(segment)) {
+                return new AuditPage(search.found, search.lowest);
+            }
+        }
+        return new AuditPage(search.found, 0);
+    }
+
+    /** Returns false where a bound is reached. */
+    private boolean through(AuditFile.Segment segment) throws IOException {
+        FileChannel channel = open(segment);
+        if (channel == null) {
+            // Deleted a moment ago, to make room: it was the oldest.
+            return true;
+        }
+        try (channel) {
+            for (long start = (segment.length() - 1) / AuditFile.BLOCK * AuditFile.BLOCK;
+                    start >= 0 && segment.length() > 0;
+                    start -= AuditFile.BLOCK) {
+                if (readBytes >= READ_MAX) {
+                    return false;
+                }
+                int limit = AuditFile.readBlock(channel, start, segment.length(), block);
+                readBytes += limit;
+                if (!throughBlock(limit)) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    private static @Nullable FileChannel open(AuditFile.Segment segment) throws IOException {
+        try {
+            return FileChannel.open(segment.path(), StandardOpenOption.READ);
+        } catch (NoSuchFileException e) {
+            return null;
+        }
+    }
+
+    private boolean throughBlock(int limit) {
+        int count = 0;
+        int end = 0;
+        for (int length = AuditEntryCodec.length(block, 0, limit); length > 0; ) {
+            starts[count++] = end;
+            end += length;
+            length = AuditEntryCodec.length(block, end, limit);
+        }
+        starts[count] = end;
+        for (int i = count - 1; i >= 0; i--) {
+            if (AuditEntryCodec.number(block, starts[i]) < query.before()
+                    && !take(starts[i], starts[i + 1] - starts[i])) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean take(int at, int length) {
+        lowest = AuditEntryCodec.number(block, at);
+        if (!query.isOfTime(AuditEntryCodec.atMillis(block, at))) {
+            return true;
+        }
+        AuditEntry entry = AuditEntryCodec.entry(block, at, length);
+        if (entry == null || !query.fits(entry)) {
+            return true;
+        }
+        found.add(entry);
+        foundBytes += length;
+        return found.size() < query.limit() && foundBytes < FOUND_MAX;
+    }
+}

@@ -1,0 +1,236 @@
+package io.registry.server.cluster.peer;
+
+import io.registry.api.model.ServiceKey;
+import io.registry.distro.message.RecordUpdate;
+import io.registry.distro.model.Cause;
+import io.registry.distro.model.ClientId;
+import io.registry.distro.model.ClientKind;
+import io.registry.distro.model.DistroRecord;
+import io.registry.distro.model.NodeId;
+import io.registry.distro.model.Version;
+import io.registry.proto.codec.InstanceText;
+import io.registry.proto.codec.MalformedBodyException;
+import io.registry.server.codec.Codec;
+import io.registry.server.codec.DecodeException;
+import io.registry.server.codec.MessageReader;
+import io.registry.server.codec.MessageWriter;
+import io.registry.server.core.client.ClientData;
+import io.registry.server.core.client.InstanceBytes;
+import io.registry.server.core.client.InstanceInterner;
+import io.registry.server.core.client.Publication;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** What the messages of one sender say of records. */
+final class RecordCodecs {
+
+    private static final int WHOLE = 0;
+    private static final int PIECE = 1;
+    private static final int MENTION = 2;
+
+    /** The causes by their numbers: a new one is appended, none is ever moved. */
+    private static final List<Cause> CAUSES = List.of(
+            Cause.PUBLISHED,
+            Cause.HEARD,
+            Cause.LAPSED,
+            Cause.WITHDRAWN,
+            Cause.SILENCE,
+            Cause.OMITTED,
+            Cause.DISCONNECTED);
+
+    /** The kinds by their numbers: a new one is appended, none is ever moved. */
+    private static final List<ClientKind> KINDS = List.of(ClientKind.CONNECTION, ClientKind.BEAT);
+
+    final Codec<Version> stamp;
+    final Codec<RecordUpdate<ServiceKey, ClientData>> update;
+
+    private final NodeId sender;
+    private final InstanceInterner shared;
+
+    private final Codec<ServiceKey> serviceKey =
+            new Codec<>("ServiceKey", RecordCodecs::writeService, this::readService);
+
+    private final Codec<Map.Entry<ServiceKey, Publication>> publication =
+            new Codec<>("Publication", RecordCodecs::writePublication, this::readPublication);
+
+    RecordCodecs(NodeId sender, InstanceInterner shared) {
+        this.sender = sender;
+        this.shared = shared;
+        this.stamp = new Codec<>("Stamp", this::writeStamp, this::readStamp);
+        this.update = new Codec<>("Update", this::writeUpdate, this::readUpdate);
+    }
+
+    static <E> E known(String what, List<E> all, int number) {
+        if (number < 0 || number >= all.size()) {
+            throw new DecodeException(
+                    what + ": " + number + " (expected: one that this server knows, 0.." + (all.size() - 1) + ")");
+        }
+        return all.get(number);
+    }
+
+    private static int number(Cause cause) {
+        int number = CAUSES.indexOf(cause);
+        if (number < 0) {
+            throw new IllegalArgumentException("cause: " + cause + " (expected: one that a record may have)");
+        }
+        return number;
+    }
+
+    /** Most records name their sender, and none of them needs an id of its own for that. */
+    private void node(MessageWriter out, int field, NodeId node) {
+        out.string(field, node.equals(sender) ? "" : node.value());
+    }
+
+    private NodeId node(MessageReader in, int field) {
+        String id = in.string(field);
+        return id.isEmpty() ? sender : new NodeId(shared.text(id));
+    }
+
+    private void writeStamp(MessageWriter out, Version value) {
+        out.int64(1, value.contentTime());
+        out.int64(2, value.renewedTime());
+        out.int64(3, value.timeouts());
+        node(out, 4, value.writer());
+        out.int64(5, value.writerIncarnation());
+    }
+
+    private Version readStamp(MessageReader in) {
+        return new Version(in.int64(1), in.int64(2), in.int32(3), node(in, 4), in.int64(5));
+    }
+
+    private static void writeService(MessageWriter out, ServiceKey service) {
+        out.string(1, service.namespace());
+        out.string(2, service.group());
+        out.string(3, service.name());
+    }
+
+    private ServiceKey readService(MessageReader in) {
+        return new ServiceKey(shared.text(in.string(1)), shared.text(in.string(2)), shared.text(in.string(3)));
+    }
+
+    private static void writePublication(MessageWriter out, Map.Entry<ServiceKey, Publication> said) {
+        writeService(out, said.getKey());
+        for (InstanceBytes instance : said.getValue().instances()) {
+            out.bytes(4, instance.json());
+        }
+    }
+
+    private Map.Entry<ServiceKey, Publication> readPublication(MessageReader in) {
+        ServiceKey service = readService(in);
+        List<byte[]> texts = in.repeatedBytes(4);
+        String groupedName = service.groupedName();
+        List<InstanceBytes> instances = new ArrayList<>(texts.size());
+        for (byte[] text : texts) {
+            try {
+                instances.add(InstanceBytes.encoded(shared.instance(InstanceText.read(text, groupedName)), text));
+            } catch (MalformedBodyException e) {
+                throw new DecodeException("instance of " + service + ": " + e.getMessage());
+            }
+        }
+        return Map.entry(service, Publication.of(instances));
+    }
+
+    private ClientData readData(MessageReader in, int field) {
+        ClientData data = ClientData.EMPTY;
+        for (Map.Entry<ServiceKey, Publication> each : in.messages(field, publication)) {
+            data = data.with(each.getKey(), each.getValue());
+        }
+        return data;
+    }
+
+    private void writeUpdate(MessageWriter out, RecordUpdate<ServiceKey, ClientData> said) {
+        if (said instanceof RecordUpdate.Whole<ServiceKey, ClientData> whole) {
+            DistroRecord<ClientData> record = whole.record();
+            begin(out, WHOLE, record.client(), record.kind());
+            owner(out, record.owner(), record.ownerIncarnation(), record.version());
+            out.int64(7, number(record.cause()));
+            ClientData data = record.data();
+            if (data != null) {
+                out.messages(11, publication, data.publications().entrySet());
+            }
+        } else if (said instanceof RecordUpdate.Chunk<ServiceKey, ClientData> piece) {
+            begin(out, PIECE, piece.client(), piece.kind());
+            owner(out, piece.owner(), piece.ownerIncarnation(), piece.stamp());
+            out.int64(7, number(piece.cause()));
+            out.optionalMessage(8, stamp, piece.base());
+            out.int64(9, piece.index());
+            out.int64(10, piece.count());
+            out.messages(11, publication, piece.puts().publications().entrySet());
+            out.messages(12, serviceKey, piece.removed());
+            out.fixed64(13, piece.sum());
+        } else if (said instanceof RecordUpdate.Reference<ServiceKey, ClientData> mention) {
+            begin(out, MENTION, mention.client(), ClientKind.CONNECTION);
+            owner(out, mention.owner(), mention.ownerIncarnation(), mention.stamp());
+            out.fixed64(13, mention.sum());
+            out.bool(14, mention.setAside());
+        } else {
+            throw new IllegalStateException("update of no known form: " + said);
+        }
+    }
+
+    private static void begin(MessageWriter out, int form, ClientId client, ClientKind kind) {
+        out.int64(1, form);
+        out.string(2, client.value());
+        out.int64(3, KINDS.indexOf(kind));
+    }
+
+    private void owner(MessageWriter out, NodeId owner, long incarnation, Version written) {
+        node(out, 4, owner);
+        out.int64(5, incarnation);
+        out.message(6, stamp, written);
+    }
+
+    /** A newer server may know causes that this one does not; whether the client lives can be told by what it publishes. */
+    private static Cause cause(int number, Cause otherwise) {
+        return number < 0 || number >= CAUSES.size() ? otherwise : CAUSES.get(number);
+    }
+
+    private static DistroRecord<ClientData> whole(
+            ClientId client,
+            ClientKind kind,
+            NodeId owner,
+            long ownerIncarnation,
+            Version written,
+            int number,
+            ClientData data) {
+        Cause cause = cause(number, data.publications().isEmpty() ? Cause.OMITTED : Cause.HEARD);
+        return new DistroRecord<>(client, kind, owner, ownerIncarnation, written, cause.ofLife() ? data : null, cause);
+    }
+
+    private RecordUpdate<ServiceKey, ClientData> readUpdate(MessageReader in) {
+        int form = in.int32(1);
+        ClientId client = new ClientId(in.string(2));
+        ClientKind kind = known("kind of client", KINDS, in.int32(3));
+        NodeId owner = node(in, 4);
+        long ownerIncarnation = in.int64(5);
+        Version written = in.message(6, stamp);
+        int cause = in.int32(7);
+        Version base = in.optionalMessage(8, stamp);
+        int index = in.int32(9);
+        int count = in.int32(10);
+        ClientData data = readData(in, 11);
+        List<ServiceKey> removed = in.messages(12, serviceKey);
+        long sum = in.fixed64(13);
+        boolean setAside = in.bool(14);
+        return switch (form) {
+            case WHOLE -> new RecordUpdate.Whole<>(whole(client, kind, owner, ownerIncarnation, written, cause, data));
+            case PIECE ->
+                new RecordUpdate.Chunk<>(
+                        client,
+                        kind,
+                        owner,
+                        ownerIncarnation,
+                        written,
+                        cause(cause, Cause.HEARD),
+                        base,
+                        index,
+                        count,
+                        data,
+                        removed,
+                        sum);
+            case MENTION -> new RecordUpdate.Reference<>(client, owner, ownerIncarnation, written, sum, setAside);
+            default -> throw new DecodeException("form of an update: " + form + " (expected: 0..2)");
+        };
+    }
+}

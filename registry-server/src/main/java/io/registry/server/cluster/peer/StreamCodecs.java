@@ -1,0 +1,66 @@
+package io.registry.server.cluster.peer;
+
+import io.registry.server.codec.Codec;
+
+/** What is said on a stream beside the messages of replication. */
+final class StreamCodecs {
+
+    /** Who calls. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Hello(int versionMin, int versionMax, String cluster, String node, long incarnation, byte[] nonce) {}
+
+    /** Who was called. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Challenge(int version, String node, long incarnation, byte[] nonce) {}
+
+    /** What is asked. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Call(long id, byte[] command) {}
+
+    /** How it is answered. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Answer(long id, byte[] answer, String refusal) {}
+
+    static final Codec<Hello> HELLO = new Codec<>(
+            "Hello",
+            (out, said) -> {
+                out.int64(1, said.versionMin());
+                out.int64(2, said.versionMax());
+                out.string(3, said.cluster());
+                out.string(4, said.node());
+                out.int64(5, said.incarnation());
+                out.bytes(6, said.nonce());
+            },
+            in -> new Hello(in.int32(1), in.int32(2), in.string(3), in.string(4), in.int64(5), in.bytes(6)));
+
+    static final Codec<Challenge> CHALLENGE = new Codec<>(
+            "Challenge",
+            (out, said) -> {
+                out.int64(1, said.version());
+                out.string(2, said.node());
+                out.int64(3, said.incarnation());
+                out.bytes(4, said.nonce());
+            },
+            in -> new Challenge(in.int32(1), in.string(2), in.int64(3), in.bytes(4)));
+
+    static final Codec<byte[]> PROOF = new Codec<>("Proof", (out, proof) -> out.bytes(1, proof), in -> in.bytes(1));
+
+    static final Codec<Call> CALL = new Codec<>(
+            "Call",
+            (out, said) -> {
+                out.int64(1, said.id());
+                out.bytes(2, said.command());
+            },
+            in -> new Call(in.int64(1), in.bytes(2)));
+
+    static final Codec<Answer> ANSWER = new Codec<>(
+            "Answer",
+            (out, said) -> {
+                out.int64(1, said.id());
+                out.bytes(2, said.answer());
+                out.string(3, said.refusal());
+            },
+            in -> new Answer(in.int64(1), in.bytes(2), in.string(3)));
+
+    private StreamCodecs() {}
+}

@@ -1,0 +1,36 @@
+package io.registry.server.cluster.peer.http;
+
+import io.registry.server.cluster.ClusterMember;
+import io.registry.server.cluster.peer.LinkPort;
+import io.registry.server.cluster.peer.LinkTransport;
+import io.registry.server.cluster.peer.PeerConfig;
+
+/** Lines over the HTTP port of each member. */
+public final class HttpLinks implements LinkTransport {
+
+    private final PeerConfig config;
+    private final DatumServlet servlet;
+    private final String contextPath;
+
+    /**
+     * Makes what carries lines as the settings say.
+     *
+     * @param servlet where other members come in
+     * @param contextPath what stands before its path on every member
+     */
+    public HttpLinks(PeerConfig config, DatumServlet servlet, String contextPath) {
+        this.config = config;
+        this.servlet = servlet;
+        this.contextPath = contextPath;
+    }
+
+    @Override
+    public String addressOf(ClusterMember member) {
+        return member.http();
+    }
+
+    @Override
+    public LinkPort port(Runnable refused) {
+        return new HttpPort(config, servlet, contextPath + DatumWire.PATH, refused);
+    }
+}

@@ -1,0 +1,73 @@
+package io.registry.server.core.event;
+
+import io.registry.distro.port.DistroClock;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notices when the loop goes on no more, since a turn does not end: asks it for a turn now and then, and waits for that.
+ *
+ * <p><b>Threading</b>: from any thread.
+ */
+public final class LoopWatchdog {
+
+    /** How long a turn may take: with the longest pause of the garbage collector, and a disk that is slow. */
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    private static final Duration ASKS_EVERY = Duration.ofSeconds(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(LoopWatchdog.class);
+
+    private static final class Question {
+
+        final long askedMillis;
+        volatile boolean answered;
+        volatile boolean said;
+
+        Question(long askedMillis) {
+            this.askedMillis = askedMillis;
+        }
+    }
+
+    private final RegistryLoop loop;
+    private final DistroClock clock;
+    private volatile Question last;
+
+    /** Makes a watch that has asked nothing yet. */
+    public LoopWatchdog(RegistryLoop loop, DistroClock clock) {
+        this.loop = loop;
+        this.clock = clock;
+        this.last = new Question(clock.monotonicMillis() - ASKS_EVERY.toMillis());
+        last.answered = true;
+    }
+
+    /** Returns whether the loop has not got to a turn for longer than turns take. Has to be asked twice to notice. */
+    public boolean isStuck() {
+        Question question = last;
+        long agoMillis = clock.monotonicMillis() - question.askedMillis;
+        if (question.answered) {
+            if (agoMillis >= ASKS_EVERY.toMillis()) {
+                ask();
+            }
+            return false;
+        }
+        if (agoMillis < PATIENCE.toMillis()) {
+            return false;
+        }
+        if (!question.said) {
+            question.said = true;
+            LOG.error(
+                    "a turn of the loop does not end: clients are sent away until it does: millis={} at={}",
+                    agoMillis,
+                    loop.whereItIs());
+        }
+        return true;
+    }
+
+    private void ask() {
+        Question next = new Question(clock.monotonicMillis());
+        last = next;
+        loop.post(() -> next.answered = true);
+    }
+}

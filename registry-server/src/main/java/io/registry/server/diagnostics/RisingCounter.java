@@ -1,0 +1,51 @@
+package io.registry.server.diagnostics;
+
+import io.registry.distro.port.DistroClock;
+import io.registry.server.cluster.Problem;
+import java.time.Duration;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/** A count that ought to stay as it is: a problem for an hour after it has risen. Asked by one thread at a time. */
+public final class RisingCounter implements ProblemSource {
+
+    private static final Duration SHOWN = Duration.ofHours(1);
+
+    private final LongSupplier count;
+    private final DistroClock clock;
+    private final BiFunction<Long, Long, Problem> problem;
+    private long known;
+    private long shown;
+    private long sinceMillis;
+    private long lastMillis;
+
+    /**
+     * Makes the source.
+     *
+     * @param problem makes the problem, of how many more there are and since when
+     */
+    public RisingCounter(LongSupplier count, DistroClock clock, BiFunction<Long, Long, Problem> problem) {
+        this.count = count;
+        this.clock = clock;
+        this.problem = problem;
+    }
+
+    @Override
+    public void look(Consumer<Problem> found) {
+        long now = count.getAsLong();
+        if (now > known) {
+            if (shown == 0) {
+                sinceMillis = clock.wallMillis();
+            }
+            shown += now - known;
+            known = now;
+            lastMillis = clock.monotonicMillis();
+        } else if (clock.monotonicMillis() - lastMillis > SHOWN.toMillis()) {
+            shown = 0;
+        }
+        if (shown > 0) {
+            found.accept(problem.apply(shown, sinceMillis));
+        }
+    }
+}

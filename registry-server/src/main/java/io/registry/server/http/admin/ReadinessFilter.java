@@ -1,0 +1,78 @@
+package io.registry.server.http.admin;
+
+import io.registry.server.core.command.Readiness;
+import io.registry.server.core.persistent.Switches;
+import io.registry.server.http.Answer;
+import io.registry.server.http.Gate;
+import io.registry.server.http.ResultBody;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets naming calls pass as the status of the node allows, and turns away the paths that an operator has limited. The call
+ * that sets switches always passes, or a node that was switched off could not be switched on again.
+ */
+public final class ReadinessFilter implements Gate {
+
+    private final Readiness readiness;
+    private final Switches switches;
+
+    /** Makes the gate. */
+    public ReadinessFilter(Readiness readiness, Switches switches) {
+        this.readiness = readiness;
+        this.switches = switches;
+    }
+
+    @Override
+    public @Nullable Answer refusal(String method, String uri, String path) {
+        boolean envelope =
+                path.startsWith("/v2/ns/") || path.startsWith("/v3/client/") || path.startsWith("/v3/admin/ns/");
+        if (path.startsWith("/prometheus") && (readiness.phase() == Readiness.Phase.STARTING || readiness.isBehind())) {
+            // Prometheus keeps the targets that it has.
+            return Answer.bare(503, refusal("STARTING"));
+        }
+        if (!envelope && !path.startsWith("/v1/ns/")) {
+            return null;
+        }
+        if (method.equals("PUT") && path.endsWith("/switches")) {
+            return null;
+        }
+        int limited = envelope ? 0 : limit(uri);
+        if (limited != 0) {
+            return Answer.bare(limited, "");
+        }
+        String status = readiness.isBehind() ? "STARTING" : readiness.status();
+        if (isOpen(status, method)) {
+            return null;
+        }
+        String text = refusal(status);
+        return envelope ? ResultBody.error(503, ResultBody.Code.SERVER_ERROR, text) : Answer.bare(503, text);
+    }
+
+    private static String refusal(String status) {
+        return "server is " + status + "now, please try again later!";
+    }
+
+    private static boolean isOpen(String status, String method) {
+        return switch (status) {
+            case "UP" -> true;
+            case "READ_ONLY" -> method.equals("GET");
+            case "WRITE_ONLY" -> !method.equals("GET");
+            default -> false;
+        };
+    }
+
+    /** Returns the status with which a path is turned away, or 0 where it is not. */
+    private int limit(String uri) {
+        String limits = switches.set(SwitchValidator.LIMITED_URLS);
+        if (limits == null || limits.isEmpty()) {
+            return 0;
+        }
+        for (String limit : limits.split(",", -1)) {
+            int colon = limit.lastIndexOf(':');
+            if (uri.startsWith(limit.substring(0, colon))) {
+                return Integer.parseInt(limit.substring(colon + 1));
+            }
+        }
+        return 0;
+    }
+}
