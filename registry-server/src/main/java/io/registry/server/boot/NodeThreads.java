@@ -14,7 +14,7 @@ final class NodeThreads {
 
     private final ScheduledThreadPoolExecutor loop;
     private final ExecutorService disk;
-    private final ScheduledThreadPoolExecutor recorder;
+    private final ScheduledThreadPoolExecutor audit;
     private final ExecutorService udp;
     private final ThreadPoolExecutor datagrams;
     private final ThreadPoolExecutor log;
@@ -28,8 +28,8 @@ final class NodeThreads {
         this.loop.setRemoveOnCancelPolicy(true);
         this.loop.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         this.disk = Executors.newSingleThreadExecutor(task -> new Thread(task, "registry-disk"));
-        this.recorder = new ScheduledThreadPoolExecutor(1, task -> new Thread(task, "registry-recorder"));
-        this.recorder.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        this.audit = new ScheduledThreadPoolExecutor(1, task -> new Thread(task, "registry-audit"));
+        this.audit.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         this.udp = Executors.newSingleThreadExecutor(task -> {
             Thread thread = new Thread(task, "registry-udp");
             thread.setDaemon(true);
@@ -94,8 +94,8 @@ final class NodeThreads {
     }
 
     /** Returns the thread that records what happens. */
-    ScheduledExecutorService recorder() {
-        return recorder;
+    ScheduledExecutorService audit() {
+        return audit;
     }
 
     /** Returns the thread that waits for datagrams. */
@@ -128,7 +128,7 @@ final class NodeThreads {
         log.shutdown();
         peers.shutdownNow();
         disk.shutdown();
-        recorder.shutdown();
+        audit.shutdown();
         udp.shutdownNow();
         datagrams.shutdownNow();
         names.shutdownNow();

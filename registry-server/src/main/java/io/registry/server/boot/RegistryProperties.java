@@ -6,16 +6,25 @@ import io.registry.distro.model.NodeId;
 import io.registry.proto.envelope.Methods;
 import io.registry.server.audit.AuditConfig;
 import io.registry.server.cluster.BalanceConfig;
+import io.registry.server.cluster.HostPort;
+import io.registry.server.cluster.peer.PeerConfig;
 import io.registry.server.core.command.NodeLimits;
 import io.registry.server.core.push.PushConfig;
 import io.registry.server.core.service.MassLossConfig;
+import io.registry.server.grpc.GrpcConfig;
 import io.registry.server.health.AllowedNetworks;
 import io.registry.server.health.CheckHeaders;
+import io.registry.server.http.admin.NodeInfo;
+import io.registry.server.net.PeerSecret;
 import io.registry.server.net.SocketTls;
 import io.registry.server.raft.RaftConfig;
+import io.registry.server.storage.NodeIdentity;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +47,8 @@ import org.springframework.util.unit.DataSize;
  * @param push the times of pushing
  * @param distro the times of replication, and what carries it
  * @param balance how connections are moved between members
- * @param lossGuard which losses are held back
- * @param flight how what happens is recorded
+ * @param massLoss which losses are held back
+ * @param audit how what happens is recorded
  * @param tls which ports speak TLS
  * @param healthCheck what active checks may do
  * @param emptyServiceExpireAfter how long a service without instances and subscribers is kept
@@ -62,8 +71,8 @@ record RegistryProperties(
         Push push,
         Distro distro,
         BalanceConfig balance,
-        MassLossConfig lossGuard,
-        AuditConfig flight,
+        MassLossConfig massLoss,
+        AuditConfig audit,
         TlsSettings tls,
         HealthCheck healthCheck,
         Duration emptyServiceExpireAfter,
@@ -110,7 +119,7 @@ record RegistryProperties(
                 Push.read(settings),
                 Distro.read(settings),
                 BalanceSettings.read(settings),
-                readLossGuard(settings, limits),
+                readMassLoss(settings, limits),
                 AuditSettings.read(settings, dataDir, raft.diskReserve()),
                 TlsSettings.read(settings),
                 HealthCheck.read(settings),
@@ -310,6 +319,14 @@ record RegistryProperties(
             }
         }
 
+        long persistentBytes() {
+            return Runtime.getRuntime().maxMemory() / 100 * persistentPercent;
+        }
+
+        long longPollBytes() {
+            return Math.min(subscriptionBytes, Runtime.getRuntime().maxMemory() / 8);
+        }
+
         /** Returns what the core has to know of these. */
         NodeLimits node() {
             return new NodeLimits(services, instances, batch, metadata);
@@ -381,7 +398,7 @@ record RegistryProperties(
     }
 
     /** Reads which losses are held back; the guard remembers no more instances than the node may have. */
-    private static MassLossConfig readLossGuard(Settings settings, Limits limits) {
+    private static MassLossConfig readMassLoss(Settings settings, Limits limits) {
         MassLossConfig standard = MassLossConfig.defaults();
         return new MassLossConfig(
                 settings.bool("registry.loss-guard.enabled", standard.enabled()),
@@ -430,6 +447,57 @@ record RegistryProperties(
                 raft.diskReserve(),
                 Raft.ENTRIES_PER_SNAPSHOT,
                 cluster.group(address, raft.port(), tls));
+    }
+
+    PeerConfig peerConfig(NodeIdentity node) {
+        return new PeerConfig(
+                node.id(),
+                node.incarnation(),
+                new PeerSecret(cluster.name(), cluster.secret()),
+                new InetSocketAddress(address, grpc.clusterPort()),
+                PeerConfig.Versions.CURRENT,
+                PeerConfig.Limits.DEFAULTS);
+    }
+
+    boolean peersOverHttp() {
+        return distro.overHttp() && !cluster.alone();
+    }
+
+    GrpcConfig grpcConfig() {
+        return new GrpcConfig(
+                address.getHostAddress(),
+                grpc.sdkPort(),
+                new GrpcConfig.Transport(
+                        grpc.workers(),
+                        limits.grpcMessageBytes(),
+                        limits.grpcHeaderBytes(),
+                        limits.callsPerConnection(),
+                        GrpcConfig.Transport.DEFAULTS.readyBytes()),
+                new GrpcConfig.Limits(
+                        limits.connections(),
+                        limits.connectionsPerAddress(),
+                        limits.connectionsPerApplication(),
+                        limits.connectionsPending(),
+                        connection.setupTimeout()),
+                new GrpcConfig.Unfinished(limits.grpcUnfinishedPerConnectionBytes(), limits.grpcUnfinishedBytes()),
+                new GrpcConfig.Idle(
+                        connection.idleCheckInterval(),
+                        connection.idleProbeAfter(),
+                        connection.probeWait(),
+                        connection.blockedAfter()));
+    }
+
+    NodeInfo nodeInfo(long startedMillis) throws UnknownHostException {
+        // A node that is bound to every address still has to report one.
+        InetAddress reported = address.isAnyLocalAddress() ? InetAddress.getLocalHost() : address;
+        return new NodeInfo(reported.getHostAddress(), port, raft.port(), startedMillis);
+    }
+
+    /** The names by which browsers may reach the node without a login. */
+    List<String> hostNames() {
+        List<String> names = new ArrayList<>(access.hosts());
+        names.add(HostPort.of(cluster.advertise()).host());
+        return names;
     }
 
     /** Members that speak over each other's HTTP port speak no TLS there. */

@@ -3,7 +3,6 @@ package io.registry.server.boot;
 import io.registry.server.cli.AboutCommand;
 import io.registry.server.cli.BackupCommand;
 import io.registry.server.cli.StatusCommand;
-import io.registry.server.grpc.SdkServer;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,19 +69,7 @@ import org.springframework.context.annotation.Import;
     SystemMetricsAutoConfiguration.class,
     TomcatMetricsAutoConfiguration.class
 })
-@Import({
-    CoreWiring.class,
-    AccessWiring.class,
-    WebWiring.class,
-    HttpWiring.class,
-    GrpcWiring.class,
-    PeerWiring.class,
-    BalanceWiring.class,
-    FlightWiring.class,
-    ProblemWiring.class,
-    TlsWiring.class,
-    HealthWiring.class
-})
+@Import(WebEdge.class)
 public class RegistryServer {
 
     private static final Logger LOG = LoggerFactory.getLogger(RegistryServer.class);
@@ -101,13 +88,11 @@ public class RegistryServer {
             System.exit(BackupCommand.run(args));
         }
         usePreparedBeans();
-        SpringApplication application = new SpringApplication(RegistryServer.class);
-        application.addListeners(new StartCheck(args));
         try {
-            ConfigurableApplicationContext context = application.run(args);
-            RegistryProperties properties = context.getBean(RegistryProperties.class);
+            ConfigurableApplicationContext context = start(args);
+            RegistryProperties properties = context.getBean(RegistryNode.class).properties;
             if (properties.rehearsal()) {
-                rehearse(context, properties);
+                train(context, properties);
             }
         } catch (SpringApplication.AbandonedRunException e) {
             // The build has seen which beans there are, and does not want them to start.
@@ -118,9 +103,16 @@ public class RegistryServer {
         }
     }
 
-    private static void rehearse(ConfigurableApplicationContext context, RegistryProperties properties) {
+    /** Starts a node in this JVM and returns when it serves clients. Closing the result stops the node. */
+    public static ConfigurableApplicationContext start(String... args) {
+        SpringApplication application = new SpringApplication(RegistryServer.class);
+        application.addListeners(new StartCheck(args));
+        return application.run(args);
+    }
+
+    private static void train(ConfigurableApplicationContext context, RegistryProperties properties) {
         int httpPort = context.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
-        int sdkPort = context.getBean(SdkServer.class).port();
+        int sdkPort = context.getBean(RegistryNode.class).grpc.port();
         int status = 0;
         try {
             new ClassArchiveTraining(properties.address(), httpPort, sdkPort).run();

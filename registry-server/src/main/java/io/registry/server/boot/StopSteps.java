@@ -1,10 +1,10 @@
 package io.registry.server.boot;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -33,8 +33,15 @@ final class StopSteps {
     }
 
     /** Does a step. */
-    void run(String what, Duration within, Runnable step) {
-        await(what, within, () -> CompletableFuture.runAsync(step, threads));
+    void run(String what, Duration within, AutoCloseable step) {
+        await(what, within, () -> {
+            FutureTask<Boolean> task = new FutureTask<>(() -> {
+                step.close();
+                return true;
+            });
+            threads.execute(task);
+            return task;
+        });
     }
 
     /** Begins a step that needs no thread, and waits for its end. */

@@ -30,7 +30,7 @@ final class TlsCertificates {
 
     private final TlsSettings settings;
     private final TlsFiles files;
-    private final DefaultSslBundleRegistry bundles;
+    private final DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry();
     private final @Nullable PortTls grpc;
     private final @Nullable MemberTls cluster;
     private final LongAdder loaded = new LongAdder();
@@ -41,10 +41,9 @@ final class TlsCertificates {
 
     private volatile long expiresAtMillis;
 
-    TlsCertificates(TlsSettings settings, DefaultSslBundleRegistry bundles) {
+    TlsCertificates(TlsSettings settings) {
         this.settings = settings;
         this.files = new TlsFiles(settings);
-        this.bundles = bundles;
         this.grpc = settings.grpc() == TlsSettings.Port.OFF
                 ? null
                 : new PortTls(settings.grpc() == TlsSettings.Port.REQUIRED);
@@ -130,6 +129,10 @@ final class TlsCertificates {
                 own.getSubjectX500Principal(),
                 own.getSerialNumber().toString(16),
                 Instant.ofEpochMilli(expiresAtMillis));
+    }
+
+    DefaultSslBundleRegistry bundles() {
+        return bundles;
     }
 
     /** Returns the TLS of the port for SDKs; null where it has none. */

@@ -27,9 +27,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The core of a node: its foundation, and what clients and other nodes meet.
+ * The core of a node: its local, and what clients and other nodes meet.
  *
- * @param foundation what it stands on
+ * @param local what it stands on
  * @param distro the replicated records
  * @param replication the life of replication on this node
  * @param clients the connections of this node
@@ -41,7 +41,7 @@ import java.util.function.LongSupplier;
  * @param subscriberWait waits for the subscribers of all members
  */
 public record Core(
-        Foundation foundation,
+        LocalState local,
         DistroProtocol<ServiceKey, ClientData> distro,
         Replication replication,
         ClientManager clients,
@@ -53,7 +53,7 @@ public record Core(
         SubscriberWait subscriberWait) {
 
     /**
-     * What is around a node.
+     * What is dependencies a node.
      *
      * @param membership who belongs to the cluster
      * @param peers asks the others
@@ -61,86 +61,76 @@ public record Core(
      * @param nanos a monotonic clock in nanoseconds, for figures only
      * @param observer is told what pushing does, for figures only
      */
-    public record Surroundings(
+    public record Dependencies(
             Membership membership, PeerCalls peers, PersistentLog log, LongSupplier nanos, PushObserver observer) {}
 
     /**
      * Puts a core together. It does nothing before {@link #connect}, and before its parts are started.
      *
      * @param self the node
-     * @param distro made over the ports of the foundation, with its listeners
+     * @param distro made over the ports of the local, with its listeners
      * @param push the times of pushing
      * @param limits what the node takes in at the most
      */
     public static Core over(
-            Foundation foundation,
+            LocalState local,
             NodeId self,
             DistroProtocol<ServiceKey, ClientData> distro,
-            Surroundings around,
+            Dependencies dependencies,
             PushConfig push,
             NodeLimits limits) {
         ClientManager clients = new ClientManager();
-        ReferenceTime time = new ReferenceTime(foundation.clock());
+        ReferenceTime time = new ReferenceTime(local.clock());
         PushService pushes = new PushService(
-                foundation.loop(),
-                foundation.services(),
+                local.loop(),
+                local.services(),
                 time,
-                foundation.clock(),
-                around.nanos(),
+                local.clock(),
+                dependencies.nanos(),
                 push,
-                foundation.switches()::pushEnabled,
+                local.switches()::pushEnabled,
                 distro::isBehind,
-                around.observer());
-        FuzzyWatch watches = new FuzzyWatch(foundation.loop(), foundation.services(), pushes, push);
-        ConfigListeners configuration = new ConfigListeners(foundation.loop(), pushes);
+                dependencies.observer());
+        FuzzyWatch watches = new FuzzyWatch(local.loop(), local.services(), pushes, push);
+        ConfigListeners configuration = new ConfigListeners(local.loop(), pushes);
         Operators operators = Operators.over(
                 self,
-                foundation.loop(),
-                foundation.clock(),
-                foundation.origins(),
+                local.loop(),
+                local.clock(),
+                local.origins(),
                 clients,
-                foundation.services(),
+                local.services(),
                 distro,
-                around.peers(),
+                dependencies.peers(),
                 pushes,
                 watches,
                 configuration,
                 time,
-                foundation.beats(),
-                foundation.store(),
-                around.log(),
-                foundation.switches(),
+                local.heartbeats(),
+                local.store(),
+                dependencies.log(),
+                local.switches(),
                 limits);
-        foundation.readiness().follow(foundation.loop(), foundation.clock(), distro::isBehind, () -> {
+        local.readiness().follow(local.loop(), local.clock(), distro::isBehind, () -> {
             pushes.resume();
             watches.resume();
             configuration.resume();
         });
         SubscriberWait subscriberWait = new SubscriberWait(
-                foundation.loop(), foundation.clock(), distro, clients, pushes, around.membership(), around.peers());
-        Replication replication = new Replication(foundation.loop(), around.membership(), distro);
-        foundation
-                .replicas()
+                local.loop(), local.clock(), distro, clients, pushes, dependencies.membership(), dependencies.peers());
+        Replication replication = new Replication(local.loop(), dependencies.membership(), distro);
+        local.replicas()
                 .subscribers(
-                        foundation.services(),
+                        local.services(),
                         List.of(
-                                foundation.services(),
-                                new OrphanPolicy(self, distro, foundation.services(), foundation.beats()),
+                                local.services(),
+                                new OrphanPolicy(self, distro, local.services(), local.heartbeats()),
                                 operators.router(),
                                 subscriberWait,
                                 replication,
-                                foundation.readiness()));
+                                local.readiness()));
         return new Core(
-                foundation,
-                distro,
-                replication,
-                clients,
-                time,
-                pushes,
-                watches,
-                configuration,
-                operators,
-                subscriberWait);
+                local, distro, replication, clients, time, pushes, watches, configuration, operators, subscriberWait);
     }
 
     /** Takes in what another node says; the time in answers and pushes follows the hybrid clock from then on. On the loop. */
@@ -157,8 +147,8 @@ public record Core(
     public void connect(List<Consumer<RegistryEvent>> others) {
         List<Consumer<RegistryEvent>> all = new ArrayList<>(List.of(pushes, watches, configuration));
         all.addAll(others);
-        foundation.events().subscribers(all);
-        foundation.loop().afterEachTurn(foundation.events()::deliver);
-        foundation.clock().start(foundation.loop());
+        local.events().subscribers(all);
+        local.loop().afterEachTurn(local.events()::deliver);
+        local.clock().start(local.loop());
     }
 }

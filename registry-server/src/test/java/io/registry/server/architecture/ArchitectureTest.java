@@ -42,12 +42,11 @@ class ArchitectureTest {
     private static final String SERVER = "io.registry.server.";
 
     /**
-     * The system's clock; when the process began; how long a turn took; how long a body and a stop may take; the date that
+     * The system's clock; how long a turn took; how long a body and a stop may take; the date that
      * an error page shows.
      */
     private static final Set<String> TELL_TIME = Set.of(
             SERVER + "boot.SystemClock",
-            SERVER + "boot.HttpWiring",
             SERVER + "core.event.RegistryLoop",
             SERVER + "http.ErrorPage",
             SERVER + "grpc.SdkServer");
@@ -74,7 +73,7 @@ class ArchitectureTest {
             SERVER + "cli.AboutCommand",
             SERVER + "cli.BackupCommand",
             SERVER + "cli.StatusCommand",
-            SERVER + "boot.AccessWiring");
+            SERVER + "boot.NodeAuth");
 
     private static final JavaClasses MODULE = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)

@@ -7,7 +7,6 @@ import io.registry.server.boot.AccessTable.Caller;
 import io.registry.server.boot.AccessTable.Grant;
 import io.registry.server.boot.AccessTable.Mode;
 import io.registry.server.boot.AccessTable.Services;
-import io.registry.server.grpc.SdkServer;
 import io.registry.server.http.Route;
 import io.registry.server.http.Routes;
 import io.registry.server.testkit.Administrator;
@@ -23,7 +22,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** A server in this process, with a user for every kind of right that the tables tell apart. */
@@ -44,13 +42,12 @@ final class AccessServer implements AutoCloseable {
 
     /** Starts a server. */
     static AccessServer start(Path data, Mode mode) {
-        AccessServer server = new AccessServer(new SpringApplication(RegistryServer.class)
-                .run(
-                        "--server.port=0",
-                        "--registry.data-dir=" + data,
-                        mode.setting(),
-                        "--registry.access.token-keys=" + SignedToken.KEY,
-                        "--registry.access.admin-password=" + Administrator.PASSWORD));
+        AccessServer server = new AccessServer(RegistryServer.start(
+                "--server.port=0",
+                "--registry.data-dir=" + data,
+                mode.setting(),
+                "--registry.access.token-keys=" + SignedToken.KEY,
+                "--registry.access.admin-password=" + Administrator.PASSWORD));
         server.addCallers();
         return server;
     }
@@ -65,7 +62,7 @@ final class AccessServer implements AutoCloseable {
     }
 
     int grpcPort() {
-        return context.getBean(SdkServer.class).port();
+        return context.getBean(RegistryNode.class).grpc.port();
     }
 
     @Override

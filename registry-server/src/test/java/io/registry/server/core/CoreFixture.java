@@ -99,24 +99,24 @@ public final class CoreFixture {
     }
 
     public CoreFixture(DistroConfig config, MassLossConfig losses) {
-        Foundation foundation = Foundation.over(loop, time, losses);
-        events = foundation.events();
-        store = foundation.store();
-        switches = foundation.switches();
-        guard = foundation.guard();
-        services = foundation.services();
-        beats = foundation.beats();
+        LocalState local = LocalState.over(loop, time, losses);
+        events = local.events();
+        store = local.store();
+        switches = local.switches();
+        guard = local.protection();
+        services = local.services();
+        beats = local.heartbeats();
         NodeId self = new NodeId("n1");
-        distro = new DistroProtocol<>(
-                self, 1, config, foundation.ports((peer, message) -> {}, bound -> 0), foundation.replicas());
+        distro =
+                new DistroProtocol<>(self, 1, config, local.ports((peer, message) -> {}, bound -> 0), local.replicas());
         UnkeptLog log = new UnkeptLog(loop, store, services::changed, () -> logInOrder);
         PeerCalls peers = (peer, command, deadline) -> CompletableFuture.failedFuture(
                 new PeerCallException(PeerCallException.Reason.UNREACHED, "there is no other node"));
         Core core = Core.over(
-                foundation,
+                local,
                 self,
                 distro,
-                new Core.Surroundings(
+                new Core.Dependencies(
                         new Lone(self), peers, log, () -> time.monotonicMillis() * 1_000_000, new NoMetrics()),
                 PushConfig.defaults(),
                 new NodeLimits(100, 1_000, 200, 1_024));

@@ -49,7 +49,7 @@ public final class Trio {
 
         public final NodeId id;
         public final RegistryLoop loop;
-        public final Foundation foundation;
+        public final LocalState foundation;
         public final DistroProtocol<ServiceKey, ClientData> distro;
         public final Core core;
         public final ServiceRepair repair;
@@ -57,7 +57,7 @@ public final class Trio {
         private Node(NodeId id, Trio trio) {
             this.id = id;
             loop = new RegistryLoop(trio.time, 1_000);
-            foundation = Foundation.over(loop, trio.time);
+            foundation = LocalState.over(loop, trio.time);
             distro = new DistroProtocol<>(
                     id,
                     1,
@@ -70,7 +70,7 @@ public final class Trio {
                     foundation,
                     id,
                     distro,
-                    new Core.Surroundings(
+                    new Core.Dependencies(
                             membership,
                             peers,
                             new UnkeptLog(loop, foundation.store(), foundation.services()::changed, () -> true),

@@ -20,7 +20,7 @@ final class NamingAgreement {
 
     /** Returns what a node shows of a service: the version of each instance by its address. */
     static Map<String, String> shown(NodeProcess process, ServiceKey service) {
-        return Said.shown(process.core().foundation().services().viewOrAbsent(service));
+        return Said.shown(process.core().local().services().viewOrAbsent(service));
     }
 
     /** Returns what is not as it should be in the end; null where nothing is. */
@@ -119,7 +119,7 @@ final class NamingAgreement {
     private @Nullable String ofBeats() {
         long alive = world.beaters().stream().filter(BeaterModel::isAlive).count();
         long timed = world.processes().stream()
-                .mapToLong(process -> process.core().foundation().beats().size())
+                .mapToLong(process -> process.core().local().heartbeats().size())
                 .sum();
         return alive == timed ? null : "the nodes time the beats of " + timed + " instances (expected: " + alive + ")";
     }

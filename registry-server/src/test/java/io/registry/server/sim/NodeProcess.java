@@ -16,7 +16,7 @@ import io.registry.server.cluster.Rebalancer;
 import io.registry.server.cluster.ServiceDigests;
 import io.registry.server.cluster.ServiceRepair;
 import io.registry.server.core.Core;
-import io.registry.server.core.Foundation;
+import io.registry.server.core.LocalState;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.ClientResets;
 import io.registry.server.core.command.ConnectionOperator;
@@ -63,7 +63,7 @@ final class NodeProcess {
     private final SimProcess process;
     private final SimClock clock;
     private final RegistryLoop loop;
-    private final Foundation foundation;
+    private final LocalState local;
     private final Core core;
     private final KnownMembers membership;
     private final FlawedListener index;
@@ -78,7 +78,7 @@ final class NodeProcess {
         this.process = new SimProcess(world.loop());
         this.clock = new SimClock(world.loop(), node.wall());
         this.loop = new RegistryLoop(new ProcessTime(process), 10_000);
-        this.foundation = Foundation.over(loop, clock);
+        this.local = LocalState.over(loop, clock);
         this.membership = new KnownMembers(node.id(), world.members());
         DistroProtocol<ServiceKey, ClientData> distro = world.make()
                 .protocols()
@@ -86,21 +86,18 @@ final class NodeProcess {
                         node.id(),
                         incarnation,
                         world.plan().config(),
-                        foundation.ports(
-                                this::send, world.chance().of("jitter of " + node.id() + " " + incarnation)::upTo),
-                        foundation.replicas());
+                        local.ports(this::send, world.chance().of("jitter of " + node.id() + " " + incarnation)::upTo),
+                        local.replicas());
         PeerCalls peers = new SimPeerCalls(world, this);
-        Core.Surroundings around = new Core.Surroundings(
+        Core.Dependencies around = new Core.Dependencies(
                 membership, peers, new NoLog(), () -> clock.monotonicMillis() * 1_000_000, new Nobody());
-        this.core =
-                Core.over(foundation, node.id(), distro, around, world.make().push(), LIMITS);
-        this.index = new FlawedListener(foundation.services(), world.flaws());
-        foundation
-                .replicas()
+        this.core = Core.over(local, node.id(), distro, around, world.make().push(), LIMITS);
+        this.index = new FlawedListener(local.services(), world.flaws());
+        local.replicas()
                 .subscribers(
-                        foundation.services(),
-                        foundation.replicas().subscribers().stream()
-                                .map(each -> each == foundation.services() ? index : each)
+                        local.services(),
+                        local.replicas().subscribers().stream()
+                                .map(each -> each == local.services() ? index : each)
                                 .toList());
         this.answers = answers(peers);
     }
@@ -109,8 +106,8 @@ final class NodeProcess {
         MemberLoads loads = new MemberLoads(membership, peers, core.clients(), this::isReady, () -> 0, () -> 0);
         Rebalancer rebalancer =
                 new Rebalancer(loop, clock, bound -> 0, membership, loads, core.clients(), new Resets(), UNBALANCED);
-        ServiceDigests digests = new ServiceDigests(loop, core.distro(), foundation.services(), membership, peers);
-        ServiceRepair repair = new ServiceRepair(loop, core.distro(), foundation.services(), membership, peers);
+        ServiceDigests digests = new ServiceDigests(loop, core.distro(), local.services(), membership, peers);
+        ServiceRepair repair = new ServiceRepair(loop, core.distro(), local.services(), membership, peers);
         HttpSubscriptions http = new HttpSubscriptions(loop, clock, core.pushes(), (endpoint, ready) -> {
             throw new AssertionError("nobody subscribes over HTTP: " + endpoint);
         });
@@ -123,7 +120,7 @@ final class NodeProcess {
     /** Starts as a server does; the ports open when all is loaded. */
     void begin(Collection<SavedRecord<ClientData>> kept) {
         core.connect(List.of(event -> index.strike()));
-        new EmptyServiceSweep(loop, clock, foundation.services(), foundation.store(), EMPTY_SERVICE_EXPIRES).start();
+        new EmptyServiceSweep(loop, clock, local.services(), local.store(), EMPTY_SERVICE_EXPIRES).start();
         core.replication().keep(kept);
         core.replication().whenReady().thenRun(this::serve);
         core.replication().start();
@@ -135,7 +132,7 @@ final class NodeProcess {
 
     private void serve() {
         world.trace().note(id(), "serves", "incarnation " + incarnation, incarnation);
-        foundation.readiness().enter(Readiness.Phase.UP);
+        local.readiness().enter(Readiness.Phase.UP);
     }
 
     void end() {
@@ -178,17 +175,17 @@ final class NodeProcess {
 
     /** Returns whether clients are served: the gate before every call. */
     boolean isOpen() {
-        return !process.isOver() && foundation.readiness().phase() != Readiness.Phase.STARTING;
+        return !process.isOver() && local.readiness().phase() != Readiness.Phase.STARTING;
     }
 
     /** Returns what is complete when questions are answered: all but those that come when the node stood still. */
     CompletionStage<@Nullable Void> whenCurrent() {
-        return foundation.readiness().whenCurrent();
+        return local.readiness().whenCurrent();
     }
 
     /** Returns whether callers over HTTP are served. */
     boolean isReady() {
-        return !process.isOver() && !isStandingStill() && foundation.readiness().isReady();
+        return !process.isOver() && !isStandingStill() && local.readiness().isReady();
     }
 
     /** Returns whether the node has loaded what the others know. */
@@ -198,10 +195,7 @@ final class NodeProcess {
 
     /** Returns how many turns and listeners have thrown, but for those that do so on purpose. */
     long failures() {
-        return loop.failures()
-                + foundation.replicas().failures()
-                + foundation.events().failures()
-                - index.thrown();
+        return loop.failures() + local.replicas().failures() + local.events().failures() - index.thrown();
     }
 
     List<Link> links() {
@@ -279,11 +273,11 @@ final class NodeProcess {
 
     /** Stops in order, as a server does: says so, sends all connections elsewhere, and closes the port. */
     void leave(Runnable whenOver) {
-        if (foundation.readiness().phase() == Readiness.Phase.STOPPING) {
+        if (local.readiness().phase() == Readiness.Phase.STOPPING) {
             return;
         }
         world.trace().note(id(), "leave", "incarnation " + incarnation, incarnation);
-        foundation.readiness().enter(Readiness.Phase.STOPPING);
+        local.readiness().enter(Readiness.Phase.STOPPING);
         core.replication().leave();
         draining = true;
         links().forEach(Link::reset);

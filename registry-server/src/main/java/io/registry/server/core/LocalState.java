@@ -31,12 +31,12 @@ import io.registry.server.core.service.ServiceManager;
  * @param store what the persistent log has come to
  * @param switches what operators have set
  * @param readiness whether clients may come; it is still starting
- * @param guard holds back the loss of many instances at once
+ * @param protection holds back the loss of many instances at once
  * @param services the index
- * @param beats who was heard when
+ * @param heartbeats who was heard when
  * @param replicas who is told of changes in the replica store
  */
-public record Foundation(
+public record LocalState(
         RegistryLoop loop,
         ProcessClock clock,
         EventBus events,
@@ -44,25 +44,25 @@ public record Foundation(
         PersistentStore store,
         Switches switches,
         Readiness readiness,
-        MassLossProtection guard,
+        MassLossProtection protection,
         ServiceManager services,
-        HeartbeatMonitor beats,
+        HeartbeatMonitor heartbeats,
         ReplicaListeners replicas) {
 
     /** Makes the foundation of a node that knows nothing yet, and holds back such losses as all do by default. */
-    public static Foundation over(RegistryLoop loop, DistroClock clock) {
+    public static LocalState over(RegistryLoop loop, DistroClock clock) {
         return over(loop, clock, MassLossConfig.defaults());
     }
 
     /** Makes the foundation of a node that knows nothing yet. */
-    public static Foundation over(RegistryLoop loop, DistroClock machine, MassLossConfig losses) {
+    public static LocalState over(RegistryLoop loop, DistroClock machine, MassLossConfig losses) {
         ProcessClock clock = new ProcessClock(machine);
         EventBus events = new EventBus();
         Origins origins = new Origins();
         PersistentStore store = new PersistentStore();
         Switches switches = new Switches(store);
-        MassLossProtection guard = new MassLossProtection(losses, loop, clock, events);
-        return new Foundation(
+        MassLossProtection protection = new MassLossProtection(losses, loop, clock, events);
+        return new LocalState(
                 loop,
                 clock,
                 events,
@@ -70,14 +70,18 @@ public record Foundation(
                 store,
                 switches,
                 new Readiness(switches::overriddenServerStatus),
-                guard,
-                new ServiceManager(events, clock, store, guard, origins),
+                protection,
+                new ServiceManager(events, clock, store, protection, origins),
                 new HeartbeatMonitor(loop, clock),
                 new ReplicaListeners());
     }
 
+    public long listenerFailures() {
+        return replicas.failures() + events.failures();
+    }
+
     /** Returns what replication sees of the world. */
     public DistroPorts<ServiceKey, ClientData> ports(DistroTransport<ServiceKey, ClientData> transport, Jitter jitter) {
-        return new DistroPorts<>(new ClientDataPort(), transport, clock, loop, jitter, beats::isAlive);
+        return new DistroPorts<>(new ClientDataPort(), transport, clock, loop, jitter, heartbeats::isAlive);
     }
 }

@@ -1,20 +1,14 @@
 package io.registry.server.boot;
 
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.binder.MeterBinder;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.audit.AuditLog;
-import io.registry.server.cli.AboutCommand;
 import io.registry.server.cluster.Membership;
-import io.registry.server.cluster.PeerCalls;
 import io.registry.server.cluster.Problem;
 import io.registry.server.cluster.Problem.Kind;
 import io.registry.server.cluster.Problem.Severity;
 import io.registry.server.core.Core;
-import io.registry.server.core.Foundation;
+import io.registry.server.core.LocalState;
 import io.registry.server.core.event.RegistryLoop;
-import io.registry.server.core.service.ServiceManager;
-import io.registry.server.diagnostics.ClusterProblems;
 import io.registry.server.diagnostics.DeniedCalls;
 import io.registry.server.diagnostics.HealthWatch;
 import io.registry.server.diagnostics.LossProblems;
@@ -25,33 +19,20 @@ import io.registry.server.diagnostics.ProblemWatch;
 import io.registry.server.diagnostics.RisingCounter;
 import io.registry.server.diagnostics.SubscriberProblems;
 import io.registry.server.http.admin.NodeInfo;
-import io.registry.server.http.admin.ProblemRoutes;
 import io.registry.server.raft.RaftLog;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 
-/** Builds what says what is wrong now. */
-@Configuration(proxyBeanMethods = false)
-public class ProblemWiring {
+/** The sources of problems that a node watches. */
+final class ProblemSources {
 
-    /** Machines replace certificates a month before they end; this is time enough to do it by hand. */
+    /** Automatic renewal happens a month before expiry; two weeks leave time to renew by hand. */
     private static final Duration CERTIFICATE_ENDS = Duration.ofDays(14);
 
-    @Bean
-    HealthWatch healthWatch(ServiceManager services, DistroClock clock) {
-        return new HealthWatch(services, clock);
-    }
+    private ProblemSources() {}
 
-    @Bean
-    DeniedCalls refusedCalls(DistroClock clock) {
-        return new DeniedCalls(clock);
-    }
-
-    @Bean
-    ProblemWatch problemWatch(
+    static ProblemWatch watch(
             Core core,
             NodeThreads threads,
             Membership membership,
@@ -59,42 +40,40 @@ public class ProblemWiring {
             DeniedCalls refused,
             RaftLog log,
             TlsCertificates certificates,
-            AuditLog recorder,
+            AuditLog audit,
             NodeInfo self) {
         String address = self.address();
-        Foundation foundation = core.foundation();
-        RegistryLoop loop = foundation.loop();
-        DistroClock clock = foundation.clock();
-        RisingCounter mistakes = new RisingCounter(
-                () -> loop.failures()
-                        + foundation.replicas().failures()
-                        + foundation.events().failures(),
+        LocalState local = core.local();
+        RegistryLoop loop = local.loop();
+        DistroClock clock = local.clock();
+        RisingCounter errors = new RisingCounter(
+                () -> loop.failures() + local.listenerFailures(),
                 clock,
                 (count, since) -> new Problem(
                         Kind.OWN_MISTAKES,
                         Severity.WARNING,
                         address,
-                        "The registry made " + count + " mistakes of its own, and went on.",
+                        "The registry recovered from " + count + " internal errors.",
                         "Report them: its log has each with its cause.",
                         since));
         RisingCounter gaps = new RisingCounter(
-                recorder::droppedCount,
+                audit::droppedCount,
                 clock,
                 (count, since) -> new Problem(
                         Kind.NOT_RECORDED,
                         Severity.NOTICE,
                         address,
-                        count + " events are missing in the record of who did what.",
+                        count + " events are missing in the audit log.",
                         "Look at the disk: it is full, or too slow.",
                         since));
         List<ProblemSource> sources = List.of(
                 health,
                 refused,
                 new SubscriberProblems(core.pushes(), core.clients(), clock),
-                new NodeProblems(address, foundation.readiness(), foundation.switches()),
+                new NodeProblems(address, local.readiness(), local.switches()),
                 new MemberProblems(core.distro()::status, membership, clock),
-                new LossProblems(foundation.guard()),
-                mistakes,
+                new LossProblems(local.protection()),
+                errors,
                 gaps);
         List<ProblemSource> blocking = List.of(found -> {
             String trouble = log.trouble();
@@ -113,7 +92,7 @@ public class ProblemWiring {
                 Kind.CHANGES_REFUSED,
                 Severity.CRITICAL,
                 address,
-                "The disk of this member does not answer. What has to be kept may not be.",
+                "The disk of this member does not answer. Writes may not be stored.",
                 "Look at the disk and at what it is mounted from; then start the member again.",
                 0);
         return new ProblemWatch(loop, clock, threads.disk(), sources, blocking, hanging);
@@ -142,31 +121,8 @@ public class ProblemWiring {
                         address,
                         "The new certificate cannot be used; the old one is, until " + Instant.ofEpochMilli(endsMillis)
                                 + ".",
-                        "The log says what is wrong with the files.",
+                        "The log shows what is wrong with the files.",
                         0))
                 : List.of();
-    }
-
-    @Bean
-    ProblemRoutes problemRoutes(
-            Membership membership, PeerCalls peers, ProblemWatch watch, NodeInfo self, DistroClock clock) {
-        return new ProblemRoutes(new ClusterProblems(membership, peers, watch, self.address(), clock));
-    }
-
-    @Bean
-    MeterBinder problemMeters(ProblemWatch watch, HealthWatch health, RaftLog log) {
-        return meters -> {
-            for (Kind kind : Kind.values()) {
-                Gauge.builder("registry.problems", watch, each -> each.count(kind))
-                        .tag("kind", kind.externalName())
-                        .register(meters);
-            }
-            Gauge.builder("registry.instances.unhealthy", health, HealthWatch::size)
-                    .register(meters);
-            Gauge.builder("registry.leader", log, each -> each.leads() ? 1 : 0).register(meters);
-            Gauge.builder("registry.build", () -> 1)
-                    .tag("version", AboutCommand.version())
-                    .register(meters);
-        };
     }
 }

@@ -1,0 +1,63 @@
+package io.registry.server.boot;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.AccountOperator;
+import io.registry.server.auth.AdminBootstrap;
+import io.registry.server.auth.Authenticator;
+import io.registry.server.auth.BcryptPasswords;
+import io.registry.server.auth.DenialReport;
+import io.registry.server.auth.Logins;
+import io.registry.server.auth.Passwords;
+import io.registry.server.auth.Secrets;
+import io.registry.server.auth.Tokens;
+import io.registry.server.core.LocalState;
+import io.registry.server.core.command.Readiness;
+import io.registry.server.core.persistent.PersistentLog;
+import io.registry.server.core.persistent.PersistentStore;
+import java.nio.file.Path;
+
+/** The parts of a node that authenticate and authorize callers. */
+record NodeAuth(
+        Secrets secrets,
+        Tokens tokens,
+        Logins logins,
+        DenialReport denials,
+        AccessPolicy policy,
+        AccountOperator accounts,
+        AdminBootstrap bootstrap) {
+
+    static NodeAuth create(RegistryProperties properties, LocalState local, PersistentLog log, SystemClock clock) {
+        AccessSettings settings = properties.access();
+        PersistentStore store = local.store();
+        Secrets secrets = new Secrets();
+        Passwords passwords = new BcryptPasswords(Runtime.getRuntime().availableProcessors());
+        Tokens tokens = new Tokens(store, settings.keys(), settings.tokenLife(), clock::wallMillis);
+        Logins logins = new Logins(store, passwords, tokens, secrets, clock::nanos);
+        DenialReport denials = new DenialReport(clock::wallMillis);
+        Authenticator authenticator = credentials -> {
+            Authenticator.Identity identity = logins.identify(credentials);
+            if (identity.problem() != null && local.readiness().phase() == Readiness.Phase.STARTING) {
+                // Users and keys may not be loaded yet, and clients take a 403 as final.
+                throw new RegistryException(ErrorCode.NOT_READY, "server is starting, please try again later!");
+            }
+            return identity;
+        };
+        AccessPolicy policy = new AccessPolicy(store, authenticator, settings.config(), denials);
+        // The first password goes to a terminal or a private file, never to a log: logs are collected.
+        Path passwordFile = properties.dataDir().toAbsolutePath().normalize().resolve("admin-password");
+        AdminBootstrap bootstrap = new AdminBootstrap(
+                store,
+                log,
+                passwords,
+                secrets,
+                settings.adminPassword(),
+                settings.resetAdmin(),
+                clock::wallMillis,
+                System.out::println,
+                Terminal.isWatched() ? null : passwordFile);
+        return new NodeAuth(
+                secrets, tokens, logins, denials, policy, new AccountOperator(log, store, passwords), bootstrap);
+    }
+}

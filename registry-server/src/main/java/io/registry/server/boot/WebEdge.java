@@ -1,0 +1,221 @@
+package io.registry.server.boot;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.registry.server.cluster.peer.http.DatumServlet;
+import io.registry.server.core.command.Readiness;
+import io.registry.server.http.ActuatorGuard;
+import io.registry.server.http.BodyBudget;
+import io.registry.server.http.BrowserHeaders;
+import io.registry.server.http.NamingServlet;
+import io.registry.server.http.RootRedirect;
+import io.registry.server.http.Routes;
+import io.registry.server.http.UnreadBodies;
+import io.registry.server.http.admin.ReadinessFilter;
+import jakarta.servlet.Filter;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.springframework.boot.autoconfigure.context.LifecycleProperties;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.boot.tomcat.ConfigurableTomcatWebServerFactory;
+import org.springframework.boot.web.server.GracefulShutdownResult;
+import org.springframework.boot.web.server.Ssl;
+import org.springframework.boot.web.server.WebServer;
+import org.springframework.boot.web.server.WebServerFactoryCustomizer;
+import org.springframework.boot.web.server.context.WebServerApplicationContext;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
+import org.springframework.boot.web.servlet.ServletRegistrationBean;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.web.filter.RequestContextFilter;
+
+/** All that Spring does for a {@link RegistryNode}: it supplies the settings, Tomcat, and the actuator's endpoints. */
+@Configuration(proxyBeanMethods = false)
+class WebEdge {
+
+    /** The memory for all request bodies in flight: a small part of the smallest sensible heap. */
+    private static final long BODIES_BYTES_MAX = 64L * 1024 * 1024;
+
+    @Bean(destroyMethod = "stop")
+    RegistryNode node(
+            ConfigurableEnvironment environment,
+            MeterRegistry meters,
+            ApplicationContext context,
+            LifecycleProperties lifecycle)
+            throws IOException {
+        TomcatPort port = new TomcatPort((WebServerApplicationContext) context, lifecycle.getTimeoutPerShutdownPhase());
+        return new RegistryNode(RegistryProperties.of(environment), meters, port);
+    }
+
+    @Bean
+    NodeLifecycle nodeLifecycle(RegistryNode node) {
+        return new NodeLifecycle(node);
+    }
+
+    @Bean
+    Routes routes(RegistryNode node, LoggingSystem logging) {
+        return NodeRoutes.of(node, (logger, level) -> logging.setLogLevel(logger, LogLevel.valueOf(level.name())));
+    }
+
+    @Bean
+    ServletRegistrationBean<NamingServlet> namingServlet(RegistryNode node, Routes routes) {
+        NamingServlet servlet = new NamingServlet(
+                routes,
+                new ReadinessFilter(node.local.readiness(), node.local.switches()),
+                node.httpAuth,
+                new BodyBudget(node.properties.limits().httpBodyBytes(), BODIES_BYTES_MAX),
+                node.identity.id() + "-" + node.identity.incarnation());
+        ServletRegistrationBean<NamingServlet> registration =
+                new ServletRegistrationBean<>(servlet, "", "/v1/*", "/v2/*", "/v3/*", "/prometheus", "/prometheus/*");
+        registration.setName("naming");
+        registration.setLoadOnStartup(1);
+        return registration;
+    }
+
+    /** The HTTP transport between members. While it is disabled, the naming servlet answers its path as unknown. */
+    @Bean
+    ServletRegistrationBean<DatumServlet> datumServlet(RegistryNode node) {
+        ServletRegistrationBean<DatumServlet> registration =
+                new ServletRegistrationBean<>(node.datum, DatumServlet.PATH);
+        registration.setName("datum");
+        registration.setEnabled(node.properties.peersOverHttp());
+        return registration;
+    }
+
+    @Bean
+    HealthIndicator registryHealthIndicator(RegistryNode node) {
+        Readiness readiness = node.local.readiness();
+        return () -> readiness.isReady()
+                ? Health.up().build()
+                : Health.outOfService().withDetail("status", readiness.status()).build();
+    }
+
+    @Bean
+    WebServerFactoryCustomizer<ConfigurableTomcatWebServerFactory> tomcat(RegistryNode node) {
+        return factory -> {
+            factory.addEngineValves(
+                    new BrowserHeaders(), new UnreadBodies(), new RootRedirect(RegistryNode.CONTEXT_PATH + "/"));
+            TlsSettings tls = node.properties.tls();
+            if (tls.http()) {
+                Ssl ssl = Ssl.forBundle(TlsCertificates.BUNDLE);
+                ssl.setClientAuth(tls.clientAuth() ? Ssl.ClientAuth.NEED : Ssl.ClientAuth.NONE);
+                factory.setSsl(ssl);
+            }
+            factory.setSslBundles(node.tls.bundles());
+        };
+    }
+
+    @Bean
+    RequestContextFilter requestContextFilter() {
+        return new RequestContextFilter();
+    }
+
+    /** The filter serves beans that live as long as a request, and there are none. */
+    @Bean
+    FilterRegistrationBean<RequestContextFilter> noRequestContext(RequestContextFilter filter) {
+        FilterRegistrationBean<RequestContextFilter> registration = new FilterRegistrationBean<>(filter);
+        registration.setEnabled(false);
+        return registration;
+    }
+
+    /** Authorizes the actuator's endpoints. */
+    @Bean
+    FilterRegistrationBean<ActuatorGuard> actuatorGuard(RegistryNode node) {
+        FilterRegistrationBean<ActuatorGuard> registration =
+                new FilterRegistrationBean<>(new ActuatorGuard(node.httpAuth));
+        registration.addServletNames("dispatcherServlet");
+        return registration;
+    }
+
+    /** Parameters that cannot be decoded are the caller's mistake; the servlet of the probes would answer with 500. */
+    @Bean
+    FilterRegistrationBean<Filter> malformedParameters() {
+        FilterRegistrationBean<Filter> registration = new FilterRegistrationBean<>((request, response, chain) -> {
+            try {
+                request.getParameterMap();
+            } catch (IllegalStateException e) {
+                ((HttpServletResponse) response).setStatus(HttpServletResponse.SC_BAD_REQUEST);
+                return;
+            }
+            chain.doFilter(request, response);
+        });
+        registration.addServletNames("dispatcherServlet");
+        return registration;
+    }
+
+    /**
+     * Starts the node before Spring would open Tomcat's port, and stops it before Spring would close it. The node so
+     * decides the whole order, and Spring's own steps find their work done.
+     */
+    static final class NodeLifecycle implements SmartLifecycle, ApplicationListener<ContextClosedEvent> {
+
+        private final RegistryNode node;
+        private volatile boolean running;
+
+        NodeLifecycle(RegistryNode node) {
+            this.node = node;
+        }
+
+        @Override
+        public int getPhase() {
+            return 0;
+        }
+
+        @Override
+        public void start() {
+            try {
+                node.start();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            running = true;
+        }
+
+        @Override
+        public void onApplicationEvent(ContextClosedEvent event) {
+            stop();
+        }
+
+        @Override
+        public void stop() {
+            running = false;
+            node.stop();
+        }
+
+        @Override
+        public boolean isRunning() {
+            return running;
+        }
+    }
+
+    private record TomcatPort(WebServerApplicationContext context, Duration drainTimeout)
+            implements RegistryNode.HttpPort {
+
+        @Override
+        public void open() {
+            Objects.requireNonNull(context.getWebServer()).start();
+        }
+
+        @Override
+        public void close() {
+            WebServer tomcat = Objects.requireNonNull(context.getWebServer());
+            StopSteps.await("finish the HTTP requests", drainTimeout, () -> {
+                CompletableFuture<GracefulShutdownResult> drained = new CompletableFuture<>();
+                tomcat.shutDownGracefully(drained::complete);
+                return drained;
+            });
+            tomcat.stop();
+        }
+    }
+}
