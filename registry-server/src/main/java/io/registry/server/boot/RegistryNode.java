@@ -360,8 +360,7 @@ final class RegistryNode {
             openPeers();
             openHttp();
         }
-        grpc.start();
-        closers.push(() -> grpc.stop(DRAIN_TIMEOUT));
+        openGrpc();
 
         awaitLoaded(loaded);
         serve();
@@ -386,6 +385,19 @@ final class RegistryNode {
         closers.push(configPolls::release);
     }
 
+    private void openGrpc() {
+        try {
+            grpc.start();
+        } catch (IOException e) {
+            throw portTaken("registry.grpc.sdk-port", e);
+        }
+        closers.push(() -> grpc.stop(DRAIN_TIMEOUT));
+    }
+
+    private static StartupException portTaken(String setting, IOException cause) {
+        return new StartupException(setting + ": cannot be opened: " + cause.getMessage() + " (expected: a free port)");
+    }
+
     private void openPeers() {
         closers.push(peers::stop);
         if (!properties.cluster().alone()) {
@@ -401,8 +413,7 @@ final class RegistryNode {
             try {
                 peers.start(new CoreReceiver(core), requests);
             } catch (IOException e) {
-                throw new StartupException(
-                        "registry.grpc.cluster-port: cannot be opened: " + e.getMessage() + " (expected: a free port)");
+                throw portTaken("registry.grpc.cluster-port", e);
             }
             closers.push(this::flushReplication);
         }

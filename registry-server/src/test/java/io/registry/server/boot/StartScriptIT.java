@@ -40,7 +40,7 @@ class StartScriptIT {
         breakOffAFirstStart(script);
 
         List<String> starter = List.of("sh", script.toString());
-        try (TestServer server = TestServer.startBy(starter)) {
+        try (TestServer server = TestServer.forkBy(starter)) {
             Path archive = archive();
             assertThat(directory.resolve("bin")).isDirectoryNotContaining("glob:**/making-*");
             assertThat(commandOf(server)).contains(archive.toString());
@@ -79,7 +79,7 @@ class StartScriptIT {
 
     @Test
     void theJarStartsByItself() {
-        try (TestServer server = TestServer.startBy(TestServer.java(512))) {
+        try (TestServer server = TestServer.forkBy(TestServer.java(512))) {
             assertThat(server.log()).doesNotContain("classes.aot");
             server.stop();
         }

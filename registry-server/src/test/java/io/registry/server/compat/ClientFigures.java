@@ -63,7 +63,7 @@ class ClientFigures {
 
     @BeforeEach
     void start() {
-        server = TestServer.startWithHeap(1024);
+        server = TestServer.forkWithHeap(1024);
         changer = publisher("changer");
         rest = publisher("rest");
     }

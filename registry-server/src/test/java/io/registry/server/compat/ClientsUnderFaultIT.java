@@ -32,7 +32,7 @@ class ClientsUnderFaultIT {
 
     @BeforeAll
     static void start() {
-        cluster = TestCluster.startBreakable(3, "--registry.distro.owner-lease=15s");
+        cluster = TestCluster.forkBreakable(3, "--registry.distro.owner-lease=15s");
     }
 
     @AfterAll

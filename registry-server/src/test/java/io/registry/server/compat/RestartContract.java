@@ -47,7 +47,7 @@ abstract class RestartContract {
     private final Set<ClientVersion> versions;
     private final Map<ClientVersion, NacosClient> providers = new EnumMap<>(ClientVersion.class);
     private final Map<ClientVersion, NacosClient> consumers = new EnumMap<>(ClientVersion.class);
-    private final TestServer server = TestServer.start(LEASE, "--registry.distro.snapshot-interval=1s");
+    private final TestServer server = TestServer.fork(LEASE, "--registry.distro.snapshot-interval=1s");
 
     RestartContract(Set<ClientVersion> versions) {
         this.versions = versions;

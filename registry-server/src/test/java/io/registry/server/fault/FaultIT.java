@@ -31,7 +31,7 @@ class FaultIT {
     @Test
     @Tag("long")
     void nobodyIsLeftOutHoweverLongANodeStandsStill() {
-        try (TestCluster cluster = TestCluster.startApart(3);
+        try (TestCluster cluster = TestCluster.forkApart(3);
                 WatchedLists lists = new WatchedLists(cluster)) {
             int node = 0;
             for (int seconds : new int[] {1, 3, 5, 6, 8, 10, 14, 20, 45, 75, 300}) {
@@ -43,7 +43,7 @@ class FaultIT {
 
     @Test
     void allIsWholeAgainAfterANodeWasKilledAndAnotherOneWasCutOffOrStoodStill() {
-        try (TestCluster cluster = TestCluster.startBreakable(3, LONGER_LEASE)) {
+        try (TestCluster cluster = TestCluster.forkBreakable(3, LONGER_LEASE)) {
             nobodyIsLeftOutWhenANodeStoodStill(cluster);
             try (FaultProgram program = new FaultProgram(cluster, 1, FaultProgram.ownKinds(cluster, 1, 2))) {
                 Fault other = cluster.network().breaks() ? Fault.CUT : Fault.PAUSE;
@@ -61,7 +61,7 @@ class FaultIT {
         long seed = Long.getLong("registry.fault.seed", 1);
         int minutes = Integer.getInteger("registry.fault.minutes", 10);
         System.out.println("faults by chance: -Dregistry.fault.seed=" + seed + " -Dregistry.fault.minutes=" + minutes);
-        try (TestCluster cluster = TestCluster.startBreakable(3, LEASE);
+        try (TestCluster cluster = TestCluster.forkBreakable(3, LEASE);
                 FaultProgram program = new FaultProgram(cluster, seed, FaultProgram.ownKinds(cluster, seed, 4))) {
             program.run(Duration.ofMinutes(minutes));
 

@@ -47,7 +47,7 @@ class RollingRestartIT {
     void noSubscriberSeesAListThatLacksWhatIsAliveAllAlong() {
         List<LightClient> clients = new ArrayList<>();
         CountDownLatch end = new CountDownLatch(1);
-        try (TestCluster cluster = TestCluster.startApart(3)) {
+        try (TestCluster cluster = TestCluster.forkApart(3)) {
             List<String> nodes =
                     cluster.nodes().stream().map(TestServer::address).toList();
             for (int i = 0; i < PROVIDERS; i++) {

@@ -50,7 +50,7 @@ class HttpFuzzIT {
 
     @BeforeEach
     void start() {
-        server = TestServer.start("--registry.empty-service.expire-after=1s");
+        server = TestServer.fork("--registry.empty-service.expire-after=1s");
     }
 
     @AfterEach

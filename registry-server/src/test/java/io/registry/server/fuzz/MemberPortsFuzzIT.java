@@ -47,7 +47,7 @@ class MemberPortsFuzzIT {
 
     @BeforeAll
     static void start() {
-        cluster = TestCluster.start(3);
+        cluster = TestCluster.fork(3);
     }
 
     @AfterAll

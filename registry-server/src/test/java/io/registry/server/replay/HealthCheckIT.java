@@ -43,7 +43,7 @@ class HealthCheckIT {
 
     @BeforeAll
     static void start() throws IOException {
-        server = TestServer.start("--registry.health-check.networks=127.0.0.0/8");
+        server = TestServer.fork("--registry.health-check.networks=127.0.0.0/8");
         client = new WireClient(server.port());
         target = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 50);
         target.createContext("/", exchange -> {

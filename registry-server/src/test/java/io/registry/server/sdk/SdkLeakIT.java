@@ -34,7 +34,7 @@ class SdkLeakIT {
 
     @BeforeAll
     static void startServer() {
-        server = TestServer.start();
+        server = TestServer.fork();
     }
 
     @AfterAll

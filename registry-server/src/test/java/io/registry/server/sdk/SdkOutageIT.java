@@ -38,7 +38,7 @@ class SdkOutageIT {
 
     @BeforeAll
     static void startServer() {
-        server = TestServer.start();
+        server = TestServer.fork();
     }
 
     @AfterAll

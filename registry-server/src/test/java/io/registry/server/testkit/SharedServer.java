@@ -6,7 +6,7 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Gives tests one server process with default settings, the same for all that run in one JVM, since a start is dear.
+ * Gives tests one server with default settings, the same for all that run in one JVM, since a start is dear.
  * Tests keep apart by their service names ({@link Unique}). The build gives each class to JUnit by itself, so what
  * belongs to one execution of JUnit would end with the class: the server belongs to the session.
  */

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A cluster of real server processes, each at an address of its own, with faults: a node can be killed, stand still, or,
+ * A cluster of real servers, each at an address of its own, with faults: a node can be killed, stand still, or,
  * where the {@link #network} can be broken, be cut off.
  *
  * <p><b>Threading</b>: one thread at a time.
@@ -30,21 +30,26 @@ public final class TestCluster implements AutoCloseable {
         this.options.add("--registry.cluster.secret=a secret of the tests");
     }
 
-    /** Starts a cluster on ports of 127.0.0.1 and waits until each of its nodes is ready. */
+    /** Starts a cluster in this JVM and waits until each of its nodes is ready. */
     public static TestCluster start(int size, String... options) {
-        return startOn(LoopbackNetwork.onOneHost(Ports::free), size, options);
+        return startOn(false, LoopbackNetwork.onOneHost(Ports::free), size, options);
+    }
+
+    /** Starts a cluster of processes on ports of 127.0.0.1 and waits until each of its nodes is ready. */
+    public static TestCluster fork(int size, String... options) {
+        return forkOn(LoopbackNetwork.onOneHost(Ports::free), size, options);
     }
 
     /** Starts a cluster on 127.0.0.1, 127.0.0.2 and so on, with equal ports, and waits until each of its nodes is ready. */
-    public static TestCluster startApart(int size, String... options) {
-        return startOn(new LoopbackNetwork(Ports::free), size, options);
+    public static TestCluster forkApart(int size, String... options) {
+        return forkOn(new LoopbackNetwork(Ports::free), size, options);
     }
 
     /**
-     * Starts a cluster on a network that can be broken, where this process may make one, and as {@link #startApart} does
+     * Starts a cluster on a network that can be broken, where this process may make one, and as {@link #forkApart} does
      * where not; says which of the two on the standard output.
      */
-    public static TestCluster startBreakable(int size, String... options) {
+    public static TestCluster forkBreakable(int size, String... options) {
         HostNetwork network;
         try {
             network = NamespaceNetwork.open();
@@ -53,11 +58,15 @@ public final class TestCluster implements AutoCloseable {
             network = new LoopbackNetwork(Ports::free);
         }
         System.out.println("the nodes of this cluster are on " + network.description());
-        return startOn(network, size, options);
+        return forkOn(network, size, options);
     }
 
     /** Starts a cluster on a network, and waits until each of its nodes is ready; the network ends with it. */
-    public static TestCluster startOn(HostNetwork network, int size, String... options) {
+    public static TestCluster forkOn(HostNetwork network, int size, String... options) {
+        return startOn(true, network, size, options);
+    }
+
+    private static TestCluster startOn(boolean forked, HostNetwork network, int size, String... options) {
         TestCluster cluster = new TestCluster(network, options);
         try {
             List<Place> places = new ArrayList<>();
@@ -65,7 +74,7 @@ public final class TestCluster implements AutoCloseable {
                 places.add(network.add());
             }
             List<String> addresses = places.stream().map(Place::address).toList();
-            places.forEach(place -> cluster.keep(TestServer.prepared(place, cluster.options(addresses))));
+            places.forEach(place -> cluster.keep(TestServer.prepared(forked, place, cluster.options(addresses))));
             cluster.nodes.forEach(TestServer::launch);
             cluster.nodes.forEach(TestServer::awaitReady);
             return cluster;
@@ -82,7 +91,7 @@ public final class TestCluster implements AutoCloseable {
         Place place = network.add();
         List<String> addresses = nodeAddresses();
         addresses.add(place.address());
-        TestServer another = keep(TestServer.prepared(place, options));
+        TestServer another = keep(TestServer.prepared(true, place, options));
         try {
             Files.createDirectories(another.dataDirectory());
             Files.writeString(

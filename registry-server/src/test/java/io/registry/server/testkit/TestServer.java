@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,9 +24,9 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A real server process, of the jar that the build made, on free ports and a data directory of its own. It is
- * started by {@code bin/registry}, which takes a third of the time that the jar alone does. Its output goes to a file
- * beside the data; {@link #log()} reads it, for the message of a failing test.
+ * A real server on free ports and a data directory of its own. {@link #start} runs it in this JVM. {@link #fork} runs the
+ * built jar as a process, for tests that kill or pause it or measure its heap; only an {@code *IT} has the jar. The
+ * output goes to a file beside the data, which {@link #log()} reads.
  */
 public final class TestServer implements AutoCloseable {
 
@@ -43,11 +45,18 @@ public final class TestServer implements AutoCloseable {
     /** What the build gives to the JVM of every server that the start script starts. */
     private static final String JVM_OPTIONS = System.getProperty("server.jvm-options", "");
 
-    private final Starter starter;
+    private static final Duration STOP_MAX = Duration.ofSeconds(30);
+
+    private static final HttpClient PLAIN = HttpClient.newHttpClient();
+
+    /** Null for a server in this JVM. */
+    private final @Nullable Starter starter;
+
     private final Place place;
     private final Path directory;
     private final List<String> options;
     private @Nullable Process process;
+    private @Nullable EmbeddedNode embedded;
     private boolean paused;
 
     /**
@@ -63,7 +72,7 @@ public final class TestServer implements AutoCloseable {
         }
     }
 
-    private TestServer(Starter starter, Place place, Path directory, List<String> options) {
+    private TestServer(@Nullable Starter starter, Place place, Path directory, List<String> options) {
         this.starter = starter;
         this.place = place;
         this.directory = directory;
@@ -71,12 +80,17 @@ public final class TestServer implements AutoCloseable {
     }
 
     /**
-     * Starts a server and waits until it is ready.
+     * Starts a server in this JVM and waits until it is ready.
      *
      * @param options further command-line arguments, such as {@code --registry.limits.connections=10}
      */
     public static TestServer start(String... options) {
-        return startWithHeap(512, options);
+        return startBy(null, options);
+    }
+
+    /** Starts a server as a process and waits until it is ready. */
+    public static TestServer fork(String... options) {
+        return forkWithHeap(512, options);
     }
 
     /**
@@ -84,7 +98,7 @@ public final class TestServer implements AutoCloseable {
      *
      * @param megabytes the most that its heap may take, and what lies outside of it likewise
      */
-    public static TestServer startWithHeap(int megabytes, String... options) {
+    public static TestServer forkWithHeap(int megabytes, String... options) {
         return startBy(Starter.ofScript(megabytes), options);
     }
 
@@ -98,8 +112,8 @@ public final class TestServer implements AutoCloseable {
     }
 
     /** Prepares a server at a place, for {@link #launch}. */
-    static TestServer prepared(Place place, List<String> options) {
-        return new TestServer(Starter.ofScript(384), place, newDirectory(), List.copyOf(options));
+    static TestServer prepared(boolean forked, Place place, List<String> options) {
+        return new TestServer(forked ? Starter.ofScript(384) : null, place, newDirectory(), List.copyOf(options));
     }
 
     /** Returns this server on another port and with other options, over the same directory; this one must not run. */
@@ -118,11 +132,11 @@ public final class TestServer implements AutoCloseable {
      *
      * @param starter the command to which the server's arguments are added
      */
-    public static TestServer startBy(List<String> starter, String... options) {
+    public static TestServer forkBy(List<String> starter, String... options) {
         return startBy(new Starter(starter, ""), options);
     }
 
-    private static TestServer startBy(Starter starter, String... options) {
+    private static TestServer startBy(@Nullable Starter starter, String... options) {
         TestServer server = new TestServer(starter, Place.onLoopback(Ports.free()), newDirectory(), List.of(options));
         server.restart();
         return server;
@@ -151,16 +165,19 @@ public final class TestServer implements AutoCloseable {
 
     /** Starts the process without waiting. */
     public void launch() {
-        if (process != null && process.isAlive()) {
-            throw new IllegalStateException("still running: pid " + process.pid());
+        if (isAlive()) {
+            throw new IllegalStateException("still running: " + address());
         }
-        process = again();
+        if (starter == null) {
+            embedded = new EmbeddedNode(arguments(), logFile());
+        } else {
+            process = again();
+        }
         paused = false;
     }
 
-    /** Starts the process a second time beside the one that runs, and returns it; it ends with the test. */
-    public Process again() {
-        List<String> command = new ArrayList<>(place.command(starter.command()));
+    private List<String> arguments() {
+        List<String> command = new ArrayList<>();
         command.add("--server.port=" + place.port());
         command.addAll(place.options());
         command.add("--registry.data-dir=" + directory.resolve("data"));
@@ -172,13 +189,21 @@ public final class TestServer implements AutoCloseable {
             command.add(Administrator.OPTION + Administrator.PASSWORD);
         }
         command.addAll(options);
+        return command;
+    }
+
+    /** Starts the process a second time beside the one that runs, and returns it; it ends with the test. */
+    public Process again() {
+        Starter forked = Objects.requireNonNull(starter, "not a process (expected: TestServer.fork)");
+        List<String> command = new ArrayList<>(place.command(forked.command()));
+        command.addAll(arguments());
         try {
             ProcessBuilder builder = new ProcessBuilder(command)
                     .directory(directory.toFile())
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()));
             builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-            builder.environment().put("JAVA_OPTS", starter.javaOptions());
+            builder.environment().put("JAVA_OPTS", forked.javaOptions());
             return builder.start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -187,8 +212,15 @@ public final class TestServer implements AutoCloseable {
 
     /** Waits until the server says that clients may come. */
     public void awaitReady() {
+        if (embedded != null) {
+            try {
+                embedded.awaitStarted(START_MAX);
+            } catch (CompletionException e) {
+                throw new IllegalStateException("server failed to start\n" + log(), e);
+            }
+        }
         Await.until("server ready at " + address() + "\n" + log(), START_MAX, () -> {
-            if (!running().isAlive()) {
+            if (!isAlive()) {
                 throw new IllegalStateException(
                         "server ended with status " + running().exitValue() + "\n" + log());
             }
@@ -199,7 +231,7 @@ public final class TestServer implements AutoCloseable {
     /** Returns whether the server says that clients may come. */
     public boolean isReady() {
         HttpClient client =
-                encrypted() ? HttpClient.newBuilder().sslContext(context()).build() : HttpClient.newHttpClient();
+                encrypted() ? HttpClient.newBuilder().sslContext(context()).build() : PLAIN;
         HttpRequest request = HttpRequest.newBuilder(url("/actuator/health/readiness"))
                 .timeout(Duration.ofSeconds(2))
                 .build();
@@ -270,8 +302,12 @@ public final class TestServer implements AutoCloseable {
         return URI.create((encrypted() ? "https://" : "http://") + address() + "/nacos" + path);
     }
 
-    /** Asks the process to stop (SIGTERM) and waits until it has. */
+    /** Stops the server in order (a process by SIGTERM) and waits for the end. */
     public void stop() {
+        if (embedded != null) {
+            embedded.stop(STOP_MAX);
+            return;
+        }
         running().destroy();
         awaitEnd();
     }
@@ -296,7 +332,7 @@ public final class TestServer implements AutoCloseable {
 
     /** Tells whether the process is there. */
     public boolean isAlive() {
-        return process != null && process.isAlive();
+        return embedded != null ? embedded.isAlive() : process != null && process.isAlive();
     }
 
     /** Tells whether the process is there and does not stand still. */
@@ -361,8 +397,13 @@ public final class TestServer implements AutoCloseable {
 
     @Override
     public void close() {
-        if (process != null && process.isAlive()) {
+        if (!isAlive()) {
+            return;
+        }
+        if (embedded == null) {
             kill();
+        } else {
+            stop();
         }
     }
 
@@ -377,7 +418,7 @@ public final class TestServer implements AutoCloseable {
 
     private Process running() {
         if (process == null) {
-            throw new IllegalStateException("never started");
+            throw new IllegalStateException("no process (expected: TestServer.fork)");
         }
         return process;
     }
@@ -401,7 +442,7 @@ public final class TestServer implements AutoCloseable {
 
     private void awaitEnd() {
         try {
-            if (!running().waitFor(30, TimeUnit.SECONDS)) {
+            if (!running().waitFor(STOP_MAX.toSeconds(), TimeUnit.SECONDS)) {
                 running().destroyForcibly();
                 throw new IllegalStateException("did not stop within 30 s\n" + log());
             }

@@ -64,7 +64,7 @@ public final class ThreeNodes {
         }
         HostNetwork network = apart ? NamespaceNetwork.open() : new LoopbackNetwork(ThreeNodes::port);
         System.out.println("starting three nodes on " + network.description());
-        ThreeNodes nodes = new ThreeNodes(TestCluster.startOn(network, 3, options.toArray(String[]::new)));
+        ThreeNodes nodes = new ThreeNodes(TestCluster.forkOn(network, 3, options.toArray(String[]::new)));
         Runtime.getRuntime().addShutdownHook(new Thread(nodes::end, "end"));
         System.out.println("ready: " + nodes.cluster.addresses() + "; \"help\" says what can be done to them");
         if (options.stream().noneMatch(option -> option.startsWith(Administrator.OPTION))) {

@@ -234,7 +234,7 @@ class AccountsIT {
     void aPasswordIsInAFileOfItsOwnAndKeptAsItsHash() throws IOException {
         List<String> openly = new ArrayList<>(List.of("sh", "-c", "umask 022 && exec \"$@\"", "sh"));
         openly.addAll(TestServer.java(384));
-        try (TestServer fresh = TestServer.startBy(openly, "--registry.access.admin-password=")) {
+        try (TestServer fresh = TestServer.forkBy(openly, "--registry.access.admin-password=")) {
             assertThat(openToOthers(fresh.dataDirectory())).isEmpty();
             Path file = fresh.dataDirectory().resolve("admin-password");
             assertThat(fresh.log()).contains("log in as nacos with the password in " + file + " ");

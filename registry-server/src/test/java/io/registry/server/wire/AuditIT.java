@@ -31,7 +31,7 @@ class AuditIT {
 
     @BeforeAll
     static void start() {
-        server = TestServer.start("--registry.access.clients=open");
+        server = TestServer.fork("--registry.access.clients=open");
         http = new Http(server);
     }
 

@@ -41,7 +41,7 @@ class BackupIT {
         Path file = directory.resolve("first.backup");
         Path again = directory.resolve("again.backup");
         try (TestServer old = TestServer.start();
-                TestServer fresh = TestServer.start()) {
+                TestServer fresh = TestServer.fork()) {
             fill(new Http(old));
 
             Ended saved = command("backup", "--server=" + old.address(), file.toString());

@@ -133,7 +133,7 @@ class BoundsIT {
     @BeforeAll
     static void start() throws IOException {
         // A snapshot holds copies of all instances for a moment, which would be taken for what a row has left.
-        server = TestServer.startWithHeap(
+        server = TestServer.forkWithHeap(
                 HEAP_MEGABYTES, "--registry.limits.persistent-percent=1", "--registry.distro.snapshot-interval=1h");
         http = new Http(server);
         client = Naming.on(server.port());

@@ -31,7 +31,7 @@ class ClusterIT {
     @BeforeAll
     static void start() {
         // The addresses of the other tests are nobody's, and are not asked.
-        cluster = TestCluster.start(
+        cluster = TestCluster.fork(
                 3, "--registry.health-check.networks=127.0.0.0/8", "--registry.access.admin-password=");
         Await.until("a password is shown", SOON, () -> !passwordsShown().isEmpty());
     }

@@ -28,7 +28,7 @@ class ConfigurationWireIT {
 
     @BeforeAll
     static void start() {
-        cluster = TestCluster.start(3);
+        cluster = TestCluster.fork(3);
     }
 
     @AfterAll

@@ -18,7 +18,7 @@ class DataDirectoryIT {
 
     private static final String SERVICE = "kept";
 
-    private final TestServer server = TestServer.start();
+    private final TestServer server = TestServer.fork();
     private final Http http = new Http(server);
 
     @AfterEach

@@ -18,7 +18,7 @@ class FullHeapIT {
 
     @Test
     void theServerEndsAndSaysWhy() {
-        try (TestServer server = TestServer.startWithHeap(128);
+        try (TestServer server = TestServer.forkWithHeap(128);
                 Naming client = Naming.on(server.port())) {
             List<Map<String, Object>> instances = IntStream.range(0, 1_000)
                     .mapToObj(i -> instance("10.0.0.1", i, "metadata", Map.of("pad", "x".repeat(900))))

@@ -50,7 +50,7 @@ class GrpcFuzzIT {
 
     @Test
     void aMessageBeyondTheBoundEndsTheCallOnly() {
-        try (TestServer server = TestServer.start();
+        try (TestServer server = TestServer.fork();
                 Naming client = Naming.on(server.port())) {
             byte[] huge = new byte[MESSAGE_BYTES_MAX + 1_000_000];
             Status.Code code = null;
@@ -67,7 +67,7 @@ class GrpcFuzzIT {
     }
 
     private static void fuzz(long seed, int messages) {
-        try (TestServer server = TestServer.start("--registry.empty-service.expire-after=1s")) {
+        try (TestServer server = TestServer.fork("--registry.empty-service.expire-after=1s")) {
             Random random = new Random(seed);
             GrpcMutations mutations = new GrpcMutations(random);
             List<SdkConnection> connections = new ArrayList<>();

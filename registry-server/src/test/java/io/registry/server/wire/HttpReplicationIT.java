@@ -30,7 +30,7 @@ class HttpReplicationIT {
 
     @BeforeAll
     static void start() {
-        cluster = TestCluster.start(3, "--registry.distro.transport=http");
+        cluster = TestCluster.fork(3, "--registry.distro.transport=http");
     }
 
     @AfterAll

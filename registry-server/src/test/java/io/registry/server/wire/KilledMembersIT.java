@@ -36,7 +36,7 @@ class KilledMembersIT {
     private static void killAndCompare(int rounds, long seed) {
         Random random = new Random(seed);
         ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
-        try (TestCluster cluster = TestCluster.start(NODES)) {
+        try (TestCluster cluster = TestCluster.fork(NODES)) {
             List<Writer> writers = new ArrayList<>();
             for (int i = 0; i < WRITERS; i++) {
                 Writer writer = new Writer(i, seed);

@@ -33,7 +33,7 @@ class KilledServerIT {
     private static void killAndCompare(int rounds, long seed) {
         Random random = new Random(seed);
         ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
-        try (TestServer server = TestServer.start()) {
+        try (TestServer server = TestServer.fork()) {
             List<Writer> writers = new ArrayList<>();
             for (int i = 0; i < WRITERS; i++) {
                 Writer writer = new Writer(i, seed);

@@ -18,7 +18,7 @@ class LifeWireIT {
 
     @Test
     void c25AStoppingServerTellsItsClientsToMove() {
-        try (TestServer server = TestServer.start();
+        try (TestServer server = TestServer.fork();
                 Naming client = Naming.on(server.port())) {
             client.register("svc", "10.0.0.1", 1);
             Thread stopping = new Thread(server::stop, "stop");
@@ -35,7 +35,7 @@ class LifeWireIT {
 
     @Test
     void c29AStartingServerNeverAcceptsInSilence() {
-        try (TestServer server = TestServer.start()) {
+        try (TestServer server = TestServer.fork()) {
             server.stop();
             server.launch();
             AtomicInteger refused = new AtomicInteger();

@@ -32,7 +32,7 @@ class MembershipIT {
 
     @BeforeAll
     static void start() {
-        cluster = TestCluster.start(3);
+        cluster = TestCluster.fork(3);
     }
 
     @AfterAll

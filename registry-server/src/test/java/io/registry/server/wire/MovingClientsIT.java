@@ -74,8 +74,7 @@ class MovingClientsIT {
 
     @BeforeEach
     void start() {
-        cluster =
-                TestCluster.start(3, "--registry.rebalance.settle=1s", "--registry.rebalance.permille-per-second=100");
+        cluster = TestCluster.fork(3, "--registry.rebalance.settle=1s", "--registry.rebalance.permille-per-second=100");
     }
 
     @AfterEach

@@ -143,7 +143,7 @@ class NamespaceIT {
 
     @Test
     void namespacesOutliveAKilledServer() {
-        try (TestServer other = TestServer.start()) {
+        try (TestServer other = TestServer.fork()) {
             Http calls = new Http(other);
             calls.send("POST", V1, "customNamespaceId", "n1", "namespaceName", "one", "namespaceDesc", "first");
             calls.send("POST", V2, "namespaceId", "n2", "namespaceName", "two");

@@ -23,7 +23,7 @@ class OverrideIT {
 
     @BeforeAll
     static void start() {
-        server = TestServer.start(
+        server = TestServer.fork(
                 "--registry.override.incarnation-gap=3s",
                 "--registry.distro.owner-lease=1s",
                 "--registry.distro.snapshot-interval=1s");

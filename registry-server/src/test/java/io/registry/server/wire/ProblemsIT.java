@@ -29,8 +29,8 @@ class ProblemsIT {
 
     @BeforeAll
     static void start() {
-        cluster = TestCluster.start(
-                3, "--registry.distro.owner-lease=8s", "--registry.health-check.networks=127.0.0.0/8");
+        cluster =
+                TestCluster.fork(3, "--registry.distro.owner-lease=8s", "--registry.health-check.networks=127.0.0.0/8");
     }
 
     @AfterAll

@@ -30,7 +30,7 @@ class ReplicationIT {
 
     @BeforeAll
     static void start() {
-        cluster = TestCluster.start(3, "--registry.distro.owner-lease=8s", "--registry.override.incarnation-gap=1s");
+        cluster = TestCluster.fork(3, "--registry.distro.owner-lease=8s", "--registry.override.incarnation-gap=1s");
     }
 
     @AfterAll

@@ -30,7 +30,7 @@ class ReplicationTrafficIT {
 
     @Test
     void aChangeCostsTheSameHoweverMuchItsClientPublishes() {
-        try (TestCluster cluster = TestCluster.start(3);
+        try (TestCluster cluster = TestCluster.fork(3);
                 Naming client = Naming.on(port(cluster))) {
             register(cluster, client, 0, FEW);
             double bytesOfFew = bytesPerChange(cluster, client, "few");
@@ -47,7 +47,7 @@ class ReplicationTrafficIT {
     @Test
     void idleTrafficIsTheSameHoweverManyClientsThereAre() {
         List<Naming> clients = new ArrayList<>();
-        try (TestCluster cluster = TestCluster.start(3)) {
+        try (TestCluster cluster = TestCluster.fork(3)) {
             double without = bytesPerSecond(cluster);
             for (int i = 0; i < CLIENTS; i++) {
                 Naming client = Naming.on(port(cluster));

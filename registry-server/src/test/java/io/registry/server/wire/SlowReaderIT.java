@@ -28,7 +28,7 @@ class SlowReaderIT {
     @Test
     void aClientThatDoesNotReadCostsLittleAndGetsTheNewestStateLater() {
         // It stays silent for as long as this takes, on whatever machine.
-        try (TestServer server = TestServer.start("--registry.connection.idle-probe-after=300s");
+        try (TestServer server = TestServer.fork("--registry.connection.idle-probe-after=300s");
                 Naming heavy = Naming.on(server.port());
                 Naming changing = Naming.on(server.port());
                 Naming fast = Naming.on(server.port());
@@ -61,7 +61,7 @@ class SlowReaderIT {
     @Test
     void manyClientsThatDoNotReadEndAndTheOthersAreToldMeanwhile() {
         // What clients have not taken may take a quarter of the heap.
-        try (TestServer server = TestServer.startWithHeap(200);
+        try (TestServer server = TestServer.forkWithHeap(200);
                 Naming heavy = Naming.on(server.port());
                 Naming changing = Naming.on(server.port());
                 Naming other = Naming.on(server.port())) {

@@ -40,7 +40,7 @@ class SubscribersIT {
 
     @Test
     void thoseOfAllMembersAreListedAndWhoCouldNotBeAskedIsNamed() {
-        try (TestCluster cluster = TestCluster.start(3)) {
+        try (TestCluster cluster = TestCluster.fork(3)) {
             subscribe(cluster, 0, "billing");
             subscribe(cluster, 0, "shop");
             subscribe(cluster, 1, "shop");

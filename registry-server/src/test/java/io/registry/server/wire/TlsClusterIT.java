@@ -26,7 +26,7 @@ class TlsClusterIT {
 
     @Test
     void whatIsRegisteredReachesTheOthersOverConnectionsThatAreEncrypted() {
-        try (TestCluster cluster = TestCluster.start(3, options("required"))) {
+        try (TestCluster cluster = TestCluster.fork(3, options("required"))) {
             assertHeardByAll("encrypted", cluster.node(0), cluster.nodes());
 
             assertEncrypted(cluster.nodes());
@@ -36,7 +36,7 @@ class TlsClusterIT {
     /** Member by member from no TLS to nothing else, as the documentation has it, and back. */
     @Test
     void aRunningClusterIsChangedOverAndEveryMemberIsHeardAfterEachStep() {
-        try (TestCluster cluster = TestCluster.start(3)) {
+        try (TestCluster cluster = TestCluster.fork(3)) {
             List<TestServer> members = new ArrayList<>(cluster.nodes());
             for (String step : List.of("optional", "preferred", "required", "preferred", "optional", "off")) {
                 for (int i = 0; i < members.size(); i++) {

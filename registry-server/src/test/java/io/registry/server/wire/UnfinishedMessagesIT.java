@@ -44,7 +44,7 @@ class UnfinishedMessagesIT {
 
     @BeforeAll
     static void start() {
-        server = TestServer.startWithHeap(160);
+        server = TestServer.forkWithHeap(160);
         http = new Http(server);
     }
 

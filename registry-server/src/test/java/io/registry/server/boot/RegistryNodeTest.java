@@ -1,0 +1,113 @@
+package io.registry.server.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Whole nodes in this JVM: what they open, replicate, report and leave behind. */
+class RegistryNodeTest {
+
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final String INSTANCE = "/v1/ns/instance?ip=127.0.0.9&port=80&serviceName=";
+
+    @ParameterizedTest
+    @ValueSource(strings = {"grpc", "http"})
+    void threeNodesReplicateBothKindsAndReportTheReleasedMetrics(String transport) throws IOException {
+        try (TestCluster cluster = TestCluster.start(3, "--registry.distro.transport=" + transport)) {
+            assertThat(send(cluster.node(0), "POST", INSTANCE + "persistent&ephemeral=false"))
+                    .isEqualTo("ok");
+            assertThat(send(cluster.node(1), "POST", INSTANCE + "ephemeral")).isEqualTo("ok");
+
+            for (TestServer node : cluster.nodes()) {
+                Await.until(
+                        "both instances on " + node.address(),
+                        TIMEOUT,
+                        () -> lists(node, "ephemeral") && lists(node, "persistent"));
+            }
+            // A gauge whose source was collected reads NaN.
+            System.gc();
+            List<String> samples = send(cluster.node(0), "GET", "/actuator/prometheus")
+                    .lines()
+                    .filter(line -> line.matches("(registry|nacos)_.*"))
+                    .toList();
+            assertThat(samples).noneMatch(line -> line.endsWith(" NaN") && !line.startsWith("registry_distro_"));
+            assertThat(samples.stream().map(RegistryNodeTest::series))
+                    .containsAll(Files.readAllLines(Path.of("src/test/resources/released-metrics.txt")));
+        }
+    }
+
+    @Test
+    void aStoppedNodeLeavesNoThreadAndStartsAgainWithItsInstances() {
+        Set<Thread> before = Thread.getAllStackTraces().keySet();
+        try (TestServer node = TestServer.start()) {
+            send(node, "POST", INSTANCE + "ephemeral");
+            send(node, "POST", INSTANCE + "persistent&ephemeral=false");
+
+            node.stop();
+
+            Await.until(
+                    "no thread keeps the JVM alive",
+                    TIMEOUT,
+                    () -> Thread.getAllStackTraces().keySet().stream()
+                            .allMatch(thread -> thread.isDaemon() || before.contains(thread)));
+            assertThat(node.log()).contains("serving: ", "stopping: ").doesNotContain(" WARN ", " ERROR ");
+            node.restart();
+            assertThat(List.of("ephemeral", "persistent")).allMatch(service -> lists(node, service));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1000})
+    void aStartThatFindsAPortTakenReleasesTheRestAndLosesNothing(int offset) throws IOException {
+        try (TestServer node = TestServer.start()) {
+            send(node, "POST", INSTANCE + "ephemeral");
+            node.stop();
+
+            try (ServerSocket taken = new ServerSocket(node.port() + offset, 1, InetAddress.getLoopbackAddress())) {
+                assertThatThrownBy(node::restart).hasMessageContaining("not started: ");
+                assertThat(node.log().lines())
+                        .anyMatch(line -> line.matches(".*not started: .*" + taken.getLocalPort() + ".*"));
+            }
+
+            node.restart();
+            assertThat(lists(node, "ephemeral")).isTrue();
+        }
+    }
+
+    /** The name and tags of a sample, without the tag values that differ between runs. */
+    private static String series(String sample) {
+        return sample.substring(0, sample.lastIndexOf(' ')).replaceAll("(peer|build\\{version)=\"[^\"]*\"", "$1");
+    }
+
+    private static boolean lists(TestServer node, String service) {
+        return send(node, "GET", "/v1/ns/instance/list?serviceName=" + service).contains("127.0.0.9");
+    }
+
+    private static String send(TestServer node, String method, String path) {
+        HttpRequest request = HttpRequest.newBuilder(node.url(path))
+                .method(method, HttpRequest.BodyPublishers.noBody())
+                .timeout(TIMEOUT)
+                .build();
+        return HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                .join()
+                .body();
+    }
+}
