@@ -495,11 +495,11 @@ final class RegistryNode {
     private void release() {
         StopSteps steps = stopSteps();
         steps.run("close the health probes", CLOSE_TIMEOUT, probe::close);
-        steps.run("close the UDP socket", CLOSE_TIMEOUT, udp::close);
-        steps.run("close the Raft log", CLOSE_TIMEOUT, log::close);
+        steps.run("close the UDP socket", CLOSE_TIMEOUT, udp);
+        steps.run("close the Raft log", CLOSE_TIMEOUT, log);
         steps.run("close the audit log", CLOSE_TIMEOUT, audit::close);
         threads.close();
-        steps.run("unlock the data directory", CLOSE_TIMEOUT, identity::close);
+        steps.run("unlock the data directory", CLOSE_TIMEOUT, identity);
     }
 
     private StopSteps stopSteps() {
