@@ -3,11 +3,9 @@ package io.registry.server.audit;
 import java.nio.file.Path;
 
 /**
- * How a node records.
+ * Settings of the audit log.
  *
- * @param enabled whether it does
- * @param directory where the segments are
- * @param bytes what they take together at the most
- * @param diskReserve what stays free on the disk, in bytes; below it, nothing is recorded
+ * @param bytes the limit for all segments together
+ * @param diskReserve nothing is recorded below this many free bytes
  */
 public record AuditConfig(boolean enabled, Path directory, long bytes, long diskReserve) {}

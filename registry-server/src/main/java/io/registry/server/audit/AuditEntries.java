@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Says in entries what events say. The entries have no number yet. */
+/** Converts events to audit entries, which get their numbers when they are written. */
 final class AuditEntries {
 
     private static final String LOGGED = "#false";
@@ -29,12 +29,11 @@ final class AuditEntries {
                 || event instanceof RegistryEvent.OverridesChanged);
     }
 
-    /** Returns how many entries an event has. */
     static int count(RegistryEvent event) {
         return event instanceof RegistryEvent.LossReleased over ? over.gone().size() : 1;
     }
 
-    /** Returns the entries of an event; those of refusals are for one. */
+    /** Does not aggregate rejections; {@link RejectionCounter} does. */
     static List<AuditEntry> of(long atMillis, RegistryEvent event) {
         if (event instanceof RegistryEvent.InstanceMoved moved) {
             AuditEntry.Kind kind = moved.came() ? AuditEntry.Kind.CAME : AuditEntry.Kind.GONE;
@@ -199,7 +198,7 @@ final class AuditEntries {
         return origin == null || origin.user() == null ? "" : origin.user();
     }
 
-    /** Returns what differs between two words about one instance: of metadata the keys only, which are short. */
+    /** Describes a change of an instance. Lists only the keys of changed metadata, because values can be long. */
     private static String difference(Instance before, Instance now) {
         List<String> parts = new ArrayList<>();
         if (before.healthy() != now.healthy()) {

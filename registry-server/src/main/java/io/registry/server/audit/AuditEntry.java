@@ -3,26 +3,17 @@ package io.registry.server.audit;
 import java.util.Locale;
 
 /**
- * One thing that has happened, as it is kept. Texts are empty, and numbers 0, where there is nothing to say.
+ * An audit log entry. Fields that do not apply are empty or 0.
  *
- * @param number rises from entry to entry of a node, also over its restarts; may leave numbers out
- * @param atMillis when, in milliseconds since 1970, by the node's clock
- * @param kind what
- * @param namespace the namespace of the service that it is about
- * @param group its group
- * @param service its name
- * @param ip the IP of the instance that it is about
- * @param port its port
- * @param cluster its cluster
- * @param client who publishes or published it
- * @param node the id of the node that wrote the change; of what the log of all nodes has changed, nothing
- * @param via the id of the node to which the call came, where that is another than the one that records
- * @param protocol how the call came in
- * @param address where it came from, an IP
- * @param user who had logged in, or of a refusal, which name was given
- * @param cause why, in a word or a few
- * @param detail what else there is to say
- * @param count how many the entry stands for, where it stands for more than one
+ * @param number increases per node, also across restarts; may have gaps
+ * @param atMillis epoch milliseconds by the node's clock
+ * @param ip with {@code port} and {@code cluster}, the affected instance
+ * @param client the publisher of the instance
+ * @param node the id of the member that wrote the change; empty for changes from the Raft log
+ * @param via the id of the member that received the call, if it was forwarded
+ * @param address the caller's IP
+ * @param user the authenticated user or, for a rejection, the claimed name
+ * @param count the number of occurrences that an aggregated entry represents
  */
 public record AuditEntry(
         long number,
@@ -44,12 +35,12 @@ public record AuditEntry(
         String detail,
         long count) {
 
-    /** Returns this with what its frame says. */
+    /** Adds the number and time from the frame header. */
     AuditEntry kept(long asNumber, long whenMillis) {
         return copy(asNumber, whenMillis, count);
     }
 
-    /** Returns one that stands for more of the same. */
+    /** Returns an aggregated entry for repetitions of this one. */
     AuditEntry again(long whenMillis, long times) {
         return copy(0, whenMillis, times);
     }
@@ -76,31 +67,31 @@ public record AuditEntry(
                 times);
     }
 
-    /** What has happened. Kept by its number. */
+    /** The entry type. Numbers are stored and names appear in the API, so neither may change. */
     public enum Kind {
-        /** Something that this version does not know. */
+        /** Written by a newer version. */
         UNKNOWN(0),
-        /** An instance has come. */
+        /** An instance was added. */
         CAME(1),
-        /** What is said of an instance has changed. */
+        /** An instance changed. */
         CHANGED(2),
-        /** An instance has gone. */
+        /** An instance was removed. */
         GONE(3),
-        /** What was lost of a service is shown further. */
+        /** Mass-loss protection retained lost instances. */
         HELD(4),
-        /** An instance that was lost, and was shown further, is shown no longer. */
+        /** Mass-loss protection released a retained instance. */
         LET_GO(5),
-        /** An operator's call was carried out. */
+        /** An operator call was executed. */
         OPERATED(6),
-        /** A call was refused, since whoever made it may not. */
+        /** A call was denied. */
         REFUSED(7),
         /** The node has started. */
         STARTED(8),
-        /** The node has stopped, in order. */
+        /** The node shut down gracefully. */
         STOPPED(9),
-        /** Something was not recorded. */
+        /** Events were dropped instead of recorded. */
         DROPPED(10),
-        /** What operators had set about instances has ended. */
+        /** An override ended. */
         OVERRIDE_ENDED(11);
 
         private final int number;
@@ -109,12 +100,10 @@ public record AuditEntry(
             this.number = number;
         }
 
-        /** Returns the number under which it is kept. */
         int number() {
             return number;
         }
 
-        /** Returns the one that is kept under a number. */
         static Kind of(int number) {
             for (Kind kind : values()) {
                 if (kind.number == number) {
@@ -124,7 +113,7 @@ public record AuditEntry(
             return UNKNOWN;
         }
 
-        /** Returns the word for it in answers. */
+        /** Returns the name used in the API. */
         public String externalName() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }

@@ -9,22 +9,22 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of an entry, as {@code flight.proto} describes them, in their frame: the length of the content and a checksum
- * of all that follows, four bytes each, number and time, eight bytes each, and the content; big-endian.
+ * Encodes entries ({@code flight.proto}) in big-endian frames: content length (4 bytes), checksum of the rest (4),
+ * entry number (8), time (8) and content.
  *
- * <p>Written into one array that is used again and again: an entry is written for each registration, which costs little
- * more itself.
+ * <p>It writes directly into a reused array, because every registration produces an entry and costs little more than
+ * encoding one.
  *
- * <p><b>Threading</b>: one thread to write, any to read.
+ * <p><b>Threading</b>: one writing thread; reading is thread-safe.
  */
 final class AuditEntryCodec {
 
-    /** What a frame adds. */
+    /** The size of the frame header. */
     static final int FRAME = 24;
 
     private static final int SUMMED = 8;
 
-    /** The longest name that is kept whole, in UTF-16 units. */
+    /** Longer fields are truncated; in UTF-16 units. */
     private static final int TEXT_MAX = 512;
 
     /** The longest detail. */
@@ -40,17 +40,12 @@ final class AuditEntryCodec {
     private final byte[] bytes;
     private int at;
 
-    /** Writes into an array, which has to have room for a frame of 64 KB at each place that is written to. */
+    /** The array needs 64 KB of space after every offset passed to {@link #frame}. */
     AuditEntryCodec(byte[] bytes) {
         this.bytes = bytes;
     }
 
-    /**
-     * Writes an entry in its frame; what is too long in it is cut off.
-     *
-     * @param start where the frame begins
-     * @return its length, at most 64 KB
-     */
+    /** Writes a frame at {@code start}, truncating long fields, and returns its length of at most 64 KB. */
     int frame(AuditEntry entry, long number, int start) {
         at = start + FRAME;
         content(entry);
@@ -103,7 +98,7 @@ final class AuditEntryCodec {
             for (int i = 0; i < length; i++) {
                 char each = text.charAt(i);
                 if (each >= 0x80) {
-                    // Some character of more than one byte: seldom, and written anew.
+                    // Rare non-ASCII text: start again on the slow path.
                     at = before;
                     encoded(text);
                     return;
@@ -112,7 +107,7 @@ final class AuditEntryCodec {
             }
             at = to;
         } else {
-            // Not between the halves of one character.
+            // Do not split a surrogate pair.
             encoded(text.substring(0, Character.isHighSurrogate(text.charAt(max - 1)) ? max - 1 : max));
         }
     }
@@ -133,11 +128,7 @@ final class AuditEntryCodec {
         bytes[at++] = (byte) rest;
     }
 
-    /**
-     * Returns the length of the frame that begins at a place, or 0 where none does that is whole.
-     *
-     * @param limit where the bytes end
-     */
+    /** Returns the length of the frame at an offset, or 0 if it is corrupt or extends past {@code limit}. */
     static int length(ByteBuffer bytes, int at, int limit) {
         if (limit - at < FRAME) {
             return 0;
@@ -151,17 +142,15 @@ final class AuditEntryCodec {
         return (int) sum.getValue() == bytes.getInt(at + 4) ? FRAME + content : 0;
     }
 
-    /** Returns the number of the frame at a place. */
     static long number(ByteBuffer bytes, int at) {
         return bytes.getLong(at + 8);
     }
 
-    /** Returns the time of the frame at a place. */
     static long atMillis(ByteBuffer bytes, int at) {
         return bytes.getLong(at + 16);
     }
 
-    /** Returns the entry in the frame at a place; null where it is none that this version reads. */
+    /** Returns null if this version cannot decode the entry. */
     static @Nullable AuditEntry entry(ByteBuffer bytes, int at, int length) {
         try {
             return MessageReader.readKnown(bytes.slice(at + FRAME, length - FRAME), FORM)

@@ -14,18 +14,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Entries in segments, of which the oldest is deleted when there is no room for another. A segment is a row of blocks, and
- * no frame crosses the end of a block, so that it can be read from its end without an index. Its name is the number of its
- * first entry.
+ * Stores entries in segments and deletes the oldest at the size limit. A segment consists of blocks. Frames never cross
+ * a block boundary, so it can be read backwards without an index. Its file name is the number of its first entry.
  *
- * <p><b>Threading</b>: written by one thread; {@link #segments} from any.
+ * <p><b>Threading</b>: one writing thread; {@link #segments} from any thread.
  */
 final class AuditFile {
 
-    /** No frame is longer, by the bounds of its parts. */
+    /** The field limits keep every frame below this size. */
     static final int BLOCK = 1 << 16;
 
-    /** So many segments there are in a small file; in a large one there are more, of this size. */
+    /** The number of segments, unless they would exceed {@link #SEGMENT_MAX} bytes. */
     private static final int SEGMENTS = 16;
 
     private static final long SEGMENT_MAX = 8L << 20;
@@ -33,10 +32,10 @@ final class AuditFile {
     private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
 
     /**
-     * A segment as readers may read it.
+     * The readable part of a segment.
      *
      * @param first the number of its first entry
-     * @param length how many of its bytes are written
+     * @param length the bytes written so far
      */
     record Segment(long first, Path path, long length) {
 
@@ -80,7 +79,7 @@ final class AuditFile {
         }
     }
 
-    /** Opens what is there, cuts off an entry that is not whole, and goes on behind the last one. */
+    /** Opens the segments for appending and truncates a torn last entry. */
     static AuditFile open(Path directory, long bytes) throws IOException {
         return new AuditFile(directory, bytes);
     }
@@ -101,7 +100,7 @@ final class AuditFile {
         return found;
     }
 
-    /** Finds the end of the newest segment. A block that has no entry at all is given up, and so are those behind it. */
+    /** Finds the end of the newest segment, discarding trailing blocks without a valid entry. */
     private void recover(Segment newest) throws IOException {
         ByteBuffer block = ByteBuffer.allocate(BLOCK);
         long start = newest.length() == 0 ? 0 : (newest.length() - 1) / BLOCK * BLOCK;
@@ -111,7 +110,7 @@ final class AuditFile {
             int limit = readBlock(channel, start, newest.length(), block);
             int at = 0;
             int length = AuditEntryCodec.length(block, at, limit);
-            // Numbers rise: what follows a write that has failed, and was written over in part, does not count.
+            // A lower number is a leftover of a failed write that was partly overwritten.
             while (length > 0 && AuditEntryCodec.number(block, at) >= next) {
                 next = AuditEntryCodec.number(block, at) + 1;
                 at += length;
@@ -129,7 +128,7 @@ final class AuditFile {
         }
     }
 
-    /** Reads a block, or what there is of it, and returns how many bytes that are. */
+    /** Reads a possibly partial block and returns its length. */
     static int readBlock(FileChannel channel, long start, long end, ByteBuffer block) throws IOException {
         int limit = (int) Math.min(BLOCK, end - start);
         block.clear().limit(limit);
@@ -146,16 +145,16 @@ final class AuditFile {
         return segments;
     }
 
-    /** Returns how many bytes they have. From any thread. */
+    /** Returns the total size of the segments. From any thread. */
     long bytes() {
         return segments.stream().mapToLong(Segment::length).sum();
     }
 
     /**
-     * Writes entries.
+     * Appends entries.
      *
-     * @return how many of them are written; fewer where the disk takes no more, and the others are lost then
-     * @throws IOException where none is
+     * @return the number written; after a disk failure the rest are lost
+     * @throws IOException if none was written
      */
     int append(List<AuditEntry> entries) throws IOException {
         int written = 0;
@@ -211,7 +210,7 @@ final class AuditFile {
         }
     }
 
-    /** Takes back what a failed write has left, so that it is not read after a restart, and its room is free. */
+    /** Truncates a failed write, to free its space and keep it from being read after a restart. */
     private void cutOff() {
         try {
             if (channel.size() > position) {
@@ -231,7 +230,7 @@ final class AuditFile {
         old.close();
     }
 
-    /** Begins anew where somebody has deleted what is written to: nobody would find what goes there. */
+    /** Starts a new segment if the current file was deleted, because searches could not open it. */
     private void beginWhereDeleted() throws IOException {
         List<Segment> kept = new ArrayList<>(segments);
         if (Files.exists(kept.get(kept.size() - 1).path())) {
@@ -243,7 +242,7 @@ final class AuditFile {
         old.close();
     }
 
-    /** Deletes the oldest of some segments until there is room for more bytes; keeps the newest. */
+    /** Deletes the oldest segments until {@code more} bytes fit; always keeps the newest. */
     private void makeRoom(List<Segment> kept, long more) throws IOException {
         long sum = more;
         for (Segment segment : kept) {
@@ -257,7 +256,7 @@ final class AuditFile {
     }
 
     private FileChannel begin(List<Segment> kept) throws IOException {
-        // Somebody may have deleted what is there, to make room.
+        // An operator may have deleted the directory to free space.
         PrivateFiles.makeDirectory(directory);
         Path path = directory.resolve(String.format("%019d", next) + SUFFIX);
         FileChannel begun = PrivateFiles.create(path);

@@ -27,31 +27,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records what happened on this node, and who did it. Whoever tells it puts the event into a bounded queue and goes on; a
- * thread of its own puts them in words and writes them, some at a time. What finds no room, or no disk, is counted and
- * left out; nothing else on the node notices.
+ * Records changes and calls on this node, with their origin. Publishers add events to a bounded queue; a dedicated
+ * thread encodes and writes them in batches. If the queue is full or the disk fails, events are counted and dropped
+ * without affecting the node.
  *
- * <p>A process that is killed loses what it was told in the last tenth of a second; of a machine that loses power, the
- * system may not have written more than that.
+ * <p>A killed process loses the last 100 ms of events. A power failure may lose more, because writes are not synced.
  *
- * <p><b>Threading</b>: {@link #accept}, {@link #written} and {@link #search} from any thread; {@link #start} and
- * {@link #close} once each.
+ * <p><b>Threading</b>: {@link #accept}, {@link #written} and {@link #search} from any thread; {@link #start} and {@link
+ * #close} once each.
  */
 public final class AuditLog implements Consumer<RegistryEvent> {
 
-    /** Events gather for so long, so that a registration wakes no thread. */
+    /** Events are batched, so that a registration does not wake a thread. */
     private static final long MOMENT_MILLIS = 100;
 
-    /**
-     * What a hundred thousand instances need that go in one turn, before the thread has taken any: 16 MB of them while the
-     * disk hangs.
-     */
+    /** Fits the removal of 100,000 instances in one event loop task. A full queue takes 16 MB. */
     private static final int QUEUE_MAX = 1 << 17;
 
-    /** So many characters may hang on what waits while the disk hangs: another 32 MB. */
+    /** Limits the characters that queued events retain: another 32 MB. */
     private static final long QUEUE_TEXT_MAX = 1 << 24;
 
-    /** A flood of refusals leaves most of the queue to the others. */
+    /** A flood of rejections must leave most of the queue to other events. */
     private static final int REFUSALS_MAX = QUEUE_MAX / 16;
 
     private static final int BATCH = 1_024;
@@ -69,7 +65,7 @@ public final class AuditLog implements Consumer<RegistryEvent> {
     private final AtomicBoolean armed = new AtomicBoolean();
     private final AtomicBoolean hurried = new AtomicBoolean();
 
-    /** What those wait for who ask for all that was told; one for all of them, so that a disk that hangs gathers none. */
+    /** Shared by all callers of {@link #written}, so that tasks do not pile up while the disk hangs. */
     private final AtomicReference<@Nullable CompletableFuture<@Nullable Void>> asked = new AtomicReference<>();
 
     private final Semaphore searches = new Semaphore(SEARCHES_MAX);
@@ -79,7 +75,7 @@ public final class AuditLog implements Consumer<RegistryEvent> {
     private final LongAdder failed = new LongAdder();
     private final LongAdder uncounted = new LongAdder();
 
-    // Of the recorder's thread.
+    // Confined to the writer thread.
     private final RejectionCounter refusals = new RejectionCounter();
     private long told;
     private boolean failing;
@@ -89,12 +85,7 @@ public final class AuditLog implements Consumer<RegistryEvent> {
     private volatile String life = "";
     private volatile boolean running;
 
-    /**
-     * Makes a recorder that has not begun.
-     *
-     * @param wallMillis the time in milliseconds since 1970
-     * @param thread writes; one thread, which may block
-     */
+    /** {@code thread} must be a single thread that may block. */
     public AuditLog(AuditConfig config, LongSupplier wallMillis, ScheduledExecutorService thread) {
         this.config = config;
         this.wallMillis = wallMillis;
@@ -102,9 +93,9 @@ public final class AuditLog implements Consumer<RegistryEvent> {
     }
 
     /**
-     * Begins; what happened before has an end, and is kept.
+     * Starts recording after the existing entries.
      *
-     * @param life what is said of this start, and of the stop that follows
+     * @param startId identifies this run in its start and stop entries
      */
     public void start(String life) {
         if (!config.enabled()) {
@@ -143,7 +134,7 @@ public final class AuditLog implements Consumer<RegistryEvent> {
         }
     }
 
-    /** Returns what completes when everything that was told before is written, or given up. */
+    /** Completes when all earlier events have been written or dropped. */
     public CompletableFuture<@Nullable Void> written() {
         CompletableFuture<@Nullable Void> mine = new CompletableFuture<>();
         CompletableFuture<@Nullable Void> present = asked.compareAndExchange(null, mine);
@@ -152,7 +143,7 @@ public final class AuditLog implements Consumer<RegistryEvent> {
         }
         try {
             thread.execute(() -> {
-                // Whoever asks from now on may have told something that this drain does not see.
+                // Later callers need a new flush, because this one may miss their events.
                 asked.set(null);
                 drain();
                 mine.complete(null);
@@ -165,10 +156,10 @@ public final class AuditLog implements Consumer<RegistryEvent> {
     }
 
     /**
-     * Returns entries, the newest first. Reads files on the calling thread, within bounds.
+     * Returns matching entries, newest first. Reads a bounded amount on the calling thread.
      *
-     * @throws RegistryException {@code UNSUPPORTED} where nothing is recorded, {@code OVERLOADED} where others search,
-     *     {@code STORAGE} where the files cannot be read
+     * @throws RegistryException {@code UNSUPPORTED} if the audit log is disabled, {@code OVERLOADED} if too many
+     *     searches are running, {@code STORAGE} if the files cannot be read
      */
     public AuditPage search(AuditQuery query) {
         if (!config.enabled()) {
@@ -191,7 +182,7 @@ public final class AuditLog implements Consumer<RegistryEvent> {
         }
     }
 
-    /** Ends; writes what waits, as far as that takes no more than two seconds. */
+    /** Stops recording and waits up to two seconds for queued events to be written. */
     public void close() {
         if (!running) {
             return;
@@ -211,12 +202,12 @@ public final class AuditLog implements Consumer<RegistryEvent> {
         return recorded.sum();
     }
 
-    /** Returns how many events were left out, by the reason: no room in the queue, or on the disk, or an error of ours. */
+    /** Returns the counters of dropped events by cause: full queue, disk failure or internal error. */
     public Map<String, LongAdder> dropped() {
         return Map.of("queue", overflowed, "disk", unwritten, "error", failed);
     }
 
-    /** Returns how many events were left out, for whichever reason. */
+    /** Returns the total of {@link #dropped}. */
     public long droppedCount() {
         return overflowed.sum() + unwritten.sum() + failed.sum();
     }
@@ -226,7 +217,7 @@ public final class AuditLog implements Consumer<RegistryEvent> {
         return waiting.size();
     }
 
-    /** Returns how many bytes are kept. */
+    /** Returns the size on disk. */
     public long bytes() {
         AuditFile present = file;
         return present == null ? 0 : present.bytes();
@@ -236,7 +227,7 @@ public final class AuditLog implements Consumer<RegistryEvent> {
         try {
             var unused = thread.schedule(task, millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
-            // The node has stopped; nobody waits for this any more.
+            // The node has stopped, so the task is no longer needed.
             LOG.debug("flight recorder: over");
         }
     }
@@ -245,7 +236,7 @@ public final class AuditLog implements Consumer<RegistryEvent> {
         armed.set(false);
         hurried.set(false);
         try {
-            // What comes from now on has a drain of its own, so that this one has an end.
+            // Take only the events queued now, so that the loop ends. Later events schedule another drain.
             for (int left = waiting.size(); left > 0; left -= BATCH) {
                 List<AuditEntry> entries = new ArrayList<>();
                 waiting.take(Math.min(left, BATCH)).forEach(fact -> addOrCount(fact, entries));
@@ -266,7 +257,7 @@ public final class AuditLog implements Consumer<RegistryEvent> {
         }
     }
 
-    /** Adds what is to be said of an event; one that cannot be put in words leaves the others as they are. */
+    /** Counts an event that cannot be converted as dropped, without affecting the rest of the batch. */
     private void addOrCount(AuditQueue.Fact fact, List<AuditEntry> entries) {
         if (fact.event() instanceof RegistryEvent.Refused) {
             waitingRefusals.decrementAndGet();
@@ -291,7 +282,7 @@ public final class AuditLog implements Consumer<RegistryEvent> {
         }
     }
 
-    /** Leaves a mark where something is missing, so that nobody takes the record for whole. */
+    /** Writes a marker for dropped events, so that readers can see the gap. */
     private void sayWhatIsMissing() {
         long missing = droppedCount();
         if (missing > told && !failing) {
@@ -348,7 +339,7 @@ public final class AuditLog implements Consumer<RegistryEvent> {
     }
 
     private void checkReserve() throws IOException {
-        // Somebody may have deleted it; what is not there has no room, and would be full for ever.
+        // Recreate a deleted directory, which would otherwise report no free space forever.
         PrivateFiles.makeDirectory(config.directory());
         File disk = config.directory().toFile();
         if (config.diskReserve() > 0 && disk.getUsableSpace() < config.diskReserve()) {

@@ -3,14 +3,13 @@ package io.registry.server.audit;
 import java.util.List;
 
 /**
- * What a search has found.
+ * A page of search results.
  *
- * @param entries the newest first
- * @param next where to search on: as {@link AuditQuery#before}; 0 where there is nothing left to look through
+ * @param entries newest first
+ * @param next the {@link AuditQuery#before} of the next page; 0 after the last page
  */
 public record AuditPage(List<AuditEntry> entries, long next) {
 
-    /** Keeps the entries as they are now. */
     public AuditPage {
         entries = List.copyOf(entries);
     }

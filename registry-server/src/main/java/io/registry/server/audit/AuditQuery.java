@@ -4,18 +4,12 @@ import io.registry.api.model.ServiceKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which entries are wanted.
+ * A search filter. Null fields and port 0 match every entry.
  *
- * @param namespace of this namespace only, or null
- * @param service of this service only, or null
- * @param ip of instances with this IP only, or null
- * @param port of instances with this port only; 0 for any
- * @param user of this user only, or null
- * @param kind of this kind only, or null
- * @param fromMillis not before this time, in milliseconds since 1970
- * @param toMillis before this time
- * @param before with smaller numbers only; where the last page ended
- * @param limit how many at the most, at least 1
+ * @param fromMillis inclusive, in epoch milliseconds
+ * @param toMillis exclusive
+ * @param before the page cursor: only lower entry numbers match
+ * @param limit the maximum number of results, at least 1
  */
 public record AuditQuery(
         @Nullable String namespace,

@@ -9,28 +9,26 @@ import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Events that wait to be put in words, up to a bound of their number and of the text that hangs on them. Of an instance,
- * what nothing will be said of does not wait with it. The lock is held for as long as it takes to add one, or to take some
- * away: who tells of something hardly ever finds it held.
+ * A queue of events to record, bounded by count and by retained text. Metadata that the entries do not need is stripped
+ * first. The lock covers only adding an event or removing a batch, so publishers rarely contend.
  *
- * <p><b>Threading</b>: any.
+ * <p><b>Threading</b>: thread-safe.
  */
 final class AuditQueue {
 
-    /** An event, and when it was told. */
     record Fact(long atMillis, RegistryEvent event) {}
 
-    /** How much room there is. */
+    /** The remaining capacity. */
     enum Room {
-        /** None was left. */
+        /** The event was rejected. */
         NONE,
-        /** Half of it or more is taken now. */
+        /** At least half full. */
         SCARCE,
-        /** More than half of it is left. */
+        /** Less than half full. */
         PLENTY
     }
 
-    /** What an instance takes without its metadata, as so many characters. */
+    /** The size of an instance without metadata, counted in characters. */
     private static final int INSTANCE = 32;
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -41,18 +39,13 @@ final class AuditQueue {
 
     private record Waiting(Fact fact, long text) {}
 
-    /**
-     * Makes an empty queue.
-     *
-     * @param max how many may wait
-     * @param textMax how many characters they may have in what clients can make long
-     */
+    /** {@code max} limits the events; {@code textMax} limits the characters in fields that clients can make long. */
     AuditQueue(int max, long textMax) {
         this.max = max;
         this.textMax = textMax;
     }
 
-    /** Adds an event where there is room, and says how much there is; where none waits, there is room for any. */
+    /** Adds an event if it fits. An empty queue accepts an event of any size. */
     Room offer(long atMillis, RegistryEvent event) {
         RegistryEvent bare = bare(event);
         long more = text(bare);
@@ -70,7 +63,7 @@ final class AuditQueue {
         }
     }
 
-    /** Takes the first that wait, in their order, and no more than some. */
+    /** Removes up to {@code most} events, oldest first. */
     List<Fact> take(int most) {
         List<Fact> taken = new ArrayList<>(most);
         lock.lock();
@@ -95,7 +88,7 @@ final class AuditQueue {
         }
     }
 
-    /** Returns an event without the metadata of which nothing is said. */
+    /** Strips metadata that the entry does not need. */
     private static RegistryEvent bare(RegistryEvent event) {
         if (event instanceof RegistryEvent.InstanceMoved moved) {
             return new RegistryEvent.InstanceMoved(
@@ -119,7 +112,7 @@ final class AuditQueue {
                 : instance.with(instance.weight(), instance.enabled(), Map.of());
     }
 
-    /** Names are short by themselves. */
+    /** Does not count names, which have their own limits. */
     private static long text(RegistryEvent event) {
         if (event instanceof RegistryEvent.InstanceChanged changed) {
             return text(changed.before()) + text(changed.now());

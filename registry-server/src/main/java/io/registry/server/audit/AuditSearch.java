@@ -10,16 +10,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One search through the segments, from the newest entry to the oldest, as far as its bounds let it go.
+ * One bounded search through the segments, from newest to oldest.
  *
- * <p><b>Threading</b>: for one thread, whichever; reads what is being written.
+ * <p><b>Threading</b>: confined to one thread; may run concurrently with the writer.
  */
 final class AuditSearch {
 
-    /** So much is looked through at once; more than a segment, so that each search comes further. Some 50 ms. */
+    /** The bytes scanned per search, about 50 ms. Larger than a segment, so that every search makes progress. */
     private static final long READ_MAX = 16L << 20;
 
-    /** So much is found at once, in bytes as they are kept. */
+    /** Limits the encoded size of one page. */
     private static final long FOUND_MAX = 1L << 20;
 
     private final AuditQuery query;
@@ -29,7 +29,7 @@ final class AuditSearch {
     private long foundBytes;
     private long readBytes;
 
-    /** The smallest number that was looked at. */
+    /** The lowest entry number scanned. */
     private long lowest;
 
     private AuditSearch(AuditQuery query) {
@@ -37,7 +37,6 @@ final class AuditSearch {
         this.lowest = query.before();
     }
 
-    /** Searches. */
     static AuditPage of(AuditQuery query, List<AuditFile.Segment> segments) throws IOException {
         AuditSearch search = new AuditSearch(query);
         for (int i = segments.size() - 1; i >= 0; i--) {
@@ -49,11 +48,11 @@ final class AuditSearch {
         return new AuditPage(search.found, 0);
     }
 
-    /** Returns false where a bound is reached. */
+    /** Returns false if a limit was reached. */
     private boolean through(AuditFile.Segment segment) throws IOException {
         FileChannel channel = open(segment);
         if (channel == null) {
-            // Deleted a moment ago, to make room: it was the oldest.
+            // The writer has just deleted this segment as the oldest.
             return true;
         }
         try (channel) {

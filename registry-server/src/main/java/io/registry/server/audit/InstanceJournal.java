@@ -13,20 +13,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes one line, with its cause, for each instance that comes, goes, or changes its health, and for each loss that is held
- * or let go.
+ * Logs a line with the cause when an instance is added, removed or changes health, and when mass-loss protection starts
+ * or ends.
  *
- * <p>Lines are written a moment later by another thread, so that no registration waits for the log. When more instances
- * move within that moment than it keeps, the others are counted, and one line says how many they were: the log is
- * bounded whatever clients do.
+ * <p>Another thread writes the lines in batches, so registrations never wait for logging. Events beyond the batch limit
+ * are summarized in one line, so clients cannot flood the log.
  *
- * <p><b>Threading</b>: on the loop, except for the writing.
+ * <p><b>Threading</b>: on the event loop, except for writing.
  */
 public final class InstanceJournal implements Consumer<RegistryEvent> {
 
     private static final Duration MOMENT = Duration.ofMillis(200);
 
-    /** How many lines one moment may have: 1,000 a second are as many as anybody reads. */
+    /** Per batch, which allows 1,000 lines a second. */
     private static final int LINES_MAX = 200;
 
     private static final Logger LOG = LoggerFactory.getLogger(InstanceJournal.class);
@@ -38,11 +37,7 @@ public final class InstanceJournal implements Consumer<RegistryEvent> {
     private int more;
     private boolean armed;
 
-    /**
-     * Makes a journal.
-     *
-     * @param writer runs what writes the lines, on a thread that may block
-     */
+    /** {@code writer} runs tasks on a thread that may block. */
     public InstanceJournal(DistroTimer timer, Consumer<Runnable> writer) {
         this.timer = timer;
         this.writer = writer;
@@ -57,7 +52,7 @@ public final class InstanceJournal implements Consumer<RegistryEvent> {
                 more++;
             }
         } else if (event instanceof RegistryEvent.LossHeld || event instanceof RegistryEvent.LossReleased) {
-            // Beside the lines of instances, which a great loss has many of.
+            // A separate limit, because a mass loss exhausts the one for instance lines.
             if (losses.size() < LINES_MAX) {
                 losses.add(event);
             } else {

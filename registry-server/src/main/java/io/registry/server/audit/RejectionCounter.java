@@ -9,17 +9,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a flood of refusals from washing away everything else: the first of its like is recorded at once, further ones
- * are counted, and make one entry when a minute is over. Beyond some that differ, the others are counted together.
+ * Aggregates rejected calls, so that a flood cannot displace other audit entries. The first rejection with a given
+ * origin, action and reason is recorded immediately; repetitions produce one entry per minute.
  *
- * <p><b>Threading</b>: on the recorder's thread.
+ * <p><b>Threading</b>: confined to the audit log's writer thread.
  */
 final class RejectionCounter {
 
-    /** How long refusals are counted. */
     static final long MINUTE_MILLIS = 60_000;
 
-    /** So many different ones have entries of their own in a minute, which keeps a week of any flood below 200 MB. */
+    /** Further distinct rejections in a minute share one counter. This keeps a week of any flood below 200 MB. */
     private static final int KINDS_MAX = 64;
 
     private record Like(Origin origin, String action, String reason) {}
@@ -37,7 +36,7 @@ final class RejectionCounter {
     private long others;
     private long sinceMillis;
 
-    /** Takes a refusal in; returns the entry where it is the first of its like, else null. */
+    /** Counts a rejection; returns its entry if it must be recorded immediately, otherwise null. */
     @Nullable
     AuditEntry take(RegistryEvent.Refused refused, AuditEntry entry) {
         if (counts.isEmpty() && others == 0) {
@@ -57,7 +56,7 @@ final class RejectionCounter {
         return entry;
     }
 
-    /** Takes in refusals of which nothing but their number is known. */
+    /** Counts rejections whose details were dropped. */
     void take(long atMillis, long unknown) {
         if (unknown > 0) {
             if (counts.isEmpty() && others == 0) {
@@ -67,12 +66,12 @@ final class RejectionCounter {
         }
     }
 
-    /** Returns whether there is something that a minute will end. */
+    /** Returns whether the current window has any rejections. */
     boolean isOpen() {
         return !counts.isEmpty() || others > 0;
     }
 
-    /** Ends the minute, where it is over or has to be, and returns the entries of what was counted. */
+    /** Closes the window if it has elapsed or {@code now} is set, and returns the aggregated entries. */
     List<AuditEntry> end(long nowMillis, boolean now) {
         long age = nowMillis - sinceMillis;
         if (!isOpen() || (!now && age >= 0 && age < MINUTE_MILLIS)) {

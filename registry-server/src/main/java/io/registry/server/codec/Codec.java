@@ -5,12 +5,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * One message type of a schema, such as {@code persistent.proto}: how its fields are written, and how they are read, in
- * the order of their numbers.
+ * Writes and reads one message type of a schema such as {@code persistent.proto}, in field number order.
  *
- * @param name the name in the schema
- * @param writer writes every field of a value
- * @param reader reads the same fields
+ * @param name the message's name in the schema
  */
 public record Codec<T>(String name, BiConsumer<MessageWriter, T> writer, Function<MessageReader, T> reader) {
 

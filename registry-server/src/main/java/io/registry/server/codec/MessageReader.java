@@ -11,11 +11,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what {@link MessageWriter} writes: the fields of a message one after another, in the order of their numbers. A
- * field that is not there has its type's zero value. Bytes that are no field are refused, and what a message takes in
- * memory stays in proportion to its length.
+ * Reads the output of {@link MessageWriter}. Callers must read fields in ascending number order. An absent field has
+ * its type's zero value, or null for the {@code optional} methods; {@link #message} requires its field. Malformed input
+ * is rejected, and memory use is proportional to the input's length.
  *
- * <p><b>Threading</b>: for one thread.
+ * <p><b>Threading</b>: not thread-safe.
  */
 public final class MessageReader {
 
@@ -30,19 +30,18 @@ public final class MessageReader {
     }
 
     /**
-     * Reads a whole message, of which nothing is passed over: a field that nobody has asked for is refused.
+     * Reads a message strictly.
      *
-     * @throws DecodeException where it is not of that form
+     * @throws DecodeException if it is malformed or has a field that the codec does not read
      */
     public static <T> T read(ByteBuffer bytes, Codec<T> codec) {
         return read(bytes.slice(), codec, false);
     }
 
     /**
-     * Reads a whole message, in which a newer server may have written more than this one understands: fields that nobody
-     * asks for are passed over.
+     * Reads a message and skips unknown fields, which a newer server may have added.
      *
-     * @throws DecodeException where it is not of that form
+     * @throws DecodeException if it is malformed
      */
     public static <T> T readKnown(ByteBuffer bytes, Codec<T> codec) {
         return read(bytes.slice(), codec, true);
@@ -61,13 +60,11 @@ public final class MessageReader {
         return value;
     }
 
-    /** Reads a string. */
     public String string(int field) {
         String value = optionalString(field);
         return value == null ? "" : value;
     }
 
-    /** Reads a string; null where it is not there. */
     public @Nullable String optionalString(int field) {
         if (!at(field, MessageWriter.DELIMITED)) {
             return null;
@@ -81,7 +78,6 @@ public final class MessageReader {
         }
     }
 
-    /** Reads a number. */
     public long int64(int field) {
         if (!at(field, MessageWriter.VARINT)) {
             return 0;
@@ -91,7 +87,6 @@ public final class MessageReader {
         return value;
     }
 
-    /** Reads a number of 32 bits. */
     public int int32(int field) {
         long value = int64(field);
         if (value != (int) value) {
@@ -100,28 +95,23 @@ public final class MessageReader {
         return (int) value;
     }
 
-    /** Reads true or false. */
     public boolean bool(int field) {
         return Boolean.TRUE.equals(optionalBool(field));
     }
 
-    /** Reads true or false; null where it is not there. */
     public @Nullable Boolean optionalBool(int field) {
         return at(field, MessageWriter.VARINT) ? int64(field) != 0 : null;
     }
 
-    /** Reads a floating-point number. */
     public double float64(int field) {
         Double value = optionalFloat64(field);
         return value == null ? 0 : value;
     }
 
-    /** Reads a floating-point number; null where it is not there. */
     public @Nullable Double optionalFloat64(int field) {
         return at(field, MessageWriter.FIXED64) ? Double.longBitsToDouble(fixed64(field)) : null;
     }
 
-    /** Reads a number of which every bit counts. */
     public long fixed64(int field) {
         if (!at(field, MessageWriter.FIXED64)) {
             return 0;
@@ -134,7 +124,6 @@ public final class MessageReader {
         return value;
     }
 
-    /** Reads packed numbers of which every bit counts; none where they are not there. */
     public long[] repeatedFixed64(int field) {
         if (!at(field, MessageWriter.DELIMITED)) {
             return new long[0];
@@ -149,7 +138,6 @@ public final class MessageReader {
         return values;
     }
 
-    /** Reads bytes, as an array of their own; an empty one where they are not there. */
     public byte[] bytes(int field) {
         if (!at(field, MessageWriter.DELIMITED)) {
             return new byte[0];
@@ -161,7 +149,6 @@ public final class MessageReader {
         return value;
     }
 
-    /** Reads byte strings, until another field follows. */
     public List<byte[]> repeatedBytes(int field) {
         List<byte[]> values = new ArrayList<>();
         while (at(field, MessageWriter.DELIMITED)) {
@@ -170,7 +157,6 @@ public final class MessageReader {
         return values;
     }
 
-    /** Reads a message; null where it is not there. */
     public <T> @Nullable T optionalMessage(int field, Codec<T> codec) {
         if (!at(field, MessageWriter.DELIMITED)) {
             return null;
@@ -180,7 +166,6 @@ public final class MessageReader {
         return value;
     }
 
-    /** Reads a message that has to be there. */
     public <T> T message(int field, Codec<T> codec) {
         T value = optionalMessage(field, codec);
         if (value == null) {
@@ -189,7 +174,7 @@ public final class MessageReader {
         return value;
     }
 
-    /** Reads messages, until another field follows. */
+    /** Reads a repeated message field. */
     public <T> List<T> messages(int field, Codec<T> codec) {
         List<T> values = new ArrayList<>();
         while (at(field, MessageWriter.DELIMITED)) {
@@ -198,7 +183,6 @@ public final class MessageReader {
         return values;
     }
 
-    /** Reads pairs, in their order. */
     public Map<String, String> pairs(int field) {
         Map<String, String> pairs = new LinkedHashMap<>();
         for (Map.Entry<String, String> pair : messages(field, Codec.PAIR)) {
@@ -213,7 +197,7 @@ public final class MessageReader {
     }
 
     private boolean at(int field, int type) {
-        // Fields come in the order of their numbers, so one before that which is asked for is asked for no more.
+        // Fields are read in ascending order, so a lower number is an unknown field.
         while (passesOver && tag != 0 && tag >>> 3 < field) {
             passOver();
         }

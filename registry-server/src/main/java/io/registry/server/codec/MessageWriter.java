@@ -9,10 +9,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the fields of a message in the wire format of Protocol Buffers, in the order of their numbers. As in version 3
- * of that format, a field with its type's zero value takes no bytes; an optional one takes none where it is null.
+ * Writes the Protocol Buffers wire format. Callers must write fields in ascending number order. As in proto3, zero
+ * values are omitted; the {@code optional} methods omit only null.
  *
- * <p><b>Threading</b>: for one thread.
+ * <p><b>Threading</b>: not thread-safe.
  */
 public final class MessageWriter {
 
@@ -32,12 +32,7 @@ public final class MessageWriter {
         this.bytes = new byte[capacity];
     }
 
-    /**
-     * Returns the bytes of a message, with room around them for what a frame adds.
-     *
-     * @param before how many bytes are left free in front
-     * @param after how many bytes are left free behind
-     */
+    /** Encodes a message, leaving {@code before} and {@code after} bytes free for a frame's header and trailer. */
     public static <T> byte[] framed(int before, Codec<T> codec, T value, int after) {
         MessageWriter out = new MessageWriter(1024);
         out.size = before;
@@ -45,40 +40,36 @@ public final class MessageWriter {
         return Arrays.copyOf(out.bytes, Math.addExact(out.size, after));
     }
 
-    /** Returns the bytes of a message. */
     public static <T> byte[] write(Codec<T> codec, T value) {
         return framed(0, codec, value, 0);
     }
 
-    /** Writes a string. */
     public void string(int field, String value) {
         if (!value.isEmpty()) {
             bytes(field, value.getBytes(StandardCharsets.UTF_8));
         }
     }
 
-    /** Writes a string, or nothing for null. */
     public void optionalString(int field, @Nullable String value) {
         if (value != null) {
             delimited(field, value.getBytes(StandardCharsets.UTF_8));
         }
     }
 
-    /** Writes bytes. */
     public void bytes(int field, byte[] value) {
         if (value.length > 0) {
             delimited(field, value);
         }
     }
 
-    /** Writes byte strings one after another, empty ones too. */
+    /** Also writes empty values. */
     public void repeatedBytes(int field, Iterable<byte[]> values) {
         for (byte[] value : values) {
             delimited(field, value);
         }
     }
 
-    /** Writes a number in as many bytes as it needs: ten where it is negative. */
+    /** Writes a varint; a negative value takes ten bytes. */
     public void int64(int field, long value) {
         if (value != 0) {
             tag(field, VARINT);
@@ -86,12 +77,10 @@ public final class MessageWriter {
         }
     }
 
-    /** Writes true or false. */
     public void bool(int field, boolean value) {
         int64(field, value ? 1 : 0);
     }
 
-    /** Writes true or false, or nothing for null. */
     public void optionalBool(int field, @Nullable Boolean value) {
         if (value != null) {
             tag(field, VARINT);
@@ -99,13 +88,11 @@ public final class MessageWriter {
         }
     }
 
-    /** Writes a floating-point number. */
     public void float64(int field, double value) {
-        // Compared as bits: -0.0 is a value of its own.
+        // Compare the bits, so that -0.0 is not omitted.
         fixed64(field, Double.doubleToRawLongBits(value));
     }
 
-    /** Writes a floating-point number, or nothing for null. */
     public void optionalFloat64(int field, @Nullable Double value) {
         if (value != null) {
             tag(field, FIXED64);
@@ -113,7 +100,6 @@ public final class MessageWriter {
         }
     }
 
-    /** Writes a number of which every bit counts, in eight bytes. */
     public void fixed64(int field, long value) {
         if (value != 0) {
             tag(field, FIXED64);
@@ -121,7 +107,7 @@ public final class MessageWriter {
         }
     }
 
-    /** Writes numbers of which every bit counts, packed. */
+    /** Uses the packed encoding. */
     public void repeatedFixed64(int field, long[] values) {
         if (values.length > 0) {
             tag(field, DELIMITED);
@@ -132,10 +118,9 @@ public final class MessageWriter {
         }
     }
 
-    /** Writes a message. */
     public <T> void message(int field, Codec<T> codec, T value) {
         tag(field, DELIMITED);
-        // Its length is not known yet: one byte is kept free for it, and what was written moves where that is too few.
+        // The length is not known yet. Reserve one byte, and shift the content if it needs more.
         ensure(1);
         int before = size++;
         codec.write(value, this);
@@ -150,21 +135,19 @@ public final class MessageWriter {
         size += length;
     }
 
-    /** Writes a message, or nothing for null. */
     public <T> void optionalMessage(int field, Codec<T> codec, @Nullable T value) {
         if (value != null) {
             message(field, codec, value);
         }
     }
 
-    /** Writes messages one after another. */
     public <T> void messages(int field, Codec<T> codec, Collection<T> values) {
         for (T value : values) {
             message(field, codec, value);
         }
     }
 
-    /** Writes pairs. They keep their order, so they are messages of their own and not a map. */
+    /** Writes repeated {@code Pair} messages, because a protobuf map would lose the order. */
     public void pairs(int field, Map<String, String> pairs) {
         messages(field, Codec.PAIR, pairs.entrySet());
     }
@@ -173,7 +156,7 @@ public final class MessageWriter {
         return Arrays.copyOf(bytes, size);
     }
 
-    /** Writes what there is, after its length. */
+    /** Writes the message with a varint length prefix. */
     public void writeDelimitedTo(OutputStream out) throws IOException {
         MessageWriter length = new MessageWriter();
         length.varint(size);

@@ -9,18 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Text as people save it: in UTF-8 or UTF-16, with a byte-order mark, which is no part of it, or without. */
+/** Decodes text files as editors save them: UTF-8 or UTF-16, with or without a byte-order mark. */
 public final class SavedText {
 
     private static final char MARK = '\ufeff';
 
     private SavedText() {}
 
-    /**
-     * Returns the text of a file.
-     *
-     * @throws IOException where it cannot be read, or is no text
-     */
+    /** Decodes strictly: malformed input causes an {@link IOException}. */
     public static String read(Path file) throws IOException {
         byte[] content = Files.readAllBytes(file);
         try {
@@ -33,7 +29,7 @@ public final class SavedText {
         }
     }
 
-    /** Returns the text that bytes hold. What is neither UTF-8 nor UTF-16 in it becomes U+FFFD; lines stay as they are. */
+    /** Decodes leniently: malformed input becomes U+FFFD. Line endings are preserved. */
     public static String of(byte[] content) {
         return unmarked(new String(content, charset(content)));
     }
@@ -47,13 +43,13 @@ public final class SavedText {
         return wide == null ? StandardCharsets.UTF_8 : wide;
     }
 
-    /** Returns whether the bytes themselves say how they are to be read. */
+    /** Returns whether the content is UTF-16 or starts with the UTF-8 byte-order mark. */
     public static boolean isMarked(byte[] content) {
         return wide(content) != null
                 || (content.length >= 3 && at(content, 0) == 0xEF && at(content, 1) == 0xBB && at(content, 2) == 0xBF);
     }
 
-    /** Returns which UTF-16 it is, by the mark or by the half of the first letter that is zero; null for none. */
+    /** Detects UTF-16 by the byte-order mark or a zero byte in the first character; null if it has neither. */
     private static @Nullable Charset wide(byte[] content) {
         if (content.length < 2) {
             return null;

@@ -8,7 +8,6 @@ public final class Sha256 {
 
     private Sha256() {}
 
-    /** Begins a digest. */
     public static MessageDigest begin() {
         try {
             return MessageDigest.getInstance("SHA-256");
@@ -17,7 +16,6 @@ public final class Sha256 {
         }
     }
 
-    /** Returns the digest of bytes. */
     public static byte[] of(byte[] bytes) {
         return begin().digest(bytes);
     }

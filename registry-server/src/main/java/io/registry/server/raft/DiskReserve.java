@@ -4,9 +4,9 @@ import java.io.File;
 import java.nio.file.Path;
 
 /**
- * Keeps some of the disk free, so that the log is never caught by a full disk in the middle of an entry.
+ * Reserves free disk space, so that the disk does not fill up in the middle of a Raft log entry.
  *
- * <p><b>Threading</b>: any.
+ * <p><b>Threading</b>: thread-safe.
  */
 final class DiskReserve {
 
@@ -18,12 +18,12 @@ final class DiskReserve {
         this.bytes = bytes;
     }
 
-    /** Returns whether more than the reserve is free; one call of the system. */
+    /** Costs one system call. */
     boolean hasRoom() {
         return bytes == 0 || directory.getUsableSpace() >= bytes;
     }
 
-    /** Returns what a write is told that is refused. */
+    /** Returns the error message for a rejected write. */
     String refusal() {
         return "the disk of " + directory + " has " + directory.getUsableSpace() + " bytes left (expected: at least "
                 + bytes + "; writes are taken again when there is room)";

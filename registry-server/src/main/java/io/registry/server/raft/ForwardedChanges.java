@@ -19,17 +19,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings changes of the members to whoever leads. What is certain not to have been begun is tried again for some seconds,
- * in which another member may take the lead over; what may have been begun is not.
+ * Forwards membership changes to the leader. A change that certainly did not start is retried for a few seconds, to
+ * outlast an election. A change that may have started is never retried.
  *
- * <p><b>Threading</b>: any; the caller blocks.
+ * <p><b>Threading</b>: thread-safe; blocks the caller.
  */
 final class ForwardedChanges implements ClusterChanges {
 
     private static final int ATTEMPTS_MAX = 40;
     private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
-    /** Longer than all that is waited for on the way. */
+    /** Longer than the timeouts of the steps involved. */
     private static final int ANSWER_SECONDS = 60;
 
     private final Group group;
@@ -100,7 +100,7 @@ final class ForwardedChanges implements ClusterChanges {
         try {
             threads.execute(() -> attempt(request, attempts));
         } catch (RejectedExecutionException e) {
-            // All threads have something to do, which passes.
+            // The pool is temporarily saturated.
             again(request, attempts);
         }
     }
@@ -129,7 +129,7 @@ final class ForwardedChanges implements ClusterChanges {
         }
     }
 
-    /** Returns null where nobody has begun with it. */
+    /** Returns null if the change did not start and may be retried. */
     private @Nullable Outcome tryOnce(Request request) throws IOException {
         RaftMember open = member.get();
         String leader = open == null ? null : open.leader();

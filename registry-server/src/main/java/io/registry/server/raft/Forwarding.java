@@ -17,14 +17,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings proposals to whoever leads. What is certain not to have reached the log is tried again until its time is over,
- * since an election takes a second or two; what may have reached it never is.
+ * Submits proposals locally or forwards them to the leader. A proposal that certainly did not reach the Raft log is
+ * retried until its timeout, because an election takes a second or two. Any other proposal is never retried.
  *
- * <p><b>Threading</b>: any. Entries that wait travel together, on few threads.
+ * <p><b>Threading</b>: thread-safe. A few threads send the queued entries in batches.
  */
 final class Forwarding {
 
-    /** How long a proposal may take before its caller is told that nobody leads: an answer is due within 3 s. */
+    /** Clients expect a response within 3 s. */
     private static final Duration PATIENCE = Duration.ofMillis(2_500);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
@@ -33,18 +33,17 @@ final class Forwarding {
     private static final int BATCH_BYTES_MAX = 2 << 20;
     private static final int WAITING_MAX = 8_192;
 
-    /** Where proposals go: this node's log, as it is now. */
+    /** The local Raft log. */
     interface Log {
 
         /** Returns this node's member, or null while its log is not open. */
         @Nullable
         RaftMember member();
 
-        /** Completes when the entry of an index is visible here. */
+        /** Completes when the entry at this index is visible to local readers. */
         CompletableFuture<@Nullable Void> visible(long index);
     }
 
-    /** An entry on its way. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Proposal(byte[] entry, CompletableFuture<@Nullable Void> answer) {}
 
@@ -63,7 +62,6 @@ final class Forwarding {
         this.threads = threads;
     }
 
-    /** Proposes an entry here or where the leader is. */
     CompletableFuture<@Nullable Void> propose(byte[] entry) {
         CompletableFuture<@Nullable Void> answer = new CompletableFuture<>();
         var timer = loop.after(PATIENCE, () -> answer.completeExceptionally(Refusal.unknown()));
@@ -133,7 +131,7 @@ final class Forwarding {
                 }
             });
         } catch (RejectedExecutionException e) {
-            // All threads have something to do, which passes.
+            // The pool is temporarily saturated.
             var unused = loop.after(RETRY_DELAY, this::endSender);
         }
     }

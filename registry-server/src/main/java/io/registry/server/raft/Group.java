@@ -16,15 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The other members, as this one asks them.
+ * Bootstraps the Raft group and sends requests to its other members.
  *
- * <p>A group forms once. The node whose address comes first in the list founds it, when it has heard from all of the
- * others that they belong to no group and have the same list; they take over what it has decided. So no two members can
- * begin with different lists. A node that is blank when the group exists is never taken for the one that had its address
- * before, since that one may have voted and acknowledged: it asks to be taken in, in that one's place, under an id of its
- * own.
+ * <p>A group forms once. The node with the lowest address forms it after all others have confirmed that they have no
+ * group and the same address list. They then adopt its member list, so all start with the same one. A node that starts
+ * empty after that never assumes the identity of its address's previous member, which may have voted and acknowledged
+ * entries. It asks to replace that member under a new id.
  *
- * <p><b>Threading</b>: one thread at a time, which blocks; {@link #hello} and {@link #propose} from any.
+ * <p><b>Threading</b>: one thread at a time; {@link #hello} and {@link #propose} from any thread. Calls block.
  */
 final class Group implements Closeable {
 
@@ -33,7 +32,7 @@ final class Group implements Closeable {
     private static final int HELLO_MILLIS = 2_000;
     private static final int PROPOSE_MILLIS = 4_000;
 
-    /** The joining member is brought up to date meanwhile. */
+    /** Includes the time that a joining member needs to catch up. */
     private static final int CHANGE_MILLIS = 40_000;
 
     final PeerClients clients;
@@ -53,27 +52,26 @@ final class Group implements Closeable {
         this.clients = new PeerClients(group.secret(), group.tls());
     }
 
-    /** Returns the addresses with which this node would found a group; any thread. */
+    /** Returns the addresses with which this node would form a group. Thread-safe. */
     List<String> wanted() {
         return wanted;
     }
 
-    /** Reads anew where members may be found, so that what is wrong there is told before it is needed. */
+    /** Repeats the member lookup, so that its errors are logged before the addresses are needed. */
     void lookAround() {
         var unused = group.lookup().addresses();
     }
 
-    /** Returns a word on where members are looked for. */
+    /** Describes the member lookup. */
     String where() {
         return group.lookup().describe();
     }
 
-    /** Returns where the Raft port of a node is looked for. */
     String raftAddress(String http) {
         return group.raftAddress(http);
     }
 
-    /** Tries once to find out who is in the group, or to found it; empty where it has to be tried again. */
+    /** Tries once to discover or form the group; empty if the caller must retry. */
     Optional<List<ClusterMember>> form() throws IOException {
         if (!membership.members().isEmpty()) {
             return Optional.of(membership.members());
@@ -124,7 +122,7 @@ final class Group implements Closeable {
         }
     }
 
-    /** Returns what this node waits for before it founds the group; empty where it waits for nothing. */
+    /** Describes why this node cannot form the group yet; empty if it can. */
     private String waits(List<String> silent) {
         if (wanted.size() < group.lookup().foundingSize()) {
             return group.lookup().foundingSize() + " addresses from "
@@ -140,7 +138,7 @@ final class Group implements Closeable {
         return wanted.get(0).equals(self.http()) ? "" : wanted.get(0) + " to found the group";
     }
 
-    /** Asks all nodes that may know it who the members are, and tells them where this one is. */
+    /** Fetches the member list from all known addresses. The request also announces this node's addresses. */
     void ask() throws IOException {
         for (String address : addresses()) {
             try {
@@ -152,10 +150,7 @@ final class Group implements Closeable {
         }
     }
 
-    /**
-     * Asks the members, one after another, to be taken in, or to take note of this node's addresses; returns whether the
-     * leader has done so.
-     */
+    /** Asks each member in turn to admit this node or update its addresses; returns whether the leader did. */
     boolean join() {
         byte[] question = PeerMessages.encode(self);
         for (String address : addresses()) {
@@ -169,7 +164,7 @@ final class Group implements Closeable {
         return false;
     }
 
-    /** Returns where the Raft ports of other members are, or may be. */
+    /** Returns the known and the presumed Raft addresses of the other members. */
     private Set<String> addresses() {
         Set<String> addresses = new LinkedHashSet<>();
         membership.members().forEach(member -> {
@@ -192,7 +187,7 @@ final class Group implements Closeable {
                 clients.to(leader).callOnce(PeerMessages.PROPOSE, PeerMessages.encodeEntries(entries), PROPOSE_MILLIS));
     }
 
-    /** Asks the leader for a change of the group. */
+    /** Sends a membership change to the leader. */
     Outcome change(String leader, int kind, byte[] question) throws IOException {
         return PeerMessages.outcomes(clients.to(leader).callOnce(kind, question, CHANGE_MILLIS))
                 .get(0);

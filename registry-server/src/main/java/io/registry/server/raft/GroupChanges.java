@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes who is a member, on the one that leads: one change at a time.
+ * Executes membership changes on the leader, one at a time.
  *
- * <p><b>Threading</b>: any; a change blocks its thread.
+ * <p><b>Threading</b>: thread-safe; a change blocks its thread.
  */
 final class GroupChanges {
 
@@ -36,10 +36,10 @@ final class GroupChanges {
     }
 
     /**
-     * Adds or removes, and says what has become of it.
+     * Adds or removes a member.
      *
      * @param kind {@link PeerMessages#ADD} or {@link PeerMessages#REMOVE}
-     * @param node the address, or, to remove, also the id
+     * @param node an HTTP address; a removal also accepts an id
      */
     Outcome outcome(RaftMember leader, int kind, String node) {
         try {
@@ -60,10 +60,8 @@ final class GroupChanges {
     }
 
     /**
-     * Takes a node in, in the place of the member that had its address; or takes note of where a member is now. Blocks
-     * until it has caught up.
-     *
-     * @throws IOException where that was not done
+     * Replaces the member that had the joining node's address, or updates a member's addresses. Blocks until the node
+     * has caught up.
      */
     void join(RaftMember leader, ClusterMember joining) throws IOException {
         try {
@@ -127,7 +125,7 @@ final class GroupChanges {
         LOG.info("a member was added: member={} members={}", node, members.size());
     }
 
-    /** Returns the node of an address, which has to wait for being added. */
+    /** Contacts the node at an address and checks that it is waiting to be added. */
     private ClusterMember waiting(String http, List<ClusterMember> members) {
         String raft = group.raftAddress(http);
         Hello hello;
@@ -175,7 +173,7 @@ final class GroupChanges {
         if (leader.is(member.id())) {
             leader.handOver(living);
             LOG.info("this member was asked to leave, and has handed its lead over");
-            // Whoever has asked goes on to the one that leads now.
+            // The caller retries on the new leader.
             throw Refusal.noLeader();
         }
         leader.reconfigure(members);

@@ -8,15 +8,12 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group of several members. It forms once; from then on the log says who is a member, and what is looked up only where
- * to find them.
+ * Settings of a Raft group with several members. Once the group has formed, the Raft log defines the members and the
+ * lookup only helps to locate them.
  *
- * @param lookup where members may be found
- * @param raftOffset how far this member's Raft port is from its HTTP port; those of members that have not said theirs are
- *     first looked for at the same distance
- * @param listen where this member's Raft port is opened
- * @param secret what all members share
- * @param tls how members encrypt what they say; null where they do not
+ * @param raftOffset this member's Raft port minus its HTTP port; also assumed for members whose Raft port is unknown
+ * @param listen the bind address of the Raft port
+ * @param tls null for plain text
  */
 public record GroupConfig(
         MemberLookup lookup,
@@ -25,7 +22,7 @@ public record GroupConfig(
         PeerSecret secret,
         @Nullable SocketTls tls) {
 
-    /** Returns where the Raft port of a member is looked for whose HTTP address is known. */
+    /** Derives the presumed Raft address from an HTTP address. */
     String raftAddress(String http) {
         HostPort address = HostPort.of(http);
         return address.withPort(address.port() + raftOffset).toString();

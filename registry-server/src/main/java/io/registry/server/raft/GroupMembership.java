@@ -15,19 +15,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The members as the log has committed them, kept in a file as well, for the time in which the log is not open. What is
- * older than what is known has no effect: a log that is opened tells of all changes once more.
+ * The committed member list, also stored in a file for use while the Raft log is closed. Updates with an older index
+ * are ignored, because opening the log replays all membership changes.
  *
- * <p><b>Threading</b>: from any thread. The lock keeps changes, their file and what listeners are told in one order.
+ * <p><b>Threading</b>: thread-safe. The lock gives updates, file writes and notifications the same order.
  */
 final class GroupMembership implements Membership {
 
     /**
-     * The members, as a node knows them.
+     * A member list.
      *
-     * @param index where in the log they were committed: 0 for those that the group was founded with
-     * @param members the members
-     * @param left whether the node was one of them once, and is not any more
+     * @param index the Raft log index that committed it; 0 for the initial list
+     * @param left whether this node has been removed
      */
     record Known(long index, List<ClusterMember> members, boolean left) {
 
@@ -49,7 +48,7 @@ final class GroupMembership implements Membership {
     private final NodeId self;
     private final RegistryLoop loop;
 
-    /** Null for a node that stands alone. */
+    /** Null for a standalone node. */
     private final @Nullable MembersFile file;
 
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
@@ -70,10 +69,9 @@ final class GroupMembership implements Membership {
     }
 
     /**
-     * Takes note of who is a member.
+     * Adopts the member list committed at an index.
      *
-     * @param index where in the log it was committed
-     * @throws IOException where it could not be written; it counts nevertheless
+     * @throws IOException if the file cannot be written; the list still takes effect
      */
     void learn(long index, List<ClusterMember> members) throws IOException {
         lock.lock();
@@ -89,7 +87,7 @@ final class GroupMembership implements Membership {
             known = news;
             List<ClusterMember> all = news.members();
             if (!all.equals(before.members())) {
-                // Each in a turn of its own: one that fails costs no other the news.
+                // One task per listener, so that a failing listener does not affect the others.
                 listeners.forEach(listener -> loop.post(() -> listener.membersChanged(all)));
                 if (before.index() > 0) {
                     LOG.info("the members have changed: members={}", all);
@@ -101,7 +99,7 @@ final class GroupMembership implements Membership {
         }
     }
 
-    /** As {@link #learn}, where a file that cannot be written must not stop anything. */
+    /** Like {@link #learn}, but only logs a failure to write the file. */
     void learnAnyway(long index, List<ClusterMember> members) {
         try {
             learn(index, members);
@@ -114,7 +112,7 @@ final class GroupMembership implements Membership {
         leader = member;
     }
 
-    /** Returns whether this node was a member once, and is not any more. */
+    /** Returns whether this node has been removed from the cluster. */
     boolean left() {
         return known.left();
     }

@@ -11,16 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * What a member of a group has beside its log.
- *
- * @param group asks the others
- * @param forwarding brings proposals to the leader
- * @param joining looks whether this node is a member
- * @param changes brings changes of the members to the leader
- * @param port answers the others
- * @param listen where that port is opened
- */
+/** The components that a cluster member needs in addition to its Raft log. */
 record GroupParts(
         Group group,
         Forwarding forwarding,
@@ -32,7 +23,7 @@ record GroupParts(
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupParts.class);
 
-    /** Makes the parts, with no port open; null for a node that stands alone. */
+    /** Returns null for a standalone node. Does not open the port. */
     static @Nullable GroupParts of(
             RaftConfig config,
             GroupMembership membership,
@@ -59,11 +50,7 @@ record GroupParts(
                 several.listen());
     }
 
-    /**
-     * Refuses a directory that belongs to a node of the other kind.
-     *
-     * @throws UnusableLogException where it does
-     */
+    /** Throws {@link UnusableLogException} if a standalone node has a member's data directory, or the reverse. */
     static void checkDirectory(RaftConfig config) throws IOException {
         boolean formed = !new MembersFile(config).read().members().isEmpty();
         boolean log = Files.exists(RaftMember.directory(config));

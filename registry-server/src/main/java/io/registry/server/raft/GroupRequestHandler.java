@@ -21,13 +21,13 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers what other members ask this one.
+ * Handles requests from other members on the Raft port.
  *
- * <p><b>Threading</b>: any; an answer may block its thread.
+ * <p><b>Threading</b>: thread-safe; a request may block its thread.
  */
 final class GroupRequestHandler implements PeerServer.Answers {
 
-    /** How long the entries of a question may take, all of them together: who asks waits no longer. */
+    /** The timeout for a whole batch of entries; the caller does not wait longer. */
     private static final int PROPOSE_MILLIS = 3_000;
 
     private final ClusterMember self;
@@ -36,11 +36,7 @@ final class GroupRequestHandler implements PeerServer.Answers {
     private final GroupChanges changes;
     private final Supplier<@Nullable RaftMember> member;
 
-    /**
-     * Makes the answers.
-     *
-     * @param member this node's own member, or null while its log is not open
-     */
+    /** {@code member} supplies null while the Raft log is closed. */
     GroupRequestHandler(
             ClusterMember self,
             Group group,
@@ -94,7 +90,8 @@ final class GroupRequestHandler implements PeerServer.Answers {
 
     private Hello hello(@Nullable RaftMember open, ClusterMember caller) throws IOException {
         if (open != null && membership.known().has(caller.id())) {
-            // It may be elsewhere than the log says; that it is cannot be committed before it is found.
+            // The caller's address may be newer than the committed one, and committing it may require reaching the
+            // caller.
             open.found(caller);
         }
         return new Hello(self, membership.known(), open == null ? 0 : open.committed(), group.wanted());
@@ -116,9 +113,9 @@ final class GroupRequestHandler implements PeerServer.Answers {
     }
 
     /**
-     * Returns what became of one entry.
+     * Waits for the outcome of one entry.
      *
-     * @param all is complete when every entry has been answered, or its time is over
+     * @param all completes when the whole batch has finished or timed out
      */
     private static Outcome outcome(CompletableFuture<RaftClientReply> future, CompletableFuture<Void> all)
             throws IOException {

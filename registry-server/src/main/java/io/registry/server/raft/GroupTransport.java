@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries Ratis's questions to the other members of the group; what they ask comes in through {@link Group}.
+ * Sends Ratis requests to the other members; {@link GroupRequestHandler} receives them.
  *
- * <p><b>Threading</b>: any; a question blocks its thread, as Ratis has one for each follower and each vote.
+ * <p><b>Threading</b>: thread-safe. Requests block, because Ratis has a thread for each follower and each vote.
  */
 final class GroupTransport implements RaftServerRpc {
 
@@ -48,7 +48,7 @@ final class GroupTransport implements RaftServerRpc {
         this.own = own;
     }
 
-    /** Keeps the one who sends to a follower, so that it can be told of a commit. */
+    /** Tracks a follower's appender for {@link #broadcastCommit}. */
     LogAppender keep(LogAppender appender) {
         appenders.removeIf(each -> !each.isRunning()
                 && each.getFollower().getId().equals(appender.getFollower().getId()));
@@ -56,7 +56,7 @@ final class GroupTransport implements RaftServerRpc {
         return appender;
     }
 
-    /** Tells the followers at once how far the log is committed, rather than with the next heartbeat. */
+    /** Sends the commit index to the followers now instead of with the next heartbeat. */
     void tellCommit() {
         appenders.forEach(appender -> {
             if (appender.isRunning()) {
@@ -65,7 +65,7 @@ final class GroupTransport implements RaftServerRpc {
         });
     }
 
-    /** Takes note of where members are, also before the log says so. */
+    /** Records member addresses, which need not be committed yet. */
     void addMembers(List<ClusterMember> members) {
         members.forEach(member -> addresses.put(RaftPeerId.valueOf(member.id().value()), member.raft()));
     }
@@ -120,7 +120,6 @@ final class GroupTransport implements RaftServerRpc {
         }
     }
 
-    /** Returns where a member is; null where that is not known. */
     @Nullable
     String address(RaftPeerId member) {
         return addresses.get(member);

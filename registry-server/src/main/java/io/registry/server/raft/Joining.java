@@ -8,26 +8,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks, again and again, whether this node is a member and has what was committed before it came, and does what is missing
- * for it: asks who the members are, asks to be taken in, and tells them where it is.
+ * Periodically checks that this node is a member and has caught up. As needed, it fetches the member list, asks to join
+ * or announces changed addresses.
  *
- * <p><b>Threading</b>: one thread at a time, which blocks.
+ * <p><b>Threading</b>: one thread at a time; blocks.
  */
 final class Joining {
 
-    /** What a look has found. */
     enum State {
-        /** Something is missing. */
+        /** The node has not joined or found the leader yet. */
         BEHIND,
-        /** It is a member like any other. */
+        /** The node is a regular member. */
         AMONG,
-        /** It was a member, and is not any more. */
+        /** The node has been removed. */
         LEFT,
-        /** The log has closed itself, though this node is a member as far as anybody knows. */
+        /** Ratis has closed itself, although the node is not known to have been removed. */
         OVER
     }
 
-    /** How many looks there are from one reading of the list or the name of the members to the next. */
+    /** The member lookup is repeated once in this many checks. */
     private static final int LOOKS_PER_LOOKUP = 5;
 
     private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
@@ -47,9 +46,9 @@ final class Joining {
     }
 
     /**
-     * Looks once.
+     * Runs one check.
      *
-     * @param behind told up to which index this member has to apply the log to be up to date; null where it is already
+     * @param behind receives the index that this member must apply to catch up; null if that is already known
      */
     State look(RaftMember member, @Nullable LongConsumer behind) {
         try {

@@ -13,12 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the files of the log before Ratis opens them. What a crash leaves at the end of the open file, a last entry
- * that is not whole, is cut off: it was never acknowledged. Damage anywhere else stops the start, since what it hides
- * was acknowledged.
+ * Checks the Raft log segments before Ratis opens them. A torn last entry in the open segment was never acknowledged
+ * and is truncated. Any other corruption fails the startup, because it may hide acknowledged entries.
  *
- * <p>A file is a mark of eight bytes, then entries, then zeros. An entry is its length as a varint, a message that
- * begins with its term and its index, and the CRC-32C of both.
+ * <p>A segment has an eight-byte magic number, entries and zero padding. An entry has a varint length, a message that
+ * starts with term and index, and the CRC-32C of both.
  */
 final class LogFiles {
 
@@ -33,7 +32,7 @@ final class LogFiles {
 
     private static final int CHECKSUM_BYTES = 4;
 
-    /** What a disk writes at once, at least: a write that was cut short leaves blocks of zeros. */
+    /** The smallest disk sector. An interrupted write leaves sectors of zeros. */
     private static final int BLOCK = 512;
 
     private final Path directory;
@@ -42,11 +41,7 @@ final class LogFiles {
         this.directory = directory;
     }
 
-    /**
-     * Checks all files, and cuts the open one where its end is torn.
-     *
-     * @throws UnusableLogException where one is damaged
-     */
+    /** Throws {@link UnusableLogException} if a segment is corrupt. */
     void check() throws IOException {
         if (!Files.isDirectory(directory)) {
             return;
@@ -97,13 +92,12 @@ final class LogFiles {
                 + " member join again without it)");
     }
 
-    /** The bytes of one file. */
     private static final class Scan {
 
         private final byte[] bytes;
         private final int used;
 
-        /** The index of the last whole entry that was read. */
+        /** The index of the last valid entry read. */
         private long lastIndex = -1;
 
         private Scan(byte[] bytes) {
@@ -115,17 +109,17 @@ final class LogFiles {
             this.used = last;
         }
 
-        /** Returns the offset behind the last byte that is not zero. */
+        /** Returns the offset after the last non-zero byte. */
         private int used() {
             return used;
         }
 
-        /** Returns the offset behind the last of the whole entries that follow one another from the beginning. */
+        /** Returns the length of the segment's valid prefix. */
         private int end() {
             int at = 0;
             while (at < MARK.length) {
                 if (at >= bytes.length || bytes[at] != MARK[at]) {
-                    // Where the rest is empty, the file was being made.
+                    // If only zeros follow, the crash happened while the file was being created.
                     return at;
                 }
                 at++;
@@ -134,13 +128,13 @@ final class LogFiles {
                 lastIndex = index(at);
                 at = next;
             }
-            // A whole entry may end in zeros.
+            // May exceed used(), because a valid entry can end in zeros.
             return at;
         }
 
         /**
-         * Returns whether what begins here is an entry of which a part is missing, with nothing behind it. One that has
-         * all of its bytes and not its checksum is damaged: it may have been acknowledged.
+         * Returns whether the entry at this offset is incomplete and last. A complete entry with a wrong checksum is
+         * corrupt instead: it may have been acknowledged.
          */
         private boolean isTorn(int at) {
             if (at < MARK.length) {
@@ -170,7 +164,7 @@ final class LogFiles {
             return false;
         }
 
-        /** Returns the offset behind the whole entry that begins here, or 0 where none does. */
+        /** Returns the end of the valid entry at this offset, or 0 if there is none. */
         private int entryEnd(int at) {
             ByteBuffer from = ByteBuffer.wrap(bytes, at, bytes.length - at);
             long length = varint(from);
@@ -184,17 +178,17 @@ final class LogFiles {
             return from.getInt(end) == (int) sum.getValue() ? end + CHECKSUM_BYTES : 0;
         }
 
-        /** Returns the index of the whole entry that begins here. */
+        /** Returns the Raft log index of the valid entry at this offset. */
         private long index(int at) {
             ByteBuffer from = ByteBuffer.wrap(bytes, at, bytes.length - at);
             varint(from);
             from.get();
             varint(from);
-            // The first entry of all has the index 0, which takes no bytes.
+            // Protobuf omits the index 0 of the first entry.
             return from.get() == INDEX_TAG ? varint(from) : 0;
         }
 
-        /** Returns the number that begins here, or -1 where none does. */
+        /** Returns -1 for a malformed varint. */
         private static long varint(ByteBuffer from) {
             long value = 0;
             for (int shift = 0; shift < Long.SIZE && from.hasRemaining(); shift += 7) {

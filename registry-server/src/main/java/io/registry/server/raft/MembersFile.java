@@ -15,8 +15,8 @@ import java.util.Properties;
 import java.util.TreeSet;
 
 /**
- * Remembers which group this node has come to belong to, before its log says so, and where the members are. It lies beside
- * the log, so that a node whose log is lost does not take itself for a new one.
+ * Stores the last committed member list. The file is outside the Raft log directory, so that a member that loses its
+ * log does not act as a new node.
  *
  * <p><b>Threading</b>: one thread at a time.
  */
@@ -32,7 +32,7 @@ final class MembersFile {
         this.file = config.directory().resolveSibling("cluster.properties");
     }
 
-    /** Returns the members; none where this node belongs to no group. */
+    /** Returns no members if this node has no group. */
     Known read() throws IOException {
         if (!Files.exists(file)) {
             return Known.NOTHING;
@@ -53,12 +53,12 @@ final class MembersFile {
     }
 
     private static ClusterMember member(String id, String text) {
-        // A file of an earlier version has the first of the three addresses only.
+        // Older versions stored only the first of the three addresses.
         String[] addresses = (text + ",,").split(",", -1);
         return new ClusterMember(new NodeId(id), addresses[1], addresses[2], addresses[0]);
     }
 
-    /** Writes the members; on disk when it returns. */
+    /** Returns after the file is synced to disk. */
     void write(Known known) throws IOException {
         StringBuilder text = new StringBuilder("# Which group this node belongs to. Written by the node.\n")
                 .append(INDEX)

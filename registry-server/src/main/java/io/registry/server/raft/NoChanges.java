@@ -3,7 +3,7 @@ package io.registry.server.raft;
 import io.registry.api.error.RegistryException;
 import io.registry.server.cluster.ClusterChanges;
 
-/** Refuses all changes of the members, on a node that stands alone. */
+/** Rejects membership changes on a standalone node. */
 final class NoChanges implements ClusterChanges {
 
     @Override

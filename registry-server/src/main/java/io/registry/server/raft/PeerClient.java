@@ -11,14 +11,13 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks one other member. Each question has a connection to itself until it is answered; connections are kept for the
- * next ones.
+ * A client for one member's Raft port. Each request has exclusive use of a pooled connection.
  *
- * <p><b>Threading</b>: any; a call blocks.
+ * <p><b>Threading</b>: thread-safe; calls block.
  */
 public final class PeerClient implements Closeable {
 
-    /** The other member has answered that it cannot do what was asked. */
+    /** The member responded with an error. */
     public static final class Refused extends IOException {
 
         private static final long serialVersionUID = 1L;
@@ -28,7 +27,7 @@ public final class PeerClient implements Closeable {
         }
     }
 
-    /** The question has not reached the other member: it may be asked again without asking twice. */
+    /** The request was not sent, so a retry is safe. */
     public static final class Unreached extends IOException {
 
         private static final long serialVersionUID = 1L;
@@ -44,11 +43,7 @@ public final class PeerClient implements Closeable {
     private final ConcurrentLinkedDeque<PeerSocket> idle = new ConcurrentLinkedDeque<>();
     private volatile boolean closed;
 
-    /**
-     * Makes a client; nothing is connected yet.
-     *
-     * @param tls how members encrypt what they say; null where they do not
-     */
+    /** Connects lazily. {@code tls} is null for plain text. */
     public PeerClient(InetSocketAddress address, PeerSecret secret, @Nullable SocketTls tls) {
         this.address = address;
         this.secret = secret;
@@ -56,10 +51,10 @@ public final class PeerClient implements Closeable {
     }
 
     /**
-     * Asks what may be asked twice, and waits for the answer.
+     * Sends an idempotent request and waits for the response.
      *
-     * @param kind what is asked, 0..200
-     * @param millis how long the answer may take
+     * @param kind the request type, 0..200
+     * @param millis the response timeout
      */
     public byte[] call(int kind, byte[] question, int millis) throws IOException {
         PeerSocket kept = idle.pollFirst();
@@ -69,16 +64,16 @@ public final class PeerClient implements Closeable {
             } catch (SocketTimeoutException | Refused e) {
                 throw e;
             } catch (IOException e) {
-                // Closed by the other side meanwhile.
+                // The member closed the idle connection; retry on a new one.
             }
         }
         return ask(connect(), kind, question, millis);
     }
 
     /**
-     * Asks what must not be asked twice: makes sure first that the other member is there.
+     * Sends a request at most once. Probes a pooled connection before using it.
      *
-     * @throws Unreached where it was not asked
+     * @throws Unreached if the request was not sent
      */
     public byte[] callOnce(int kind, byte[] question, int millis) throws IOException {
         PeerSocket socket = idle.pollFirst();

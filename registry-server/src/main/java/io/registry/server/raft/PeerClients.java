@@ -11,9 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client for each address, made when it is first needed.
+ * One lazily created client per address.
  *
- * <p><b>Threading</b>: any.
+ * <p><b>Threading</b>: thread-safe.
  */
 final class PeerClients implements Closeable {
 

@@ -13,51 +13,46 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
 
-/**
- * What members say to one another beside Ratis's own messages, as {@code peer.proto} describes it. As in the log, a field
- * that is not known is refused.
- */
+/** The messages of {@code peer.proto}, which share the Raft port with those of Ratis. Unknown fields are rejected. */
 final class PeerMessages {
 
-    /** What is asked; the first four carry messages of Ratis. */
+    /** Request types; the first four carry Ratis messages. */
     static final int VOTE = 1;
 
     static final int APPEND = 2;
     static final int INSTALL_SNAPSHOT = 3;
     static final int START_ELECTION = 4;
 
-    /** Who are you, and has your cluster been formed? */
+    /** Requests a node's identity and member list. */
     static final int HELLO = 5;
 
-    /** Put these entries into the log. */
+    /** Appends entries to the Raft log. */
     static final int PROPOSE = 6;
 
-    /** Take me into the group, in the place of the member that had my address; or I am a member, elsewhere now. */
+    /** Replaces the member that had the caller's address, or updates the caller's addresses. */
     static final int JOIN = 7;
 
-    /** Add the node of this address to the group. */
+    /** Adds the node at an address. */
     static final int ADD = 8;
 
-    /** Remove the member of this address or id from the group. */
+    /** Removes a member by address or id. */
     static final int REMOVE = 9;
 
     /**
-     * What a member says of itself.
+     * The response to {@link #HELLO}.
      *
-     * @param self its id and addresses
-     * @param known the members of its group, as it knows them; none where it belongs to none yet
-     * @param committed the index up to which it knows the log to be committed
-     * @param wanted where it has found nodes with which it would found a group; HTTP addresses
+     * @param known the node's member list; empty if it has no group yet
+     * @param committed its commit index
+     * @param wanted the HTTP addresses with which it would form a group
      */
     record Hello(ClusterMember self, Known known, long committed, List<String> wanted) {}
 
     /**
-     * What became of a proposed entry.
+     * The result of a proposal or membership change.
      *
-     * @param index its index in the log; 0 where it did not get there
-     * @param code why not, as the name of an error code
-     * @param message the same in words
-     * @param notTaken whether it is certain that nobody has begun with it, so that it may be tried again
+     * @param index the entry's Raft log index; 0 on failure
+     * @param code the name of an error code; empty on success
+     * @param notTaken whether the request certainly had no effect, so that a retry is safe
      */
     record Outcome(long index, String code, String message, boolean notTaken) {
 

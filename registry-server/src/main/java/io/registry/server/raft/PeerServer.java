@@ -20,21 +20,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers what other members ask. A stranger costs a socket and a thread, for as long as a handshake may take, and gets
- * nothing.
+ * Serves the Raft port. An unauthenticated connection gets no data and holds a socket and a thread for at most the
+ * handshake timeout.
  *
- * <p><b>Threading</b>: one thread for each connection, and one that waits for them.
+ * <p><b>Threading</b>: one acceptor thread and one thread per connection.
  */
 public final class PeerServer implements Closeable {
 
-    /** Answers one question. */
     public interface Answers {
 
         /**
-         * Returns the answer.
+         * Returns the response to a request.
          *
-         * @param kind what is asked, as the caller has given it
-         * @throws IOException where it cannot be given; the message is what the caller is told
+         * @throws IOException to reject it; the caller receives the message
          */
         byte[] answer(int kind, byte[] question) throws IOException;
     }
@@ -45,13 +43,13 @@ public final class PeerServer implements Closeable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
 
-    /** A connection that asks nothing for this long is closed; a member asks several times a second. */
+    /** Idle connections are closed; an active member sends several requests a second. */
     private static final int IDLE_MILLIS = 60_000;
 
-    /** A group has few members; each has a few questions under way. */
+    /** Limits authenticated connections. A group has few members, each with a few concurrent requests. */
     private static final int MEMBERS_MAX = 128;
 
-    /** How many may be about to prove themselves; each has a thread meanwhile. */
+    /** Limits concurrent handshakes, each of which holds a thread. */
     private static final int STRANGERS_MAX = 32;
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -65,11 +63,7 @@ public final class PeerServer implements Closeable {
     private final ConcurrentLinkedDeque<Socket> strangers = new ConcurrentLinkedDeque<>();
     private final RateLimitedLog refusals = new RateLimitedLog(System::nanoTime);
 
-    /**
-     * Makes a server that listens nowhere yet.
-     *
-     * @param tls how members encrypt what they say; null where they do not
-     */
+    /** Does not bind the port. {@code tls} is null for plain text. */
     public PeerServer(PeerSecret secret, @Nullable SocketTls tls, Answers answers, ExecutorService threads)
             throws IOException {
         this.secret = secret;
@@ -79,7 +73,6 @@ public final class PeerServer implements Closeable {
         this.server = new ServerSocket();
     }
 
-    /** Opens the port. */
     public void open(InetSocketAddress address) throws IOException {
         server.setReuseAddress(true);
         server.bind(address);
@@ -91,7 +84,7 @@ public final class PeerServer implements Closeable {
             try {
                 begin(server.accept());
             } catch (IOException | RuntimeException | OutOfMemoryError e) {
-                // For want of file descriptors or threads, which does not pass at once; the port has to outlast it.
+                // File descriptors or threads are exhausted. Back off and keep the port open.
                 if (!server.isClosed()) {
                     if (refusals.open()) {
                         LOG.warn("connections to the Raft port cannot be taken: cause={}", e.toString());
@@ -106,7 +99,7 @@ public final class PeerServer implements Closeable {
         boolean begun = false;
         try {
             strangers.addLast(socket);
-            // The one that has taken longest to prove itself: members do it at once, so a crowd keeps none out.
+            // Evict the oldest handshake. Members finish theirs quickly, so a flood cannot lock them out.
             Socket oldest = strangers.size() > STRANGERS_MAX ? strangers.pollFirst() : null;
             if (oldest != null) {
                 oldest.close();
@@ -136,7 +129,7 @@ public final class PeerServer implements Closeable {
         }
     }
 
-    /** Returns the connection of a member; null where it is none, or one too many. */
+    /** Returns null if authentication fails or the connection limit is reached. */
     private @Nullable PeerSocket admit(Socket socket) {
         try {
             PeerSocket peer = PeerSocket.accept(socket, secret, tls);

@@ -24,21 +24,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection between two members. Each side proves, before anything else is said, that it knows the secret, and seals
- * every frame, so that nobody between them can add, change, repeat or reorder one. Frames can be read by who listens, unless
- * there is TLS beneath: the secret is never sent, what is replicated is.
+ * An authenticated connection between two members. Both sides first prove that they know the cluster secret, without
+ * sending it. A MAC on each frame then prevents injection, tampering, replay and reordering. Frames are encrypted only
+ * with TLS.
  *
- * <p>A frame is its length, a kind, its content and its seal. Numbers are big-endian.
+ * <p>A frame consists of length, kind, content and MAC. Numbers are big-endian.
  *
- * <p><b>Threading</b>: for one thread at a time.
+ * <p><b>Threading</b>: one thread at a time.
  */
 final class PeerSocket implements Closeable {
 
-    /** A frame: what is asked, or how it is answered. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Frame(int kind, byte[] content) {}
 
-    /** Entries and parts of snapshots come in pieces of a megabyte. */
+    /** Entries and snapshots are sent in chunks of one megabyte. */
     static final int FRAME_BYTES_MAX = 8 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerSocket.class);
@@ -46,12 +45,12 @@ final class PeerSocket implements Closeable {
     private static final byte[] MARK = "registry-raft-1\n".getBytes(StandardCharsets.US_ASCII);
     private static final int CONNECT_MILLIS = 1_000;
 
-    /** For the whole handshake, however slowly its bytes come. */
+    /** Covers the whole handshake, not each read. */
     private static final int HANDSHAKE_MILLIS = 3_000;
 
     private static final String NO_HANDSHAKE = "no handshake";
 
-    /** For a frame of the greatest length over a slow network. */
+    /** Enough for the largest frame on a slow network. */
     private static final int SEND_MILLIS = 30_000;
 
     private static final String CALLER = "caller";
@@ -71,17 +70,13 @@ final class PeerSocket implements Closeable {
         this.receiving = new FrameMac(receiveKey);
     }
 
-    /**
-     * Connects to a member and makes sure that it is one.
-     *
-     * @param tls how members encrypt what they say; null where they do not
-     */
+    /** Connects to a member and authenticates it. {@code tls} is null for plain text. */
     static PeerSocket connect(InetSocketAddress address, PeerSecret secret, @Nullable SocketTls tls)
             throws IOException {
         String host = address.getHostString();
         Socket socket = new Socket();
         try {
-            // Resolved anew each time: a member may come back elsewhere.
+            // Resolve on every connect: a member may restart with another IP.
             socket.connect(new InetSocketAddress(host, address.getPort()), CONNECT_MILLIS);
             return inTime(
                     socket,
@@ -94,7 +89,7 @@ final class PeerSocket implements Closeable {
         }
     }
 
-    /** Takes a connection that has come in, and makes sure that it is from a member. */
+    /** Authenticates an incoming connection. */
     static PeerSocket accept(Socket socket, PeerSecret secret, @Nullable SocketTls tls) throws IOException {
         return inTime(
                 socket,
@@ -103,15 +98,14 @@ final class PeerSocket implements Closeable {
                 () -> shake(socket, tls == null ? Streams.of(socket) : tls.accepted(socket), secret, false));
     }
 
-    /** What is done with a connection. */
     private interface Step<T> {
 
         T take() throws IOException;
     }
 
     /**
-     * Takes a step that may block, and ends it by closing the socket where it is not over in time: a handshake whose bytes
-     * come now and then, or a frame to a member that went without a word, which the system would try to send for minutes.
+     * Runs a blocking step and closes the socket on timeout. A read timeout covers neither a trickled handshake nor a
+     * write to a vanished member, which TCP would retry for minutes.
      */
     private static <T> T inTime(Socket socket, int millis, String what, Step<T> step) throws IOException {
         CompletableFuture<Void> over = new CompletableFuture<>();
@@ -152,12 +146,12 @@ final class PeerSocket implements Closeable {
         }
         byte[] theirs = hear(streams, PeerSecret.NONCE_BYTES);
         if (!calling) {
-            // Not before the caller has begun: who looks what is here is told nothing.
+            // Send nothing before the caller's magic number, so that a port scan learns nothing.
             say(streams, MARK, mine);
         }
         byte[] caller = calling ? mine : theirs;
         byte[] called = calling ? theirs : mine;
-        // The caller proves itself first: who does not know the secret learns nothing to guess it from.
+        // The caller authenticates first, so that it gets no proof from which to guess the secret offline.
         if (!calling) {
             checkProof(streams, secret.proof(CALLER, caller, called));
         }
@@ -195,7 +189,6 @@ final class PeerSocket implements Closeable {
         return heard;
     }
 
-    /** Sends a frame. */
     void send(Frame frame) throws IOException {
         if (frame.content().length > FRAME_BYTES_MAX) {
             throw new IOException(
@@ -211,11 +204,7 @@ final class PeerSocket implements Closeable {
         });
     }
 
-    /**
-     * Receives a frame.
-     *
-     * @param millis how long to wait for it
-     */
+    /** {@code millis} is the read timeout. */
     Frame receive(int millis) throws IOException {
         socket.setSoTimeout(millis);
         int length = in.readInt();

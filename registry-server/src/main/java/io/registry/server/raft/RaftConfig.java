@@ -5,14 +5,14 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the log has to know.
+ * Settings of the Raft log.
  *
- * @param directory where it keeps its files; made where it is not there
- * @param cluster the name of the group, which its files belong to
- * @param self this node, as others see it
- * @param diskReserve how many bytes stay free on the disk: below that, writes are refused; 0 for as far as it goes
- * @param entriesPerSnapshot after how many entries a snapshot is written, and the log before it deleted
- * @param group the group that this member belongs to; null for one that stands alone
+ * @param directory created if missing
+ * @param cluster the cluster name, from which the Raft group id is derived
+ * @param self this node's advertised addresses
+ * @param diskReserve writes are rejected below this many free bytes; 0 disables the check
+ * @param entriesPerSnapshot the number of entries after which a snapshot is taken and the log compacted
+ * @param group null for a standalone node
  */
 public record RaftConfig(
         Path directory,

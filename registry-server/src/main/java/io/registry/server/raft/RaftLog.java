@@ -28,28 +28,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log on Apache Ratis, of one member or of a group. An answer waits until its entry is on disk, on a majority of the
- * members, applied here, and visible to readers.
+ * The Raft log on Apache Ratis, for a standalone node or a cluster. A proposal completes once its entry is on disk on a
+ * majority, applied locally and visible to readers.
  *
- * <p>A disk that is full or fails ends the life of the log in this process, not the process: writes are refused, reads
- * go on from what was applied, and the log is opened again until that succeeds.
+ * <p>A full or failing disk closes the log but does not end the process. Writes are rejected, reads use the applied
+ * state, and reopening is retried until it succeeds.
  *
- * <p><b>Threading</b>: {@link #propose} from any thread; opening and closing on the executor that may block.
+ * <p><b>Threading</b>: {@link #propose} from any thread; the blocking executor opens and reopens the log.
  */
 public final class RaftLog implements PersistentLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftLog.class);
 
-    /** How long after a failure the log is opened again. */
     private static final Duration REOPEN_DELAY = Duration.ofSeconds(2);
 
-    /** The pause between two looks at a group that is not complete. */
+    /** The retry interval while the group is forming or this node is joining. */
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
 
-    /** The pause between two looks at whether this node is still a member. */
+    /** The interval between checks that this node is still a member. */
     private static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
 
-    /** A member of a group whose majority is away serves what it has after this time. */
+    /** Without a quorum, a member starts serving its local state after this time. */
     private static final Duration LOAD_PATIENCE = Duration.ofSeconds(30);
 
     private static final String CLOSED = "the log of this node cannot be written at the moment; try again later";
@@ -71,12 +70,12 @@ public final class RaftLog implements PersistentLog {
     private volatile boolean closed;
 
     /**
-     * Makes a log; {@link #start} opens it.
+     * Creates a closed log; {@link #start} opens it.
      *
-     * @param listener told of each change, in a turn of the loop
-     * @param blocking runs what opens and closes files, one after another
-     * @param peers runs what waits for other members
-     * @param unusable told, once the log was ready, why this server must not go on with it
+     * @param listener receives each change on the event loop
+     * @param blocking a serial executor for opening and closing files
+     * @param peers runs blocking calls between members
+     * @param unusable receives the reason for a fatal error that occurs after startup
      */
     public RaftLog(
             RaftConfig config,
@@ -175,7 +174,7 @@ public final class RaftLog implements PersistentLog {
         }
     }
 
-    /** Until this life of the log is over: whether this node is a member, and up to date. */
+    /** Checks membership and catch-up periodically until this generation ends. */
     private void watch(Joining several, Life opened, RaftMember member) throws IOException {
         if (life != opened) {
             return;
@@ -213,7 +212,7 @@ public final class RaftLog implements PersistentLog {
         }
     }
 
-    /** One life of the log, from its opening to its failure. */
+    /** The log from one opening until it fails or closes. */
     private final class Life implements StoreStateMachine.Events {
 
         private final StoreStateMachine machine = new StoreStateMachine(store, loop, listener, this, disk);
@@ -229,7 +228,7 @@ public final class RaftLog implements PersistentLog {
 
         private void publish() {
             machine.publish(true);
-            // In a turn, so that whoever waits for the log finds the index as the log has it.
+            // Queued after the published changes, so that the service index is current when startup completes.
             loop.post(() -> ready.complete(null));
         }
 
@@ -266,7 +265,7 @@ public final class RaftLog implements PersistentLog {
             }
         }
 
-        /** Has the log opened again: once, though who opens it and who is told that it fails may both find it so. */
+        /** Schedules one reopening, even if both the opening thread and the failure callback detect the failure. */
         private void end(RaftMember over) {
             if (ended.compareAndSet(false, true)) {
                 life = null;
@@ -282,7 +281,6 @@ public final class RaftLog implements PersistentLog {
         }
     }
 
-    /** This node's log, as those who forward see it. */
     private final class Here implements Forwarding.Log {
 
         @Override
@@ -293,7 +291,7 @@ public final class RaftLog implements PersistentLog {
         @Override
         public CompletableFuture<@Nullable Void> visible(long index) {
             Life open = life;
-            // Without a log nobody is told; the proposal's own time ends it.
+            // With a closed log this never completes, and the proposal times out.
             return open == null ? new CompletableFuture<>() : open.machine.applied(index);
         }
     }
@@ -358,7 +356,7 @@ public final class RaftLog implements PersistentLog {
         }
     }
 
-    /** Returns why this node's log takes no changes now, but for a majority that is away; null where it does. Looks at the disk. */
+    /** Returns the local reason why writes are rejected, or null. Checks the disk but not the quorum. */
     public @Nullable String trouble() {
         if (!disk.hasRoom()) {
             return disk.refusal();
@@ -366,13 +364,12 @@ public final class RaftLog implements PersistentLog {
         return openMember() == null && ready.isDone() && !membership.left() ? CLOSED : null;
     }
 
-    /** Returns whether what this node does not have was not there either some moments ago, in the whole cluster. */
+    /** Returns whether this member has caught up, so that data absent here was recently absent in the whole cluster. */
     public boolean isWhole() {
         Life open = life;
         return group == null || open != null && open.machine.isWhole();
     }
 
-    /** Returns the present life of the log. */
     RaftMember member() {
         RaftMember open = openMember();
         if (open == null) {
@@ -381,12 +378,11 @@ public final class RaftLog implements PersistentLog {
         return open;
     }
 
-    /** Returns who belongs to the cluster, as this log has committed it. */
+    /** Returns the committed membership. */
     public Membership membership() {
         return membership;
     }
 
-    /** Returns what changes who belongs to the cluster. */
     public ClusterChanges changes() {
         return group == null ? new NoChanges() : group.changes();
     }

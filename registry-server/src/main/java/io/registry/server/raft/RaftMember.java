@@ -33,9 +33,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One life of Ratis in this process: opened over the files of the log, and closed for good.
+ * One Ratis server over the Raft log's files. It cannot be reopened after closing.
  *
- * <p><b>Threading</b>: from any thread, after {@link #open} has returned.
+ * <p><b>Threading</b>: thread-safe.
  */
 final class RaftMember implements AutoCloseable {
 
@@ -54,12 +54,11 @@ final class RaftMember implements AutoCloseable {
     }
 
     /**
-     * Opens the log. Blocks for as long as reading its files takes.
+     * Opens the log, blocking while its files are read.
      *
-     * @param members who is in the group where the log does not say so yet; where this node is not among them, it waits
-     *     to be taken in
-     * @param transport how members reach each other; null for one that is alone
-     * @throws UnusableLogException where its files are damaged or not understood
+     * @param members used if the log has no configuration yet; a node that is not listed waits to be added
+     * @param transport null for a standalone node
+     * @throws UnusableLogException if the files are corrupt or in an unknown format
      */
     static RaftMember open(
             RaftConfig config,
@@ -89,7 +88,6 @@ final class RaftMember implements AutoCloseable {
         return new RaftMember(server, group, transport);
     }
 
-    /** Returns where the files of the log are. */
     static Path directory(RaftConfig config) {
         return config.directory().resolve(groupId(config.cluster()).getUuid().toString());
     }
@@ -126,7 +124,7 @@ final class RaftMember implements AutoCloseable {
                 : peer.setAddress(member.raft()).build();
     }
 
-    /** Submits an entry; answers as Ratis does, successfully or not, or fails. */
+    /** Ratis reports an error either in the reply or by failing the future. */
     CompletableFuture<RaftClientReply> submit(byte[] entry) throws IOException {
         return server.submitClientRequestAsync(RaftClientRequest.newBuilder()
                 .setClientId(proposer)
@@ -142,59 +140,57 @@ final class RaftMember implements AutoCloseable {
         return server;
     }
 
-    /** Returns whether the log has this member among those who vote, committed or not. */
+    /** Returns whether the latest configuration, committed or not, includes this member. */
     boolean counts() throws IOException {
         return server.getDivision(group).getRaftConf().getAllPeers().stream()
                 .anyMatch(peer -> peer.getId().equals(server.getId()));
     }
 
-    /** Returns the index up to which this member knows the log to be committed. */
+    /** Returns the local commit index. */
     long committed() throws IOException {
         return server.getDivision(group).getRaftLog().getLastCommittedIndex();
     }
 
-    /** Returns where the leader is, or null where nobody leads, or this member itself. */
+    /** Returns the leader's Raft address; null if there is no leader or this member is the leader. */
     @Nullable
     String leader() throws IOException {
         RaftPeerId leader = server.getDivision(group).getInfo().getLeaderId();
         return leader == null || transport == null || leader.equals(server.getId()) ? null : transport.address(leader);
     }
 
-    /** Tells the followers how far the log is committed. */
+    /** Sends the commit index to the followers. */
     void tellCommit() {
         if (transport != null) {
             transport.tellCommit();
         }
     }
 
-    /** Returns whether this member leads. */
     boolean leads() throws IOException {
         return server.getDivision(group).getInfo().isLeader();
     }
 
-    /** Returns whether this member leads, and has taken over what the leader before it left: it refuses changes until then. */
+    /** A new leader rejects changes until it has applied the entries of earlier terms. */
     boolean leadsReady() throws IOException {
         return server.getDivision(group).getInfo().isLeaderReady();
     }
 
-    /** Returns whether this is the member of an id. */
     boolean is(NodeId id) {
         return server.getId().toString().equals(id.value());
     }
 
-    /** Returns whether the log has closed itself, as it does where others say that this member is none. */
+    /** Ratis closes itself when the other members report that this one was removed. */
     boolean isOver() {
         return server.getLifeCycleState().isClosingOrClosed();
     }
 
-    /** Takes note of where a member was found. */
+    /** Records the current address of another member. */
     void found(ClusterMember other) {
         if (transport != null && !is(other.id())) {
             transport.addMembers(List.of(other));
         }
     }
 
-    /** Returns who the members are as the log has it, committed or not. */
+    /** Returns the latest configuration, committed or not. */
     List<ClusterMember> members() throws IOException {
         return server.getDivision(group).getRaftConf().getCurrentPeers().stream()
                 .map(RaftMember::member)
@@ -210,10 +206,10 @@ final class RaftMember implements AutoCloseable {
     }
 
     /**
-     * Commits other members, or other addresses of theirs. Blocks until new ones have caught up.
+     * Commits a new member list or new addresses. Blocks until new members have caught up.
      *
-     * @throws IOException where that was not done
-     * @throws io.registry.api.error.RegistryException where it may still come about
+     * @throws IOException if the change failed
+     * @throws io.registry.api.error.RegistryException if the change may still commit
      */
     void reconfigure(List<ClusterMember> members) throws IOException {
         Collection<RaftPeer> before = server.getDivision(group).getRaftConf().getCurrentPeers();
@@ -222,8 +218,7 @@ final class RaftMember implements AutoCloseable {
                 before.stream().mapToInt(RaftPeer::getPriority).findFirst().orElse(0);
         if (members.size() == ids.size()
                 && members.stream().allMatch(each -> ids.contains(each.id().value()))) {
-            // Ratis takes the same members at other addresses for no change, but not another priority; equal ones mean
-            // nothing.
+            // Ratis ignores a change of addresses only. Toggling all priorities forces it through and favors no member.
             priority = 1 - priority;
         }
         List<RaftPeer> peers = new ArrayList<>();
@@ -248,10 +243,9 @@ final class RaftMember implements AutoCloseable {
     }
 
     /**
-     * Makes another member lead; whichever leads then, this one does not.
+     * Transfers leadership, trying the candidates in order. Any new leader counts as success.
      *
-     * @param others who may, the first that can
-     * @throws IOException where none has taken over in time; this one leads on
+     * @throws IOException if this member is still the leader
      */
     void handOver(List<NodeId> others) throws IOException {
         String cause = "there is none";

@@ -8,16 +8,16 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** How Ratis is set up: small files, nothing acknowledged that is not on disk, and nothing that waits long. */
+/** Configures Ratis with small segments, synchronous flushes and short timeouts. */
 final class RaftSettings {
 
-    /** The longest entry, and the most that one message between members holds. */
+    /** Limits an entry, a batch of entries and a snapshot chunk. */
     private static final int ENTRY_BYTES_MAX = 1 << 20;
 
-    /** The longest command: what Ratis puts around it has to fit as well. */
+    /** Leaves room for the entry header of Ratis. */
     static final int COMMAND_BYTES_MAX = ENTRY_BYTES_MAX - (1 << 10);
 
-    /** A closed file of the log is at most this long, and stays until a snapshot holds what it holds. */
+    /** A segment is deleted once a snapshot covers it. */
     private static final int SEGMENT_BYTES_MAX = 8 << 20;
 
     private RaftSettings() {}
@@ -45,7 +45,7 @@ final class RaftSettings {
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
-        // The tail is looked at before the log is opened; what is damaged then must not be passed over.
+        // LogFiles has already truncated a torn tail, so remaining corruption must not be skipped.
         RaftServerConfigKeys.Log.setCorruptionPolicy(properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
@@ -55,21 +55,21 @@ final class RaftSettings {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, entriesPerSnapshot);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 2);
-        // A stop is quick, and no different from a crash.
+        // Keeps shutdown fast and makes every restart use the crash recovery path.
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
     }
 
     private static void times(RaftProperties properties, boolean alone) {
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(1_000));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(2_000));
-        // A member alone has nobody to wait for.
+        // A standalone node can elect itself immediately.
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(alone ? 10 : 300));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(alone ? 100 : 600));
-        // The default of a minute keeps every write that long.
+        // The default would retain every write for a minute.
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, millis(2_000));
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, true);
-        // A machine that was suspended goes on where it was.
+        // Do not close after a long pause, such as a suspended machine.
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(3_650, TimeUnit.DAYS));
     }
 

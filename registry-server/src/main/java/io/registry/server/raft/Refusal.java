@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a caller is told whose change did not get into the log. */
+/** Maps failed proposals to the errors that callers receive. */
 final class Refusal {
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftLog.class);
@@ -23,7 +23,7 @@ final class Refusal {
 
     private Refusal() {}
 
-    /** Returns where an entry was kept, and throws the refusal where it was not. */
+    /** Throws unless the entry was committed. */
     static @Nullable Void unlessDone(@Nullable RaftClientReply reply, @Nullable Throwable failure) {
         if (reply != null && reply.isSuccess()) {
             return null;
@@ -31,7 +31,6 @@ final class Refusal {
         throw of(reply == null ? failure : reply.getException());
     }
 
-    /** Returns the refusal for what Ratis says. */
     static RegistryException of(@Nullable Throwable failure) {
         Throwable cause = root(failure == null ? new IOException("no answer") : failure);
         LOG.debug("a proposal failed", cause);
@@ -49,17 +48,17 @@ final class Refusal {
                 "the log could not keep the change, which may still come about: " + cause.getMessage());
     }
 
-    /** Returns the refusal where nobody leads: the change was not taken. */
+    /** There is no leader, and the change was not accepted. */
     static RegistryException noLeader() {
         return new RegistryException(ErrorCode.NO_LEADER, NOT_TAKEN);
     }
 
-    /** Returns whether a refusal is {@link #noLeader()}, and not that nobody has answered. */
+    /** Distinguishes {@link #noLeader()} from {@link #unknown()}, which has the same code. */
     static boolean isNotTaken(RegistryException refusal) {
         return refusal.code() == ErrorCode.NO_LEADER && NOT_TAKEN.equals(refusal.getMessage());
     }
 
-    /** Returns the refusal where nobody has answered in time: the change may have been taken. */
+    /** The request timed out, and the change may still commit. */
     static RegistryException unknown() {
         return new RegistryException(
                 ErrorCode.NO_LEADER,

@@ -17,7 +17,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServerRpc;
 
-/** The transport of a member that has no others: no port is open, and nothing is ever sent. */
+/** The transport of a standalone node: it opens no port and sends nothing. */
 final class SoloTransport implements RaftServerRpc {
 
     @Override

@@ -44,31 +44,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies what is committed. While the log is being loaded it builds the state up aside, and readers keep what they
- * have; {@link #publish} then puts it before them at once. From there on each command changes the shared store, and its
- * change reaches the listener in a turn of the loop.
+ * Applies committed entries. During replay it builds a private store while readers keep the previous state; {@link
+ * #publish} then swaps the state atomically. After that, commands update the shared store and the listener receives
+ * their changes on the event loop.
  *
- * <p><b>Threading</b>: what Ratis calls, on its apply thread; {@link #publish} from any. The lock keeps a publication
- * from falling between a command and its change.
+ * <p><b>Threading</b>: Ratis calls in on its apply thread; {@link #publish} from any thread. The lock prevents
+ * publishing between applying a command and delivering its change.
  */
 final class StoreStateMachine extends BaseStateMachine {
 
-    /** What a state machine tells its member. */
     interface Events {
 
-        /** This member leads, and has applied all that was ever committed. */
+        /** This member is the leader and has applied all committed entries. */
         void leading();
 
-        /** The group has found a leader: the id of a member. */
+        /** A leader was elected. */
         void leader(String id);
 
-        /** The log says who is a member from an index on. */
+        /** A member list was committed at this index. */
         void members(long index, List<ClusterMember> members);
 
         /** The log cannot be written any more. */
         void logFailed(Throwable cause);
 
-        /** This server cannot go on with what the log holds. */
+        /** The log has content that this server cannot apply. */
         void unusable(String why);
     }
 
@@ -84,13 +83,12 @@ final class StoreStateMachine extends BaseStateMachine {
     private final PriorityQueue<Waiter> waiters = new PriorityQueue<>();
     private volatile PersistentStore target = new PersistentStore();
 
-    /** Whether this member has all that was committed before it opened its log: what follows is new. With the lock. */
+    /** Whether all entries committed before the log was opened are applied. Written under the lock. */
     private volatile boolean caughtUp;
 
-    /** Whether an entry was not understood: none that follows is applied, shown, or passed over by a snapshot. */
+    /** Set at an undecodable entry. After it, nothing is applied, published or compacted into a snapshot. */
     private volatile boolean halted;
 
-    /** Who waits until an index is applied. */
     private record Waiter(long index, CompletableFuture<@Nullable Void> told) implements Comparable<Waiter> {
         @Override
         public int compareTo(Waiter other) {
@@ -123,7 +121,7 @@ final class StoreStateMachine extends BaseStateMachine {
                         IOException.class);
     }
 
-    /** Ratis has put a snapshot of the leader among ours, and goes on from there. */
+    /** Called after Ratis has installed a snapshot from the leader. */
     @Override
     public void reinitialize() throws IOException {
         getLifeCycle().transition(LifeCycle.State.STARTING);
@@ -163,9 +161,9 @@ final class StoreStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Puts the state before the readers: all that was loaded is there. The second time it can only become whole.
+     * Makes the loaded state visible to readers. Later calls can only mark it as caught up.
      *
-     * @param whole whether that is all that was ever committed; else what follows may be as old
+     * @param whole whether all committed entries are applied; otherwise the following entries also count as replayed
      */
     void publish(boolean whole) {
         applying.lock();
@@ -176,7 +174,7 @@ final class StoreStateMachine extends BaseStateMachine {
                 deliver(changes);
             }
             if (whole) {
-                // After what it has is shown: whoever asks is told that all of it is there.
+                // Set last, so that a reader that sees the flag also sees the state.
                 caughtUp = true;
             }
         } finally {
@@ -190,21 +188,21 @@ final class StoreStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Returns whether readers see all that was committed before this log was opened, and what has followed. From any thread. */
+    /** Returns whether readers see a state that has caught up and is still being updated. Thread-safe. */
     boolean isWhole() {
         return caughtUp && !halted;
     }
 
     /**
-     * Tells the listener of a change. Where it fails, which is a bug, neither other changes nor whoever waits for this one
-     * are held up: Ratis would apply nothing more, and never end.
+     * A listener failure is a bug, but must not block other changes or the proposal's future: Ratis would stop applying
+     * entries and hang on shutdown.
      */
     private void tell(PersistentChange change) {
         try {
             listener.accept(change);
         } catch (RuntimeException | StackOverflowError e) {
             loop.post(() -> {
-                // For the loop to log and count.
+                // The event loop logs and counts it.
                 throw e;
             });
         }
@@ -222,7 +220,7 @@ final class StoreStateMachine extends BaseStateMachine {
         try {
             command = command(entry);
         } catch (DecodeException e) {
-            // Not thrown: Ratis would try for ever to apply what was committed before it stops.
+            // Do not throw: on shutdown Ratis would retry the committed entry forever.
             seen.completeExceptionally(e);
             return seen;
         }
@@ -238,7 +236,7 @@ final class StoreStateMachine extends BaseStateMachine {
             }
             loop.post(() -> {
                 tell(change);
-                // After what this turn brings about has been told as well.
+                // Complete only after the events caused by this change have been delivered.
                 loop.post(() -> seen.complete(Message.EMPTY));
             });
             tellWaiters();
@@ -262,7 +260,7 @@ final class StoreStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Completes, in a turn of the loop, when an index is applied and its change has reached the listener. */
+    /** Completes on the event loop once the index is applied and the listener has received its change. */
     CompletableFuture<@Nullable Void> applied(long index) {
         CompletableFuture<@Nullable Void> told = new CompletableFuture<>();
         applying.lock();
@@ -275,7 +273,7 @@ final class StoreStateMachine extends BaseStateMachine {
         return told;
     }
 
-    /** With the lock. */
+    /** The caller holds the lock. */
     private void tellWaiters() {
         long applied = getLastAppliedTermIndex().getIndex();
         for (Waiter next = waiters.peek(); next != null && next.index <= applied; next = waiters.peek()) {
@@ -310,7 +308,7 @@ final class StoreStateMachine extends BaseStateMachine {
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
         if (configuration.getOldPeersCount() > 0) {
-            // A step of a change that is not complete, and may still come to nothing.
+            // Joint consensus: the change is incomplete and may still fail.
             return;
         }
         events.members(
@@ -333,7 +331,7 @@ final class StoreStateMachine extends BaseStateMachine {
     public long takeSnapshot() {
         TermIndex at = getLastAppliedTermIndex();
         if (halted || !disk.hasRoom()) {
-            // The log stays as it is; tried again with the next entries.
+            // Keep the log. Ratis retries after further entries.
             return RaftLog.INVALID_LOG_INDEX;
         }
         PersistentState state = target.state();

@@ -11,26 +11,23 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Tells Ratis to use our own transport, which is made by whoever opens a member and handed over as a parameter. Ratis
- * makes an object of this type by its name.
+ * Plugs our transport into Ratis. Ratis instantiates this class by name, so it is public and receives the transport
+ * through {@link Parameters}.
  */
 public final class TransportType implements RpcType {
 
     private static final String TRANSPORT = "registry.transport";
 
-    /** Makes the transport of a member. */
     interface Maker {
 
-        /** Makes the transport. */
         RaftServerRpc make(RaftServer member);
 
-        /** Takes note of what sends to a follower, and returns it. */
+        /** Observes a new appender for a follower and returns it. */
         default LogAppender keep(LogAppender appender) {
             return appender;
         }
     }
 
-    /** Returns the parameters that lead {@link #newFactory} to a transport. */
     static Parameters parameters(Maker maker) {
         Parameters parameters = new Parameters();
         parameters.put(TRANSPORT, maker, Maker.class);

@@ -2,10 +2,7 @@ package io.registry.server.raft;
 
 import java.io.IOException;
 
-/**
- * The log cannot be opened, or this server must not go on with it. The message is complete: it names the place, and says
- * what an operator can do.
- */
+/** The Raft log cannot be opened or used further. The message names the location and the remedy. */
 public final class UnusableLogException extends IOException {
 
     private static final long serialVersionUID = 1L;

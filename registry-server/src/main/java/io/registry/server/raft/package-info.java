@@ -1,7 +1,4 @@
-/**
- * The log of persistent state on Apache Ratis. Knows the core's port to the log, and nothing of who proposes or of the
- * protocols that clients speak.
- */
+/** Implements the core's persistent log with Apache Ratis. Knows neither the proposers nor the client protocols. */
 @NullMarked
 package io.registry.server.raft;
 

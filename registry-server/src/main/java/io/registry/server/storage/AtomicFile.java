@@ -12,27 +12,27 @@ import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes files so that a reader, also after a crash, sees the old content or the new, whole. Only our user is a reader. */
+/**
+ * Replaces files atomically: even after a crash, a reader sees the complete old or new content. Methods return after
+ * syncing to disk. Only the process's user can read the files.
+ */
 public final class AtomicFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(AtomicFile.class);
 
     private AtomicFile() {}
 
-    /** What a file is to hold. */
     @FunctionalInterface
     public interface Content {
 
-        /** Writes it; does not close the stream. */
+        /** Must not close the stream. */
         void writeTo(OutputStream out) throws IOException;
     }
 
-    /** Writes a file; on disk when it returns. */
     public static void write(Path file, byte[] content) throws IOException {
         write(file, out -> out.write(content));
     }
 
-    /** Writes a file; on disk when it returns. */
     public static void write(Path file, Content content) throws IOException {
         Path beside = file.resolveSibling(file.getFileName() + ".tmp");
         try (FileChannel channel = PrivateFiles.create(beside)) {
@@ -42,7 +42,7 @@ public final class AtomicFile {
         replace(beside, file);
     }
 
-    /** Gives a file that is on disk the name of another one, in the place of that; on disk when it returns. */
+    /** Renames a file that is already synced, replacing the target. */
     public static void replace(Path file, Path name) throws IOException {
         Files.move(file, name, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
         Path directory = name.toAbsolutePath().getParent();
@@ -51,7 +51,7 @@ public final class AtomicFile {
         }
     }
 
-    /** The name is in the directory, which is written apart from the file. Windows has no way to ask for it. */
+    /** A rename is durable only after its directory is synced, which Windows does not support. */
     private static void sync(Path directory) {
         try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
             names.force(true);

@@ -1,16 +1,9 @@
 package io.registry.server.storage;
 
 /**
- * How much there is in a backup.
+ * The number of items of each kind in a backup.
  *
- * @param services services about which something is kept
- * @param instances persistent instances
- * @param overrides what operators have set about instances
- * @param namespaces named namespaces
- * @param switches switches that were set
- * @param users users
- * @param configuration entries of the configuration
- * @param changes the changes of the log that make all of it
+ * @param changes the number of commands that a restore proposes
  */
 public record BackupCounts(
         long services,

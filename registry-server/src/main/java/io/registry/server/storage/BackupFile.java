@@ -27,19 +27,14 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 
 /**
- * A backup that was looked through and found whole. Its bytes, big-endian: the mark {@code RGBACKUP}, the version (32
- * bits), when it was made (64), the name of the cluster and the id of the node (each after its length of 16 bits), the
- * length of the state (64), the state as {@link StateCodec} writes it, and the SHA-256 of all before.
+ * A verified backup file. The format is big-endian: the magic number {@code RGBACKUP}, the version (32 bits), the
+ * creation time (64), the cluster name and node id (each with a 16-bit length), the state's length (64), the state in
+ * the format of {@link StateCodec}, and the SHA-256 of all preceding bytes.
  *
- * <p>Reading takes the memory of the largest service, not that of the file.
+ * <p>Reading needs memory for the largest service, not for the whole file.
  *
- * @param path where it is
- * @param name what messages call it
- * @param origin where it comes from
- * @param tally how much there is in it
- * @param stateOffset where the state begins, in bytes
- * @param stateBytes how long the state is
- * @param checksum its SHA-256, in hexadecimal digits
+ * @param name the file's name in error messages
+ * @param checksum the SHA-256 in hexadecimal
  */
 public record BackupFile(
         Path path,
@@ -58,10 +53,10 @@ public record BackupFile(
     private static final int CHUNK = 1 << 16;
 
     /**
-     * Writes a backup; does not close the stream. The keys that sign tokens stay behind: a cluster makes its own, and
-     * whoever finds an old backup can sign nothing.
+     * Writes a backup and leaves the stream open. Signing keys are omitted, so a leaked backup cannot be used to sign
+     * tokens; each cluster generates its own.
      *
-     * @param stateBytes what {@link #stateBytes} says of the state
+     * @param stateBytes the result of {@link #stateBytes(PersistentState)}
      */
     public static void write(BackupSource origin, PersistentState state, long stateBytes, OutputStream stream)
             throws IOException {
@@ -79,7 +74,7 @@ public record BackupFile(
         stream.flush();
     }
 
-    /** Returns how many bytes a backup of a state of so many bytes has. */
+    /** Returns the size of the backup file in bytes. */
     public static long length(BackupSource origin, long stateBytes) throws IOException {
         return headerBytes(origin) + stateBytes + SUM_BYTES;
     }
@@ -92,7 +87,7 @@ public record BackupFile(
         return 3L * Long.BYTES + Integer.BYTES + counting.count;
     }
 
-    /** Returns how many bytes a state takes; it is encoded for that. */
+    /** Encodes the state to measure its size. */
     public static long stateBytes(PersistentState state) throws IOException {
         Counting counting = new Counting();
         StateCodec.write(state.withoutKeys(), counting);
@@ -100,11 +95,10 @@ public record BackupFile(
     }
 
     /**
-     * Looks through a file, to its end.
+     * Reads and verifies a whole file.
      *
-     * @param name what messages call it
-     * @throws UnusableBackupException where it is not a whole backup that this server knows
-     * @throws IOException where it cannot be read
+     * @param name the file's name in error messages
+     * @throws UnusableBackupException if it is incomplete, corrupt or in an unknown format
      */
     public static BackupFile check(Path path, String name) throws IOException {
         long length = Files.size(path);
@@ -156,7 +150,7 @@ public record BackupFile(
         }
     }
 
-    /** Reads what is in it, one after another. */
+    /** Streams the records of the state. */
     void read(StateCodec.Records records) throws IOException {
         try (InputStream in = Files.newInputStream(path)) {
             in.skipNBytes(stateOffset);
@@ -240,7 +234,7 @@ public record BackupFile(
         }
     }
 
-    /** What is behind the state is not part of it. */
+    /** Ends the stream before the trailing checksum. */
     private static final class Bounded extends FilterInputStream {
 
         private long left;

@@ -1,10 +1,4 @@
 package io.registry.server.storage;
 
-/**
- * Where a backup comes from.
- *
- * @param madeMillis when it was made, in milliseconds since 1970
- * @param cluster the name of the cluster
- * @param node the id of the node that was asked
- */
+/** When (in epoch milliseconds), in which cluster and on which node a backup was taken. */
 public record BackupSource(long madeMillis, String cluster, String node) {}

@@ -16,11 +16,11 @@ import java.util.Properties;
 import java.util.UUID;
 
 /**
- * Who this node is: an id made at its first start, and an incarnation that rises at every start. Both are kept in the
- * data directory, which is locked while the node lives.
+ * The node's id, generated at its first start, and its generation ({@code incarnation}), incremented at every start.
+ * Both are stored in the data directory, which is locked while the node runs.
  *
- * <p>A copy of the directory would be a second node of the same id. It is known by the number that the file system gave
- * to the lock file, which a copy does not keep; where a file system has no such numbers, a copy is not found out.
+ * <p>A copy of the directory would duplicate the id. Copies are detected by the inode of the lock file, on file systems
+ * that have inodes.
  */
 public final class NodeIdentity implements AutoCloseable {
 
@@ -43,11 +43,11 @@ public final class NodeIdentity implements AutoCloseable {
     }
 
     /**
-     * Takes a data directory, making it where it is not there.
+     * Locks a data directory, creating it if needed.
      *
-     * @param moved whether an operator says that the directory was brought here and the original is used no more
-     * @throws IOException where it cannot be written, is in use, or its identity cannot be read; the message says which
-     *     and what to do
+     * @param moved whether the operator confirms that the directory was moved and the original is no longer used
+     * @throws IOException if it is unwritable, in use or a copy, or its identity is unreadable; the message names the
+     *     remedy
      */
     public static NodeIdentity take(Path directory, boolean moved) throws IOException {
         try {
@@ -129,12 +129,11 @@ public final class NodeIdentity implements AutoCloseable {
         }
     }
 
-    /** Returns the id. */
     public NodeId id() {
         return id;
     }
 
-    /** Returns the incarnation: 1 at the first start. */
+    /** Returns the generation, which starts at 1. */
     public long incarnation() {
         return incarnation;
     }

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Files and directories that only the user of this process may look into, whatever the umask: they hold the hashes of
- * passwords and the keys that sign tokens. Where a file system knows no such rights, they are made without.
+ * Restricts files and directories to the process's user regardless of the umask, because they hold password hashes and
+ * signing keys. File systems without POSIX permissions use their defaults.
  */
 public final class PrivateFiles {
 
@@ -35,22 +35,22 @@ public final class PrivateFiles {
     private static final int OF_GROUP_AND_OTHERS = 077;
     private static final int OF_OTHERS = 07;
 
-    /** On a directory: what is made in it belongs to its group. So somebody has given it to one, as Kubernetes does. */
+    /** The setgid bit marks a directory that is deliberately shared with a group, as Kubernetes volumes are. */
     private static final int FOR_A_GROUP = 02000;
 
-    /** What nodes write into their directory. */
+    /** The entries that a node creates in its data directory. */
     private static final Pattern OURS = Pattern.compile(
             "lock|raft|flight|admin-password|(node|cluster)\\.properties|ephemeral\\.snapshot.*|.*\\.tmp");
 
-    /** What of it nodes read at their start. */
+    /** The entries that a node reads at startup. */
     private static final List<String> NEEDED = List.of("raft", "cluster.properties", "ephemeral.snapshot");
 
-    /** What else may be there, and is no sign of anybody else. */
+    /** Other entries that do not indicate a shared directory. */
     private static final Set<String> BESIDE = Set.of("cluster.conf", "lost+found");
 
     private PrivateFiles() {}
 
-    /** Makes a directory, and those above it that are missing. One that is there stays as it is. */
+    /** Creates a directory and missing parents. Leaves an existing directory unchanged. */
     public static void makeDirectory(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             Path above = directory.toAbsolutePath().getParent();
@@ -61,10 +61,7 @@ public final class PrivateFiles {
         }
     }
 
-    /**
-     * Checks that this process may use what it cannot do without: after a start by another user, as by root in a container,
-     * it may not.
-     */
+    /** Detects required files that a run as another user, such as root in a container, has made inaccessible. */
     static void checkUsable(Path directory) throws AccessDeniedException {
         for (String name : NEEDED) {
             Path entry = directory.resolve(name);
@@ -74,14 +71,14 @@ public final class PrivateFiles {
         }
     }
 
-    /** Opens a new file for writing, in the place of one that is there. */
+    /** Creates a file for writing, replacing an existing one. */
     public static FileChannel create(Path file) throws IOException {
         Files.deleteIfExists(file);
         return FileChannel.open(
                 file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), rights(file, "rw-------"));
     }
 
-    /** Returns what is wrong with which file; the message of most of these is the file's name alone. */
+    /** Describes a failure. Most of these exceptions have only the file name as their message. */
     static String reason(FileSystemException failure) {
         String why = failure.getReason();
         if (why == null) {
@@ -105,10 +102,10 @@ public final class PrivateFiles {
     }
 
     /**
-     * Closes a data directory and what nodes have written there to others. A directory that is somebody else's, or has
-     * something else in it, stays as it is, with a line in the log where others may look into it.
+     * Restricts the data directory and the node's files in it. If the directory has another owner or unrelated content,
+     * it keeps its mode, with a warning if other users can access it.
      *
-     * @param written a file in it that this process has made
+     * @param written a file that this process created, which identifies its user
      */
     static void closeDirectory(Path directory, Path written) throws IOException {
         if (!knowsRights(directory)) {
@@ -134,7 +131,7 @@ public final class PrivateFiles {
         }
     }
 
-    /** Closes what nodes have written into a data directory to others, whoever has made the files. */
+    /** Restricts the node's files in the data directory, including those that libraries created. */
     public static void closeContents(Path directory) {
         IOException problem = knowsRights(directory) ? close(directory) : null;
         if (problem != null) {
@@ -142,7 +139,7 @@ public final class PrivateFiles {
         }
     }
 
-    /** Returns why others may still read something, or null. */
+    /** Returns a failure that left a file accessible, or null. */
     private static @Nullable IOException close(Path directory) {
         Closing closing = new Closing();
         try {
@@ -173,7 +170,7 @@ public final class PrivateFiles {
         return (int) Files.getAttribute(file, MODE) & RIGHTS;
     }
 
-    /** Takes rights away; returns why they are still there, or null. */
+    /** Clears permission bits; returns the failure, or null. */
     private static @Nullable IOException restrict(Path file, int rights) {
         int mode = OF_OTHERS;
         try {
@@ -183,10 +180,10 @@ public final class PrivateFiles {
             }
             return null;
         } catch (NoSuchFileException e) {
-            // The log renames and deletes files of its own all the time.
+            // Ratis renames and deletes its files concurrently.
             return null;
         } catch (IOException e) {
-            // Of another user in our group, as when a volume is taken over, it may stay the group's.
+            // Tolerate group access to a file of another user in our group, as on a reused volume.
             return (mode & OF_OTHERS) == 0 ? null : e;
         }
     }

@@ -29,18 +29,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a backup into the log of a cluster that has nothing yet, as ordinary changes, so that every member gets it. One
- * that did not come to its end is repeated with the same file: what is there of it already is no obstacle, and anything
- * else is.
+ * Restores a backup into an empty cluster by proposing ordinary commands, which Raft replicates. An interrupted restore
+ * can be repeated with the same file: existing state is allowed only if the backup contains it.
  *
- * <p><b>Threading</b>: {@link #begin} and {@link #run} on one thread at a time, which waits; {@link #progress} from any.
+ * <p><b>Threading</b>: {@link #begin} and the blocking {@link #run} on one thread at a time; {@link #progress} from any
+ * thread.
  */
 public final class Restore {
 
-    /** How many changes are under way at once: enough that the disk is not waited for after each. */
+    /** The number of concurrent proposals, so that several share one disk sync. */
     private static final int WINDOW = 64;
 
-    /** Longer than the log itself takes to refuse. */
+    /** Longer than the Raft log's own proposal timeout. */
     private static final Duration AWAIT_MAX = Duration.ofSeconds(10);
 
     private final PersistentLog log;
@@ -49,17 +49,14 @@ public final class Restore {
     private volatile Progress progress = new Progress(0, 0);
 
     /**
-     * How far the last restore has come.
+     * The progress of the latest restore, in commands.
      *
-     * @param done the changes that were made
-     * @param total all changes; 0 where there was no restore since the start, or the file is still on its way
+     * @param total 0 before the first restore and while the file is being uploaded
      */
     public record Progress(long done, long total) {}
 
     /**
-     * Makes what restores.
-     *
-     * @param readers asked before the first entry of the configuration: completes when all members can read it
+     * {@code readers} completes when all members support configuration commands; it is used only if the backup has any.
      */
     public Restore(PersistentLog log, PersistentStore store, Supplier<CompletableFuture<@Nullable Void>> readers) {
         this.readers = readers;
@@ -67,22 +64,21 @@ public final class Restore {
         this.store = store;
     }
 
-    /** Returns how far the last restore has come. */
     public Progress progress() {
         return progress;
     }
 
-    /** Forgets how far the last restore had come: another is on its way. */
+    /** Resets the progress for a new restore. */
     public void begin() {
         progress = new Progress(0, 0);
     }
 
     /**
-     * Restores; returns when all of it is kept.
+     * Returns when the whole backup is committed.
      *
-     * @throws RegistryException {@code ILLEGAL_STATE} where something is kept that is not from this backup, and nothing was
-     *     changed; else as the log refuses, with how much was restored
-     * @throws IOException where the file cannot be read
+     * @throws RegistryException {@code ILLEGAL_STATE}, before any change, if the cluster has state that the backup
+     *     lacks; otherwise the Raft log's error, with the progress so far
+     * @throws IOException if the file cannot be read
      */
     public void run(BackupFile file) throws IOException {
         PersistentState present = store.state();
@@ -166,7 +162,7 @@ public final class Restore {
         }
     }
 
-    /** Whether everything that is kept is in the backup as well. */
+    /** Checks that the current state is a subset of the backup. */
     private static final class Comparison implements StateCodec.Records {
 
         private final PersistentState present;
@@ -190,7 +186,7 @@ public final class Restore {
                     && configuration == present.configuration().size();
         }
 
-        /** The administrator, and keys, every cluster has from its first start; the backup's take their place. */
+        /** Excludes the administrator, which every cluster has and the backup overwrites. */
         private static long usersOf(PersistentState state) {
             return state.accounts().users().keySet().stream()
                     .filter(name -> !name.equals(Account.ADMINISTRATOR))
@@ -211,7 +207,7 @@ public final class Restore {
             }
         }
 
-        /** Health is what checks have found since, here or there. */
+        /** Ignores health, which active checks may have changed since the backup. */
         private static boolean isIn(PersistentState.Service service, Map.Entry<String, Instance> each) {
             Instance kept = service.instances().get(each.getKey());
             return kept != null && kept.withHealthy(each.getValue().healthy()).equals(each.getValue());
@@ -259,7 +255,7 @@ public final class Restore {
 
         @Override
         public void key(SigningKey key) {
-            // None is saved.
+            // Backups contain no signing keys.
         }
     }
 }

@@ -31,8 +31,8 @@ import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The form of a snapshot: a mark and a version, the time, the records, and a checksum over all of it. Numbers are
- * big-endian; texts are a length and UTF-8. What does not check out is refused whole.
+ * The snapshot format of ephemeral records: magic number, version, time, records and a checksum. Numbers are
+ * big-endian; strings are length-prefixed UTF-8. A corrupt snapshot is rejected entirely.
  */
 final class SnapshotCodec {
 
@@ -42,7 +42,7 @@ final class SnapshotCodec {
 
     private SnapshotCodec() {}
 
-    /** Writes a snapshot, record by record, so that it is never in memory as a whole. */
+    /** Streams the records, so that the encoded snapshot is never fully in memory. */
     static void encode(long writtenMillis, Collection<SavedRecord<ClientData>> records, OutputStream to)
             throws IOException {
         CheckedOutputStream sum = new CheckedOutputStream(to, new CRC32C());
@@ -60,7 +60,7 @@ final class SnapshotCodec {
         out.flush();
     }
 
-    /** Reads the beginning of a snapshot, and returns when it was written. */
+    /** Reads only the header. */
     static long writtenMillis(DataInputStream in) throws IOException {
         int mark = in.readInt();
         if (mark != MARK) {

@@ -14,8 +14,8 @@ import io.registry.server.core.persistent.StateCodec;
 import java.util.function.Consumer;
 
 /**
- * Turns a state into the changes that make it out of nothing, always in the same order. Each is an ordinary one, short
- * enough for the log, and has the same effect when it is made twice.
+ * Converts a state into the commands that rebuild it, in a deterministic order. Each command is idempotent and fits
+ * into a Raft log entry.
  */
 final class StateCommands implements StateCodec.Records {
 
@@ -70,6 +70,6 @@ final class StateCommands implements StateCodec.Records {
 
     @Override
     public void key(SigningKey key) {
-        // None is saved.
+        // Backups contain no signing keys.
     }
 }

@@ -2,7 +2,7 @@ package io.registry.server.storage;
 
 import java.io.IOException;
 
-/** A file that is no backup, is damaged, or was written by a newer server; the message names it and says which. */
+/** A file is not a backup, is corrupt or comes from a newer server. The message names the file and the reason. */
 public final class UnusableBackupException extends IOException {
 
     private static final long serialVersionUID = 1L;

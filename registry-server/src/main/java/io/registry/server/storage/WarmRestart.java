@@ -23,11 +23,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the ephemeral records on disk, so that a node that is restarted shows its consumers no empty list while clients
- * come back: what it finds at its start it holds as orphans, for one owner lease from their first load, however often
- * it is restarted meanwhile.
+ * Saves ephemeral records to disk, so that a restarted node does not serve empty lists while clients reconnect. Loaded
+ * records are orphans for one owner lease after their first load; further restarts do not extend it.
  *
- * <p><b>Threading</b>: {@link #load} before the node serves; the rest on the loop, and writing on its own thread.
+ * <p><b>Threading</b>: {@link #load} before the node serves, {@link #writeNow} off the event loop, the rest on it. A
+ * separate thread writes the file.
  */
 public final class WarmRestart implements Consumer<RegistryEvent> {
 
@@ -45,18 +45,18 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
     private boolean begun;
     private long pictureMillis;
 
-    /** Whether there is something that is not on disk. */
+    /** Whether there are unsaved changes. */
     private volatile boolean changed;
 
-    /** Whether a picture is being written: where a disk hangs, one is kept for it, and no more. */
+    /** Allows one pending snapshot, which bounds memory if the disk hangs. */
     private volatile boolean writing;
 
     /**
-     * Makes the keeper of a data directory.
+     * Does not access the disk.
      *
-     * @param interval how long changes gather before they are written
-     * @param lease how long what was found is held
-     * @param writer writes, one snapshot after another, on a thread that may block
+     * @param interval how long changes are batched
+     * @param lease how long loaded records stay listed
+     * @param writer a serial executor that may block
      */
     public WarmRestart(
             Path directory,
@@ -75,7 +75,7 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
         this.writer = writer;
     }
 
-    /** Returns what was kept; a file that is damaged is set aside, one that is too old is passed over. */
+    /** Returns the saved records. Renames a corrupt file and ignores an expired one. */
     public Collection<SavedRecord<ClientData>> load() throws IOException {
         if (!Files.exists(file)) {
             return List.of();
@@ -83,7 +83,7 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
         long age;
         List<SavedRecord<ClientData>> records;
         try {
-            // First of all, since the file may be as long as the memory that it was written from.
+            // Check the age before reading the file, which may be as large as the heap.
             age = clock.wallMillis() - writtenMillis();
             if (age > lease.toMillis()) {
                 LOG.info("snapshot too old, passed over: age={}ms (expected: at most {})", age, lease);
@@ -121,13 +121,10 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
         }
     }
 
-    /**
-     * Writes what has changed, and now and then what has not: a node that is killed after a quiet time is to find that its
-     * records are not old.
-     */
+    /** Also rewrites an unchanged snapshot periodically, so that it has not expired if an idle node is killed. */
     private void lookLater() {
         loop.after(interval, () -> {
-            // First of all, so that nothing that fails below is the end of it.
+            // Reschedule first, so that a failure below does not stop the timer.
             lookLater();
             long now = clock.monotonicMillis();
             if (!writing && (changed || now - pictureMillis >= lease.toMillis() / 2)) {
@@ -140,10 +137,10 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
         });
     }
 
-    /** Writes what there is now; returns when it is on disk. Called once, at the stop. */
+    /** Writes the final snapshot at shutdown and waits until it is on disk. */
     public void writeNow() {
         CompletableFuture<List<SavedRecord<ClientData>>> records = new CompletableFuture<>();
-        // No command, which a loop that has too much to do would refuse: this is the last chance.
+        // Post a task: an overloaded event loop would reject a command.
         loop.post(() -> records.complete(picture()));
         records.thenAcceptAsync(this::write, writer).join();
     }
@@ -152,8 +149,8 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
         List<SavedRecord<ClientData>> records = new ArrayList<>();
         distro.forEachRecord(held -> {
             if (held.data() != null) {
-                // What was restored and has not come back keeps what is left of its first lease, so that a node which
-                // keeps crashing does not keep the dead for ever. What is being drained is as good as alive.
+                // A restored record keeps only its remaining lease, so that a crash loop cannot preserve dead clients.
+                // Records of migrating connections count as live.
                 Duration left = distro.restoredLeaseLeft(held.client());
                 records.add(new SavedRecord<>(held, left == null ? lease : left));
             }

@@ -5,7 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.core.persistent.ConfigKey;
 import java.util.regex.Pattern;
 
-/** What entries of the configuration may be called. The words at the beginning are those that clients know. */
+/** Validates configuration keys. Error messages start with the text that Nacos clients know. */
 public final class ConfigNames {
 
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9\\-_:.]*");
@@ -14,16 +14,12 @@ public final class ConfigNames {
     private static final int GROUP_MAX = 128;
     private static final int NAMESPACE_MAX = 64;
 
-    /** Of a value that is refused, so much is shown. */
+    /** How many characters of an invalid value an error message quotes. */
     private static final int SHOWN_MAX = 64;
 
     private ConfigNames() {}
 
-    /**
-     * Returns the key of an entry.
-     *
-     * @throws RegistryException where there can be none of these names
-     */
+    /** Throws {@link RegistryException} if a name is missing or invalid. */
     public static ConfigKey key(String namespace, String group, String dataId) {
         check("dataId", dataId, NAME, DATA_ID_MAX, "letters, digits, -, _, : and .");
         check("group", group, NAME, GROUP_MAX, "letters, digits, -, _, : and .");

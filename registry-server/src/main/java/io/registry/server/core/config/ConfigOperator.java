@@ -21,13 +21,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and changes the configuration. Whoever has written reads what they have written, on the same node.
+ * Reads and writes configuration entries, with read-your-writes consistency on one member.
  *
- * <p><b>Threading</b>: from any thread; never blocks.
+ * <p><b>Threading</b>: thread-safe; never blocks.
  */
 public final class ConfigOperator {
 
-    /** What a conditional write is told that came too late; the words are those that clients know. */
+    /** The message that Nacos clients know for a failed compare-and-set. */
     public static final String CAS_FAILED = "Cas publish fail, server md5 may have changed.";
 
     private static final String PLAIN = "text";
@@ -45,20 +45,18 @@ public final class ConfigOperator {
     private final int textBytesMax;
 
     /**
-     * A text, and what is said about it.
+     * An entry as submitted, before validation.
      *
-     * @param text null where none was sent
-     * @param type what kind of text it is; of one that is not known, plain
-     * @param encryptedDataKey what clients that encrypt keep with it; may be empty
-     * @param application who writes it; may be empty
+     * @param text null if the request had none
+     * @param type unknown types are stored as plain text
      */
     public record Draft(@Nullable String text, String type, String encryptedDataKey, String application) {}
 
     /**
-     * Makes the operator.
+     * Creates the operator.
      *
-     * @param ids gives another number each time, that no other node gives
-     * @param complete whether what is not here is nowhere
+     * @param ids supplies write ids that are unique in the cluster
+     * @param complete whether this member has caught up with the Raft log
      */
     public ConfigOperator(
             PersistentStore store,
@@ -80,10 +78,10 @@ public final class ConfigOperator {
     }
 
     /**
-     * Returns an entry; null where there is none, in the whole cluster.
+     * Returns an entry, or null if it does not exist in the cluster.
      *
-     * @throws RegistryException {@code NO_LEADER} where it is not here, and that proves nothing: whoever is told that an entry is
-     *     gone forgets what they had kept of it
+     * @throws RegistryException {@code NO_LEADER} if it is absent and this member has not caught up: a false "not
+     *     found" would make clients delete their cached copy
      */
     public @Nullable ConfigEntry get(ConfigKey key) {
         ConfigEntry entry = store.state().configuration().get(key);
@@ -96,9 +94,9 @@ public final class ConfigOperator {
     }
 
     /**
-     * Returns all entries, in the order of their keys.
+     * Returns all entries in key order.
      *
-     * @throws RegistryException {@code NO_LEADER} where there is none here, and that proves nothing
+     * @throws RegistryException {@code NO_LEADER} if there are none and this member has not caught up
      */
     public Map<ConfigKey, ConfigEntry> all() {
         Map<ConfigKey, ConfigEntry> all = store.state().configuration();
@@ -109,20 +107,20 @@ public final class ConfigOperator {
         return all;
     }
 
-    /** Returns whether a client has another text than there is; where that is not known, it has not. */
+    /** Returns whether a client's copy is known to be out of date. */
     public boolean differs(ConfigKey key, @Nullable String md5) {
         ConfigEntry entry = store.state().configuration().get(key);
         boolean same = entry == null ? "".equals(md5) : entry.md5().equals(md5);
         boolean hasNone = md5 == null || md5.isEmpty();
-        // An old text here is no news to whoever has another one; to whoever has none, it is.
+        // A member that has not caught up may have stale text, which only helps a client that has none.
         return !same && (complete.getAsBoolean() || entry != null && hasNone);
     }
 
     /**
-     * Creates an entry, or replaces its text.
+     * Creates or replaces an entry.
      *
-     * @param replaces the MD5 of the text that is to be replaced; empty for any
-     * @return failed with {@code ILLEGAL_STATE} and {@link #CAS_FAILED} where there was another text
+     * @param replaces the expected MD5 of the current text; empty for an unconditional write
+     * @return fails with {@code ILLEGAL_STATE} and {@link #CAS_FAILED} if the MD5 differs
      */
     public CompletionStage<@Nullable Void> publish(ConfigKey key, Draft draft, String replaces) {
         String text = draft.text();
@@ -191,9 +189,9 @@ public final class ConfigOperator {
         return result;
     }
 
-    /** Removes an entry; no effect where it is not there. */
+    /** Removes an entry if it exists. */
     public CompletionStage<@Nullable Void> remove(ConfigKey key) {
-        // What is not here yet may be there all the same.
+        // Propose even if the entry is absent locally: this member may lag.
         return readers.all().thenCompose(can -> log.propose(new PersistentCommand.RemoveConfig(key)));
     }
 

@@ -13,10 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether all members can read the configuration. One of an earlier version stops where the log has what it does
- * not know; so the first entry waits until none is left.
+ * Checks that all members support configuration commands before the first one is written. An older member would halt at
+ * the unknown Raft log entry.
  *
- * <p><b>Threading</b>: from any thread; never blocks.
+ * <p><b>Threading</b>: thread-safe; never blocks.
  */
 public final class ConfigReaders {
 
@@ -24,14 +24,13 @@ public final class ConfigReaders {
     private final Membership membership;
     private final PeerCalls peers;
 
-    /** Makes it. */
     public ConfigReaders(PersistentStore store, Membership membership, PeerCalls peers) {
         this.store = store;
         this.membership = membership;
         this.peers = peers;
     }
 
-    /** Returns what completes when all can; failed with {@code UNREACHABLE} where one cannot, or has not said so. */
+    /** Completes when all members confirm support; fails with {@code UNREACHABLE} if one does not. */
     public CompletableFuture<@Nullable Void> all() {
         CompletableFuture<@Nullable Void> all = CompletableFuture.completedFuture(null);
         if (!store.state().configuration().isEmpty()) {

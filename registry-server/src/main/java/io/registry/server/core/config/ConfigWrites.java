@@ -10,27 +10,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Takes in what the log has made of the configuration: says it to all, and finds out which writes had an effect, since of a
- * conditional one the log does not say.
+ * Publishes configuration changes as events and tracks the outcome of compare-and-set writes, which the Raft log does
+ * not return.
  *
- * <p><b>Threading</b>: changes on the loop; the rest from any thread.
+ * <p><b>Threading</b>: {@link #accept} on the event loop; the rest from any thread.
  */
 public final class ConfigWrites implements Consumer<PersistentChange> {
 
     private final EventBus events;
     private final Map<Long, Outcome> awaited = new ConcurrentHashMap<>();
 
-    /** What has come of a conditional write, as far as this node has seen. */
     enum Outcome {
-        /** Nothing was seen of it. */
+        /** This member has not seen the write applied. */
         UNSEEN,
-        /** It has taken effect. */
         DONE,
-        /** There was another text than it was to replace. */
+        /** The current text did not have the expected MD5. */
         LATE
     }
 
-    /** Makes it. */
     public ConfigWrites(EventBus events) {
         this.events = events;
     }
@@ -56,7 +53,7 @@ public final class ConfigWrites implements Consumer<PersistentChange> {
         awaited.put(writeId, Outcome.UNSEEN);
     }
 
-    /** Forgets a write, and returns what has come of it. */
+    /** Stops tracking a write and returns its outcome. */
     Outcome end(long writeId) {
         Outcome outcome = awaited.remove(writeId);
         return outcome == null ? Outcome.UNSEEN : outcome;

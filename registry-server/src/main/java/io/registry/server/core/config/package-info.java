@@ -1,4 +1,4 @@
-/** The configuration of applications: texts by namespace, group and data id, kept in the persistent log. */
+/** Application configuration: texts by namespace, group and data id, replicated with Raft. */
 @NullMarked
 package io.registry.server.core.config;
 

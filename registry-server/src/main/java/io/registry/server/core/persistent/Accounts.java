@@ -8,37 +8,33 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * All users, permissions and keys, as one immutable value. A change gives another one; what a change speaks of and is not
- * there makes no difference, so that repeating it does no harm. A role is there while somebody has it, and its permissions go
- * with it, so that a later role of the same name begins with none.
+ * All users, permissions and signing keys, as an immutable value. Updates are idempotent and ignore missing targets. A
+ * role exists while a user has it. Its permissions are deleted with it, so a later role of the same name starts with
+ * none.
  *
  * @param users by name
- * @param permissions of all roles, in their order
  * @param keys by id
  */
 public record Accounts(
         TreePMap<String, Account> users, TreePSet<Permission> permissions, TreePMap<String, SigningKey> keys) {
 
-    /** Nobody is known. */
     public static final Accounts NONE = new Accounts(TreePMap.empty(), TreePSet.empty(), TreePMap.empty());
 
-    /** Returns a user, or null. */
     public @Nullable Account user(String name) {
         return users.get(name);
     }
 
-    /** Returns the hash of a user's password; empty where the user is not there. */
+    /** Returns an empty string for an unknown user. */
     public String passwordHash(String name) {
         Account user = users.get(name);
         return user == null ? "" : user.passwordHash();
     }
 
-    /** Returns whether someone has a role. */
     public boolean hasRole(String role) {
         return users.values().stream().anyMatch(user -> user.roles().contains(role));
     }
 
-    /** Returns the key that signs, or null where there is none. */
+    /** Returns the key that signs new tokens, if any. */
     public @Nullable SigningKey newestKey() {
         SigningKey newest = null;
         for (SigningKey key : keys.values()) {
@@ -49,7 +45,7 @@ public record Accounts(
         return newest;
     }
 
-    /** Returns this with a first administrator and a first key; itself where there is a key already. */
+    /** Adds the first administrator and signing key, unless a key exists. */
     public Accounts founded(String administrator, String passwordHash, SigningKey key) {
         if (!keys.isEmpty()) {
             return this;
@@ -59,20 +55,19 @@ public record Accounts(
         return new Accounts(withAdministrator.users, withAdministrator.permissions, TreePMap.singleton(key.id(), key));
     }
 
-    /** Returns this with a user, or with another password of one that is there. */
+    /** Creates a user or changes its password. */
     public Accounts withPassword(String name, String passwordHash) {
         Account before = users.get(name);
         return withUser(
                 before == null ? new Account(name, passwordHash, List.of()) : before.withPasswordHash(passwordHash));
     }
 
-    /** Returns this without a user. */
     public Accounts without(String name) {
         Account user = users.get(name);
         return user == null ? this : new Accounts(users.minus(name), permissions, keys).withoutUnheld(user.roles());
     }
 
-    /** Returns this with a role of a user who is there. */
+    /** Has no effect for an unknown user. */
     public Accounts withRole(String role, String name) {
         Account user = users.get(name);
         if (user == null || user.roles().contains(role)) {
@@ -83,7 +78,6 @@ public record Accounts(
         return withUser(user.withRoles(new ArrayList<>(roles)));
     }
 
-    /** Returns this without a role of a user. */
     public Accounts withoutRole(String role, String name) {
         Account user = users.get(name);
         return user == null || !user.roles().contains(role)
@@ -106,22 +100,20 @@ public record Accounts(
         return new Accounts(users, left, keys);
     }
 
-    /** Returns this with a permission; itself where nobody has the role. */
+    /** Has no effect if no user has the role. */
     public Accounts with(Permission permission) {
         return hasRole(permission.role()) ? new Accounts(users, permissions.plus(permission), keys) : this;
     }
 
-    /** Returns this without a permission. */
     public Accounts without(Permission permission) {
         return new Accounts(users, permissions.minus(permission), keys);
     }
 
-    /** Returns this without the keys that sign tokens. */
     public Accounts withoutKeys() {
         return new Accounts(users, permissions, TreePMap.empty());
     }
 
-    /** Returns this with a key that signs from now on; those before it end, and those that have ended are forgotten. */
+    /** Adds a new signing key, sets the expiry of the older keys and removes expired ones. */
     public Accounts rotated(SigningKey key, long othersUntilMillis) {
         TreePMap<String, SigningKey> rotated = TreePMap.singleton(key.id(), key);
         for (SigningKey each : keys.values()) {

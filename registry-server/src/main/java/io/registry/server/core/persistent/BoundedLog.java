@@ -8,14 +8,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log, for all who add to the persistent state: it refuses what would make that larger than it may become. What makes
- * it smaller, or leaves it as large as it is, is always taken, and so are keys and switches. All members hold the whole
- * state in memory and load it at a start, so one that is too large could not be made smaller any more.
+ * Rejects proposals that would grow the persistent state past its limit. Commands that do not grow it always pass, as
+ * do signing keys and switches. Every member loads the whole state into memory at startup, so an oversized state could
+ * never be shrunk again.
  *
- * <p>The bound is decided here, where a change is proposed, and never where it is applied: what is in a log, a snapshot or
- * a backup is kept, whatever its size.
+ * <p>The limit is checked on proposal, never on apply: the content of a Raft log, snapshot or backup is accepted at any
+ * size.
  *
- * <p><b>Threading</b>: from any thread.
+ * <p><b>Threading</b>: thread-safe.
  */
 public final class BoundedLog implements PersistentLog {
 
@@ -23,14 +23,13 @@ public final class BoundedLog implements PersistentLog {
     private final PersistentStore store;
     private final long bytesMax;
 
-    /** What the changes will add that are under way. */
+    /** The bytes that pending proposals will add. */
     private final AtomicLong coming = new AtomicLong();
 
     /**
-     * Makes a log with a bound. Whoever made the other one starts and closes it.
+     * The creator of {@code log} starts and closes it.
      *
-     * @param store what the log is applied to
-     * @param bytesMax how much memory the state may take
+     * @param bytesMax the limit of the state's estimated heap size
      */
     public BoundedLog(PersistentLog log, PersistentStore store, long bytesMax) {
         this.log = log;
@@ -39,9 +38,9 @@ public final class BoundedLog implements PersistentLog {
     }
 
     /**
-     * Proposes a command, as {@link PersistentLog#propose} says.
+     * {@inheritDoc}
      *
-     * @throws RegistryException {@code OVER_LIMIT} where the state would become too large; nothing has changed then
+     * @throws RegistryException {@code OVER_LIMIT} if the state would exceed the limit; nothing is proposed
      */
     @Override
     public CompletionStage<@Nullable Void> propose(PersistentCommand command) {
@@ -65,7 +64,7 @@ public final class BoundedLog implements PersistentLog {
         }
     }
 
-    /** A few small things, by which an operator keeps hold of the cluster, whatever else fills the state. */
+    /** Operators need these small commands to control the cluster even when the state is full. */
     private static boolean isAlwaysTaken(PersistentCommand command) {
         return command instanceof PersistentCommand.FoundAccess
                 || command instanceof PersistentCommand.RotateKeys

@@ -1,16 +1,14 @@
 package io.registry.server.core.persistent;
 
 /**
- * An entry of the configuration.
+ * A configuration entry. Times are epoch milliseconds.
  *
- * @param text its text; never blank
- * @param md5 the MD5 of the text in UTF-8, in lower-case hexadecimal digits
- * @param type what kind of text it is, such as {@code yaml}
- * @param encryptedDataKey what clients that encrypt keep with it; mostly empty
- * @param application the application that has written it, as it calls itself; may be empty
- * @param createdMillis since when there is such an entry, in milliseconds since 1970
- * @param changedMillis when it was written, in milliseconds since 1970
- * @param writeId tells this write from every other
+ * @param text never blank
+ * @param md5 of the UTF-8 text, in lower-case hexadecimal
+ * @param type the format, such as {@code yaml}
+ * @param encryptedDataKey stored for clients that encrypt the text; usually empty
+ * @param application the name that the writing application reported; may be empty
+ * @param writeId unique for each write
  */
 public record ConfigEntry(
         String text,
@@ -22,7 +20,6 @@ public record ConfigEntry(
         long changedMillis,
         long writeId) {
 
-    /** Returns this as the successor of an entry that was there. */
     ConfigEntry createdAt(long millis) {
         return new ConfigEntry(text, md5, type, encryptedDataKey, application, millis, changedMillis, writeId);
     }

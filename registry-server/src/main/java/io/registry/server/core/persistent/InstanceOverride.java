@@ -6,14 +6,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an operator has set about instances, kept apart from what their clients registered and laid over it when a view
- * is made. Times come from the clock of the node that took the operator's call, so that applying needs none.
+ * Operator settings for instances. They are stored separately from registrations and applied when a view is built.
+ * Times are epoch milliseconds from the member that received the call, so applying a command needs no clock.
  *
- * @param weight the weight to show, or null for the registered one
- * @param enabled whether to show it as enabled, or null for what was registered
- * @param metadata laid over the registered metadata, key by key
- * @param setAtMillis when it was last set, in milliseconds since 1970; tells one setting from the next
- * @param expiresAtMillis when it ends, in milliseconds since 1970, or {@link #NEVER}
+ * @param weight null keeps the registered value
+ * @param enabled null keeps the registered value
+ * @param metadata overrides the registered metadata key by key
+ * @param setAtMillis the last update; also serves as the override's version
+ * @param expiresAtMillis may be {@link #NEVER}
  */
 public record InstanceOverride(
         @Nullable Double weight,
@@ -22,28 +22,25 @@ public record InstanceOverride(
         long setAtMillis,
         long expiresAtMillis) {
 
-    /** The end of what has none. */
+    /** No expiry. */
     public static final long NEVER = 0;
 
-    /** Nothing set. */
     public static final InstanceOverride NONE = new InstanceOverride(null, null, Map.of(), 0, NEVER);
 
-    /** Keeps the metadata as they are now. */
     public InstanceOverride {
         metadata = PersistentState.ordered(metadata);
     }
 
-    /** Returns whether nothing is set. */
     public boolean isEmpty() {
         return weight == null && enabled == null && metadata.isEmpty();
     }
 
-    /** Returns whether its end has come. */
+    /** Returns whether this override has expired. */
     public boolean isOver(long wallMillis) {
         return expiresAtMillis != NEVER && expiresAtMillis <= wallMillis;
     }
 
-    /** Returns an instance with this laid over it. */
+    /** Applies this override to an instance. */
     public Instance over(Instance registered) {
         Map<String, String> merged = registered.metadata();
         if (!metadata.isEmpty()) {
@@ -56,11 +53,7 @@ public record InstanceOverride(
                 merged);
     }
 
-    /**
-     * Returns this with some more metadata, or without some, set at the given time.
-     *
-     * @param remove whether the keys are taken out
-     */
+    /** Adds the given metadata, or removes its keys if {@code remove} is set. */
     public InstanceOverride merged(Map<String, String> change, boolean remove, long atMillis) {
         Map<String, String> merged = new LinkedHashMap<>(metadata);
         if (remove) {

@@ -1,10 +1,4 @@
 package io.registry.server.core.persistent;
 
-/**
- * A namespace that an operator has named.
- *
- * @param id its id
- * @param name the name to show
- * @param description free text
- */
+/** A namespace created by an operator; {@code name} is its display name. */
 public record Namespace(String id, String name, String description) {}

@@ -5,29 +5,22 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an override is about, inside its service. What a scope does not look at is blank.
+ * The instances of a service that an override applies to. Fields that the scope ignores are normalized to empty or 0.
  *
- * @param scope for whom it holds
- * @param ip the address; blank for a whole service
- * @param port 0..65535; 0 for a whole service
- * @param cluster the cluster of the instance; blank for an address, which counts in every cluster, and for a service
+ * @param port 0..65535
+ * @param cluster used only by {@link Scope#INCARNATION}; an address matches in every cluster
  */
 public record OverrideTarget(Scope scope, String ip, int port, String cluster) implements Comparable<OverrideTarget> {
 
-    /** For whom an override holds. */
     public enum Scope {
-        /**
-         * For an instance as long as its {@code ip:port} is present in the service; a short gap does not end that, and
-         * neither does a restart of servers.
-         */
+        /** One instance, while its {@code ip:port} stays registered. Survives short gaps and server restarts. */
         INCARNATION,
-        /** For whatever is at the {@code ip:port} in the service, now and later. */
+        /** Any current or future instance at the {@code ip:port}. */
         ADDRESS,
-        /** For every instance of the service, now and later. */
+        /** All current and future instances of the service. */
         SERVICE
     }
 
-    /** All instances of a service. */
     public static final OverrideTarget WHOLE_SERVICE = new OverrideTarget(Scope.SERVICE, "", 0, "");
 
     private static final Comparator<OverrideTarget> ORDER = Comparator.comparing(OverrideTarget::scope)
@@ -35,24 +28,21 @@ public record OverrideTarget(Scope scope, String ip, int port, String cluster) i
             .thenComparingInt(OverrideTarget::port)
             .thenComparing(OverrideTarget::cluster);
 
-    /** Leaves out what the scope does not look at. */
     public OverrideTarget {
         ip = scope == Scope.SERVICE ? "" : ip;
         port = scope == Scope.SERVICE ? 0 : port;
         cluster = scope == Scope.INCARNATION ? cluster : "";
     }
 
-    /** Returns an instance as long as it is there. */
     public static OverrideTarget incarnation(InstanceKey instance) {
         return new OverrideTarget(Scope.INCARNATION, instance.ip(), instance.port(), instance.cluster());
     }
 
-    /** Returns whatever is at an address. */
     public static OverrideTarget address(String ip, int port) {
         return new OverrideTarget(Scope.ADDRESS, ip, port, "");
     }
 
-    /** Returns the {@code ip:port} whose presence is the life of this target, or null where it has no end of its own. */
+    /** Returns the {@code ip:port} whose deregistration ends the override, or null for the wider scopes. */
     public @Nullable String lifeline() {
         return scope == Scope.INCARNATION ? ip + ":" + port : null;
     }

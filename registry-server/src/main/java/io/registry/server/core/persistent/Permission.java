@@ -3,11 +3,10 @@ package io.registry.server.core.persistent;
 import java.util.Comparator;
 
 /**
- * What a role may do, in the words in which it was given.
+ * A permission of a role, stored as entered.
  *
- * @param role the role
- * @param resource where, as {@code namespace:group:naming/service}, {@code *} standing for any text
- * @param action what: {@code r}, {@code w}, {@code rw}, or the names of verbs with commas between them
+ * @param resource {@code namespace:group:naming/service}, with {@code *} as wildcard
+ * @param action {@code r}, {@code w}, {@code rw}, or comma-separated verbs
  */
 public record Permission(String role, String resource, String action) implements Comparable<Permission> {
 

@@ -4,13 +4,13 @@ import io.registry.api.model.ServiceKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What applying one command has changed, or what taking over a whole state has changed of one service.
+ * The effect of a command, or of a snapshot, on one service or configuration entry.
  *
- * @param service the service it was about, or null where it was about none
- * @param after that service's persistent state afterwards; null where nothing is left, or where it was about none
- * @param address the only one of its instances that may differ, as {@code ip:port}; null where any may
- * @param restored whether this node has only now read what was decided before
- * @param config the entry of the configuration that it was about, or null where it was about none
+ * @param service null if no service is affected
+ * @param after the service's new state; null if it is empty or no service is affected
+ * @param address the {@code ip:port} of the only affected instance; null if any may be affected
+ * @param restored whether the change was committed earlier and this member is replaying it
+ * @param config null if no configuration entry is affected
  */
 public record PersistentChange(
         @Nullable ServiceKey service,
@@ -19,21 +19,18 @@ public record PersistentChange(
         boolean restored,
         @Nullable ConfigChange config) {
 
-    /** A change that concerns no service. */
+    /** A change that affects neither a service nor a configuration entry. */
     public static final PersistentChange ELSEWHERE = new PersistentChange(null, null, null);
 
-    /** A change that has just been decided. */
     public PersistentChange(
             @Nullable ServiceKey service, PersistentState.@Nullable Service after, @Nullable String address) {
         this(service, after, address, false, null);
     }
 
-    /** Returns this as of what was decided before. */
     public PersistentChange asRestored() {
         return new PersistentChange(service, after, address, true, config);
     }
 
-    /** Returns a change of the configuration. */
     static PersistentChange of(ConfigChange change) {
         return new PersistentChange(null, null, null, false, change);
     }

@@ -5,35 +5,36 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The port to the log that orders and keeps all changes of persistent state.
+ * The port to the Raft log, which orders and stores all changes of persistent state.
  *
- * <p>An implementation applies each committed command to its {@link PersistentStore}, in the order of the log, on one
- * thread at a time, and then tells its listener, in a turn of the loop. It never loses what it has acknowledged.
+ * <p>An implementation applies committed commands to its {@link PersistentStore} in log order, one at a time, and then
+ * notifies its listener on the event loop. It never loses an acknowledged command.
  */
 public interface PersistentLog extends AutoCloseable {
 
     /**
-     * Opens the log. Does not block.
+     * Opens the log without blocking.
      *
-     * @return completes when this node's copy is complete enough to serve from, and the listener has been told of all of
-     *     it; fails where the log cannot be opened, with a message that says what to do
+     * @return completes when this member can serve reads and the listener has received the loaded state; fails with
+     *     advice for the operator if the log cannot be opened
      */
     CompletableFuture<@Nullable Void> start();
 
     /**
-     * Proposes a command. Never blocks.
+     * Proposes a command without blocking.
      *
-     * @return completes when the command is committed, applied on this node, and its change has reached the listener
-     * @throws io.registry.api.error.RegistryException or the stage fails with it: {@code NO_LEADER} where no majority
-     *     answers, {@code STORAGE} where this node cannot keep it, {@code OVERLOADED} where too much waits, {@code
-     *     OVER_LIMIT} where it is too long, or the state would be. Except for the last, it may still be committed later
+     * @return completes when the command is committed, applied on this member and delivered to the listener
+     * @throws io.registry.api.error.RegistryException directly or through the stage: {@code NO_LEADER} without a
+     *     quorum, {@code STORAGE} if this member cannot store it, {@code OVERLOADED} if too many proposals are pending,
+     *     {@code OVER_LIMIT} if the command or state is too large. Except after {@code OVER_LIMIT}, the command may
+     *     still commit
      */
     CompletionStage<@Nullable Void> propose(PersistentCommand command);
 
-    /** Returns whether this node does what only one of a group should do; on a single node it always does. Any thread. */
+    /** Returns whether this member is the leader, as a standalone node is. Thread-safe. */
     boolean leads();
 
-    /** Returns a word on what this log is, for the line at the start. */
+    /** Returns a short description for the startup log line. */
     String describe();
 
     @Override

@@ -3,19 +3,19 @@ package io.registry.server.core.persistent;
 import java.util.List;
 
 /**
- * A rule for which instances a consumer sees. Kept and shown as it was given.
+ * A rule that selects the instances a consumer sees. Stored and returned as entered.
  *
  * @param type {@code none} or {@code label}
- * @param expression the expression of a {@code label} selector, else empty
+ * @param expression empty unless the type is {@code label}
  */
 public record Selector(String type, String expression) {
 
-    /** The selector that lets everything through. */
+    /** Selects all instances. */
     public static final Selector NONE = new Selector("none", "");
 
-    /** The longest expression, in UTF-16 units: some dozens of labels. */
+    /** In UTF-16 units; enough for dozens of labels. */
     public static final int EXPRESSION_MAX = 4_096;
 
-    /** The types that exist, in the order in which they are listed. */
+    /** In the order in which the API lists them. */
     public static final List<String> TYPES = List.of("label", "none");
 }

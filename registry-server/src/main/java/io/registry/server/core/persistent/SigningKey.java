@@ -1,21 +1,19 @@
 package io.registry.server.core.persistent;
 
 /**
- * A key that signs tokens.
+ * A key that signs tokens; the newest key signs new ones. Times are epoch milliseconds.
  *
- * @param id its name, which tokens bear
- * @param secret the key in Base64
- * @param createdAtMillis when it was made, in milliseconds since 1970; the newest one signs
- * @param validUntilMillis until when its tokens are taken, in milliseconds since 1970; 0 where that has no end
+ * @param id included in each token
+ * @param secret in Base64
+ * @param validUntilMillis when its tokens stop being accepted; 0 for never
  */
 public record SigningKey(String id, String secret, long createdAtMillis, long validUntilMillis) {
 
-    /** Returns whether its tokens are taken at a time. */
     public boolean isValidAt(long millis) {
         return validUntilMillis == 0 || millis < validUntilMillis;
     }
 
-    /** Returns this with an end; one that ends sooner already stays as it is. */
+    /** Sets the expiry, unless the key already expires earlier. */
     SigningKey until(long millis) {
         return validUntilMillis != 0 && validUntilMillis <= millis
                 ? this

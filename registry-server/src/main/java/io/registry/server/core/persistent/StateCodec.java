@@ -24,12 +24,11 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * The bytes of a snapshot of persistent state: a mark, a version, one message after its length for each service, each
- * namespace, each switch, each user, each permission, each key and each entry of the configuration, an empty one at the end,
- * and a checksum over all of it. The same state gives the same
- * bytes, in every process: all is written in the order of its keys.
+ * The snapshot format of persistent state: magic number, version, length-prefixed records, an empty record and a
+ * checksum. There is one record per service, namespace, switch, user, permission, signing key and configuration entry.
+ * Records are sorted by key, so equal states have equal bytes in every process.
  *
- * <p><b>Threading</b>: any.
+ * <p><b>Threading</b>: thread-safe.
  */
 public final class StateCodec {
 
@@ -124,35 +123,28 @@ public final class StateCodec {
         message.writeDelimitedTo(out);
     }
 
-    /** Takes what is in a state, one after another, in the order of {@link #write}. */
+    /** Receives the records of a snapshot in the order of {@link #write}. */
     public interface Records {
-        /** Takes what is kept about a service. */
         void service(ServiceKey key, PersistentState.Service service);
 
-        /** Takes a namespace. */
         void namespace(Namespace namespace);
 
-        /** Takes a switch that was set. */
         void setting(String entry, String value);
 
-        /** Takes a user. */
         void account(Account account);
 
-        /** Takes a permission. */
         void permission(Permission permission);
 
-        /** Takes a key that signs tokens. */
         void key(SigningKey key);
 
-        /** Takes an entry of the configuration. */
         void config(ConfigKey key, ConfigEntry entry);
     }
 
     /**
-     * Reads a state.
+     * Reads a snapshot into memory.
      *
-     * @throws IOException where the bytes are damaged, or cannot be read
-     * @throws DecodeException where this server does not know what they hold
+     * @throws IOException if it is corrupt or unreadable
+     * @throws DecodeException if its version or a record is unknown
      */
     public static PersistentState read(InputStream stream) throws IOException {
         Gathered gathered = new Gathered();
@@ -161,10 +153,10 @@ public final class StateCodec {
     }
 
     /**
-     * Reads a state without holding all of it. That it is whole is known at the end only.
+     * Streams a snapshot. The checksum is verified only after the last record.
      *
-     * @throws IOException where the bytes are damaged, or cannot be read
-     * @throws DecodeException where this server does not know what they hold
+     * @throws IOException if it is corrupt or unreadable
+     * @throws DecodeException if its version or a record is unknown
      */
     public static void read(InputStream stream, Records records) throws IOException {
         CheckedInputStream checked = new CheckedInputStream(new BufferedInputStream(stream, CHUNK), new CRC32C());
@@ -204,7 +196,7 @@ public final class StateCodec {
         if (length < 0 || length > RECORD_BYTES_MAX) {
             throw new IOException("length of a record: " + length + " (expected: 0.." + RECORD_BYTES_MAX + ")");
         }
-        // Not allocated before it is there: a damaged length must not take the memory.
+        // readNBytes allocates as it reads, so a corrupt length cannot exhaust the heap.
         byte[] record = in.readNBytes((int) length);
         if (record.length < length) {
             throw new EOFException();

@@ -6,41 +6,40 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The switches that have an effect: what was set on this node alone, else what is kept for all nodes, else the default.
- * Values are those of the wire protocol, already checked where they were set.
+ * The effective runtime switches: a local value takes precedence over the replicated value, then the default applies.
+ * Values are wire strings and were validated when set.
  *
- * <p><b>Threading</b>: from any thread.
+ * <p><b>Threading</b>: thread-safe.
  */
 public final class Switches {
 
     /** Milliseconds for which clients cache a list. */
     public static final String PUSH_CACHE_MILLIS = "pushCacheMillis";
 
-    /** Milliseconds between two beats, as answered to beats. */
+    /** The heartbeat interval sent to clients, in milliseconds. */
     public static final String CLIENT_BEAT_INTERVAL = "clientBeatInterval";
 
-    /** Whether clients may send beats without content. */
+    /** Whether clients may send heartbeats without instance data. */
     public static final String LIGHT_BEAT_ENABLED = "lightBeatEnabled";
 
     /** Whether changes are pushed. */
     public static final String PUSH_ENABLED = "pushEnabled";
 
-    /** Whether instances are ephemeral whose clients do not say. */
+    /** The default for registrations that omit {@code ephemeral}. */
     public static final String DEFAULT_INSTANCE_EPHEMERAL = "defaultInstanceEphemeral";
 
-    /** Whether silence and failed checks have consequences. */
+    /** Whether heartbeat timeouts and failed health checks take effect. */
     public static final String CHECK = "check";
 
-    /** The status of the node, whatever its own. */
+    /** Replaces the status that the node reports. */
     public static final String OVERRIDDEN_SERVER_STATUS = "overriddenServerStatus";
 
-    /** The word that clears a switch that may be unset. */
+    /** The value that clears an optional switch. */
     public static final String NULL = "null";
 
     private final PersistentStore store;
     private final Map<String, String> here = new ConcurrentHashMap<>();
 
-    /** Makes the switches over what is kept. */
     public Switches(PersistentStore store) {
         this.store = store;
     }
@@ -50,12 +49,12 @@ public final class Switches {
         here.put(entry, value);
     }
 
-    /** Forgets what was set on this node only: a value for all nodes has followed it. */
+    /** Removes the local value, so that a newer replicated value takes effect. */
     public void clearHere(String entry) {
         here.remove(entry);
     }
 
-    /** Returns what was set, or null. */
+    /** Returns the local or replicated value, or null if neither is set. */
     public @Nullable String set(String entry) {
         String value = here.get(entry);
         if (value == null) {
@@ -64,49 +63,40 @@ public final class Switches {
         return value;
     }
 
-    /** Returns a number, or the default where it was not set. */
     public long number(String entry, long otherwise) {
         String value = set(entry);
         return value == null ? otherwise : Long.parseLong(value);
     }
 
-    /** Returns a truth, or the default where it was not set. */
     public boolean bool(String entry, boolean otherwise) {
         String value = set(entry);
         return value == null ? otherwise : value.toLowerCase(Locale.ROOT).equals("true");
     }
 
-    /** Returns {@link #PUSH_CACHE_MILLIS}. */
     public long pushCacheMillis() {
         return number(PUSH_CACHE_MILLIS, 10_000);
     }
 
-    /** Returns {@link #CLIENT_BEAT_INTERVAL}. */
     public long clientBeatInterval() {
         return number(CLIENT_BEAT_INTERVAL, 5_000);
     }
 
-    /** Returns {@link #LIGHT_BEAT_ENABLED}. */
     public boolean lightBeatEnabled() {
         return bool(LIGHT_BEAT_ENABLED, true);
     }
 
-    /** Returns {@link #PUSH_ENABLED}. */
     public boolean pushEnabled() {
         return bool(PUSH_ENABLED, true);
     }
 
-    /** Returns {@link #DEFAULT_INSTANCE_EPHEMERAL}. */
     public boolean defaultInstanceEphemeral() {
         return bool(DEFAULT_INSTANCE_EPHEMERAL, true);
     }
 
-    /** Returns {@link #CHECK}. */
     public boolean checkEnabled() {
         return bool(CHECK, true);
     }
 
-    /** Returns {@link #OVERRIDDEN_SERVER_STATUS}, or null. */
     public @Nullable String overriddenServerStatus() {
         String value = set(OVERRIDDEN_SERVER_STATUS);
         return value == null || value.equals(NULL) || value.isBlank() ? null : value;

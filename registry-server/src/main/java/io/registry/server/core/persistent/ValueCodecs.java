@@ -8,7 +8,7 @@ import io.registry.server.codec.DecodeException;
 import java.util.List;
 import java.util.Map;
 
-/** The values that commands and snapshots are made of. */
+/** Codecs of the values in commands and snapshots. */
 public final class ValueCodecs {
 
     public static final Codec<ServiceKey> SERVICE_KEY = new Codec<>(
@@ -73,7 +73,7 @@ public final class ValueCodecs {
             },
             in -> new ServiceMetadata(in.bool(1), (float) in.float64(2), in.pairs(3), in.message(4, SELECTOR)));
 
-    /** The kinds of check by their numbers: a new one is appended, none is ever moved. */
+    /** The index is the stored number: only append. */
     private static final List<HealthCheck.Type> CHECK_TYPES =
             List.of(HealthCheck.Type.TCP, HealthCheck.Type.HTTP, HealthCheck.Type.MYSQL, HealthCheck.Type.NONE);
 
@@ -98,7 +98,7 @@ public final class ValueCodecs {
             },
             in -> new ClusterConfig(in.int32(1), in.bool(2), in.message(3, HEALTH_CHECK), in.pairs(4)));
 
-    /** The scopes by their numbers: a new one is appended, none is ever moved. */
+    /** The index is the stored number: only append. */
     private static final List<OverrideTarget.Scope> SCOPES =
             List.of(OverrideTarget.Scope.INCARNATION, OverrideTarget.Scope.ADDRESS, OverrideTarget.Scope.SERVICE);
 
@@ -129,7 +129,7 @@ public final class ValueCodecs {
             in -> new InstanceOverride(
                     in.optionalFloat64(1), in.optionalBool(2), in.pairs(3), in.int64(4), in.int64(5)));
 
-    /** Metadata that are not touched and metadata that become empty are two things. */
+    /** A wrapper message distinguishes unchanged metadata from empty metadata. */
     private static final Codec<Map<String, String>> METADATA =
             new Codec<>("Metadata", (out, metadata) -> out.pairs(1, metadata), in -> in.pairs(1));
 
