@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Converts events to audit entries, which get their numbers when they are written. */
 final class AuditEntries {
 
-    private static final String LOGGED = "#false";
+    private static final String PERSISTENT_SUFFIX = "#false";
 
     private AuditEntries() {}
 
@@ -30,7 +30,9 @@ final class AuditEntries {
     }
 
     static int count(RegistryEvent event) {
-        return event instanceof RegistryEvent.LossReleased over ? over.gone().size() : 1;
+        return event instanceof RegistryEvent.LossReleased released
+                ? released.gone().size()
+                : 1;
     }
 
     /** Does not aggregate rejections; {@link RejectionCounter} does. */
@@ -58,18 +60,18 @@ final class AuditEntries {
                     detail,
                     held.lost()));
         }
-        if (event instanceof RegistryEvent.LossReleased over) {
+        if (event instanceof RegistryEvent.LossReleased released) {
             List<AuditEntry> entries = new ArrayList<>();
-            for (Instance each : over.gone()) {
+            for (Instance each : released.gone()) {
                 entries.add(of(
                         atMillis,
                         AuditEntry.Kind.LET_GO,
-                        over.service(),
+                        released.service(),
                         each.ip(),
                         each.port(),
                         each.cluster(),
-                        over.origin(),
-                        over.why(),
+                        released.origin(),
+                        released.why(),
                         "",
                         0));
             }
@@ -133,7 +135,7 @@ final class AuditEntries {
             address = origin.address();
         } else if (HeartbeatIds.isBeat(source.client())) {
             protocol = Origin.Protocol.HTTP.word();
-        } else if (!client.endsWith(LOGGED)) {
+        } else if (!client.endsWith(PERSISTENT_SUFFIX)) {
             protocol = Origin.Protocol.GRPC.word();
             address = ConnectionIds.address(source.client());
         }

@@ -36,12 +36,12 @@ public record AuditEntry(
         long count) {
 
     /** Adds the number and time from the frame header. */
-    AuditEntry kept(long asNumber, long whenMillis) {
+    AuditEntry withHeader(long asNumber, long whenMillis) {
         return copy(asNumber, whenMillis, count);
     }
 
     /** Returns an aggregated entry for repetitions of this one. */
-    AuditEntry again(long whenMillis, long times) {
+    AuditEntry repeated(long whenMillis, long times) {
         return copy(0, whenMillis, times);
     }
 

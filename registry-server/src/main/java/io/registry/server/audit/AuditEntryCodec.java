@@ -34,7 +34,7 @@ final class AuditEntryCodec {
     private static final int DELIMITED = 2;
 
     /** Read only; number and time are in the frame. */
-    private static final Codec<AuditEntry> FORM = new Codec<>("Entry", (out, entry) -> {}, AuditEntryCodec::read);
+    private static final Codec<AuditEntry> CODEC = new Codec<>("Entry", (out, entry) -> {}, AuditEntryCodec::read);
 
     private final CRC32C sum = new CRC32C();
     private final byte[] bytes;
@@ -153,8 +153,8 @@ final class AuditEntryCodec {
     /** Returns null if this version cannot decode the entry. */
     static @Nullable AuditEntry entry(ByteBuffer bytes, int at, int length) {
         try {
-            return MessageReader.readKnown(bytes.slice(at + FRAME, length - FRAME), FORM)
-                    .kept(number(bytes, at), atMillis(bytes, at));
+            return MessageReader.readKnown(bytes.slice(at + FRAME, length - FRAME), CODEC)
+                    .withHeader(number(bytes, at), atMillis(bytes, at));
         } catch (DecodeException e) {
             return null;
         }

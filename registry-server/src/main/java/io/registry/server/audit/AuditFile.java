@@ -47,8 +47,8 @@ final class AuditFile {
     private final Path directory;
     private final long bytesMax;
     private final long segmentBytes;
-    private final byte[] gathered = new byte[4 * BLOCK];
-    private final AuditEntryCodec form = new AuditEntryCodec(gathered);
+    private final byte[] buffer = new byte[4 * BLOCK];
+    private final AuditEntryCodec codec = new AuditEntryCodec(buffer);
     private volatile List<Segment> segments = List.of();
     private FileChannel channel;
     private int size;
@@ -159,13 +159,13 @@ final class AuditFile {
     int append(List<AuditEntry> entries) throws IOException {
         int written = 0;
         try {
-            beginWhereDeleted();
+            rollIfDeleted();
             for (int i = 0; i < entries.size(); i++) {
-                if (gathered.length - size < BLOCK) {
+                if (buffer.length - size < BLOCK) {
                     flush();
                     written = i;
                 }
-                int length = form.frame(entries.get(i), next, size);
+                int length = codec.frame(entries.get(i), next, size);
                 long end = position + size;
                 long room = BLOCK - end % BLOCK;
                 boolean crosses = length > room;
@@ -174,7 +174,7 @@ final class AuditFile {
                     int start = size;
                     flush();
                     written = i;
-                    System.arraycopy(gathered, start, gathered, 0, length);
+                    System.arraycopy(buffer, start, buffer, 0, length);
                     position = end + room;
                     if (full) {
                         roll();
@@ -187,7 +187,7 @@ final class AuditFile {
             return entries.size();
         } catch (IOException | RuntimeException e) {
             size = 0;
-            cutOff();
+            truncate();
             if (written == 0) {
                 throw e;
             }
@@ -196,7 +196,7 @@ final class AuditFile {
     }
 
     private void flush() throws IOException {
-        ByteBuffer whole = ByteBuffer.wrap(gathered, 0, size);
+        ByteBuffer whole = ByteBuffer.wrap(buffer, 0, size);
         long at = position;
         while (whole.hasRemaining()) {
             at += channel.write(whole, at);
@@ -211,7 +211,7 @@ final class AuditFile {
     }
 
     /** Truncates a failed write, to free its space and keep it from being read after a restart. */
-    private void cutOff() {
+    private void truncate() {
         try {
             if (channel.size() > position) {
                 channel.truncate(position);
@@ -231,7 +231,7 @@ final class AuditFile {
     }
 
     /** Starts a new segment if the current file was deleted, because searches could not open it. */
-    private void beginWhereDeleted() throws IOException {
+    private void rollIfDeleted() throws IOException {
         List<Segment> kept = new ArrayList<>(segments);
         if (Files.exists(kept.get(kept.size() - 1).path())) {
             return;

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 public final class AuditLog implements Consumer<RegistryEvent> {
 
     /** Events are batched, so that a registration does not wake a thread. */
-    private static final long MOMENT_MILLIS = 100;
+    private static final long BATCH_MILLIS = 100;
 
     /** Fits the removal of 100,000 instances in one event loop task. A full queue takes 16 MB. */
     private static final int QUEUE_MAX = 1 << 17;
@@ -66,7 +66,7 @@ public final class AuditLog implements Consumer<RegistryEvent> {
     private final AtomicBoolean hurried = new AtomicBoolean();
 
     /** Shared by all callers of {@link #written}, so that tasks do not pile up while the disk hangs. */
-    private final AtomicReference<@Nullable CompletableFuture<@Nullable Void>> asked = new AtomicReference<>();
+    private final AtomicReference<@Nullable CompletableFuture<@Nullable Void>> pendingFlush = new AtomicReference<>();
 
     private final Semaphore searches = new Semaphore(SEARCHES_MAX);
     private final LongAdder recorded = new LongAdder();
@@ -77,12 +77,12 @@ public final class AuditLog implements Consumer<RegistryEvent> {
 
     // Confined to the writer thread.
     private final RejectionCounter refusals = new RejectionCounter();
-    private long told;
+    private long reportedDrops;
     private boolean failing;
     private boolean minuteArmed;
 
     private volatile @Nullable AuditFile file;
-    private volatile String life = "";
+    private volatile String startId = "";
     private volatile boolean running;
 
     /** {@code thread} must be a single thread that may block. */
@@ -97,14 +97,14 @@ public final class AuditLog implements Consumer<RegistryEvent> {
      *
      * @param startId identifies this run in its start and stop entries
      */
-    public void start(String life) {
+    public void start(String startId) {
         if (!config.enabled()) {
             return;
         }
         running = true;
-        this.life = life;
+        this.startId = startId;
         thread.execute(
-                () -> write(List.of(AuditEntries.ofNode(wallMillis.getAsLong(), AuditEntry.Kind.STARTED, life, 0))));
+                () -> write(List.of(AuditEntries.ofNode(wallMillis.getAsLong(), AuditEntry.Kind.STARTED, startId, 0))));
     }
 
     /** Records an event, if it is of a kind that is recorded. Never blocks, never fails. */
@@ -130,26 +130,26 @@ public final class AuditLog implements Consumer<RegistryEvent> {
             }
         }
         if (!armed.get() && armed.compareAndSet(false, true)) {
-            later(MOMENT_MILLIS, this::drain);
+            later(BATCH_MILLIS, this::drain);
         }
     }
 
     /** Completes when all earlier events have been written or dropped. */
     public CompletableFuture<@Nullable Void> written() {
         CompletableFuture<@Nullable Void> mine = new CompletableFuture<>();
-        CompletableFuture<@Nullable Void> present = asked.compareAndExchange(null, mine);
+        CompletableFuture<@Nullable Void> present = pendingFlush.compareAndExchange(null, mine);
         if (present != null) {
             return present.copy();
         }
         try {
             thread.execute(() -> {
                 // Later callers need a new flush, because this one may miss their events.
-                asked.set(null);
+                pendingFlush.set(null);
                 drain();
                 mine.complete(null);
             });
         } catch (RejectedExecutionException e) {
-            asked.set(null);
+            pendingFlush.set(null);
             mine.complete(null);
         }
         return mine.copy();
@@ -239,12 +239,12 @@ public final class AuditLog implements Consumer<RegistryEvent> {
             // Take only the events queued now, so that the loop ends. Later events schedule another drain.
             for (int left = waiting.size(); left > 0; left -= BATCH) {
                 List<AuditEntry> entries = new ArrayList<>();
-                waiting.take(Math.min(left, BATCH)).forEach(fact -> addOrCount(fact, entries));
+                waiting.take(Math.min(left, BATCH)).forEach(queued -> addOrCount(queued, entries));
                 write(entries);
             }
             refusals.take(wallMillis.getAsLong(), uncounted.sumThenReset());
             write(refusals.end(wallMillis.getAsLong(), false));
-            sayWhatIsMissing();
+            recordDrops();
         } catch (RuntimeException e) {
             LOG.error("flight recorder: what was counted is missing", e);
         }
@@ -258,21 +258,21 @@ public final class AuditLog implements Consumer<RegistryEvent> {
     }
 
     /** Counts an event that cannot be converted as dropped, without affecting the rest of the batch. */
-    private void addOrCount(AuditQueue.Fact fact, List<AuditEntry> entries) {
-        if (fact.event() instanceof RegistryEvent.Refused) {
+    private void addOrCount(AuditQueue.TimedEvent queued, List<AuditEntry> entries) {
+        if (queued.event() instanceof RegistryEvent.Refused) {
             waitingRefusals.decrementAndGet();
         }
         try {
-            add(fact, entries);
+            add(queued, entries);
         } catch (RuntimeException e) {
-            failed.add(AuditEntries.count(fact.event()));
+            failed.add(AuditEntries.count(queued.event()));
             LOG.error("flight recorder: an event cannot be recorded", e);
         }
     }
 
-    private void add(AuditQueue.Fact fact, List<AuditEntry> entries) {
-        List<AuditEntry> these = AuditEntries.of(fact.atMillis(), fact.event());
-        if (!(fact.event() instanceof RegistryEvent.Refused refused)) {
+    private void add(AuditQueue.TimedEvent queued, List<AuditEntry> entries) {
+        List<AuditEntry> these = AuditEntries.of(queued.atMillis(), queued.event());
+        if (!(queued.event() instanceof RegistryEvent.Refused refused)) {
             entries.addAll(these);
             return;
         }
@@ -283,11 +283,11 @@ public final class AuditLog implements Consumer<RegistryEvent> {
     }
 
     /** Writes a marker for dropped events, so that readers can see the gap. */
-    private void sayWhatIsMissing() {
+    private void recordDrops() {
         long missing = droppedCount();
-        if (missing > told && !failing) {
-            long before = told;
-            told = missing;
+        if (missing > reportedDrops && !failing) {
+            long before = reportedDrops;
+            reportedDrops = missing;
             write(List.of(AuditEntries.ofNode(
                     wallMillis.getAsLong(), AuditEntry.Kind.DROPPED, "not recorded", missing - before)));
         }
@@ -296,7 +296,7 @@ public final class AuditLog implements Consumer<RegistryEvent> {
     private void end() {
         drain();
         write(refusals.end(wallMillis.getAsLong(), true));
-        write(List.of(AuditEntries.ofNode(wallMillis.getAsLong(), AuditEntry.Kind.STOPPED, life, 0)));
+        write(List.of(AuditEntries.ofNode(wallMillis.getAsLong(), AuditEntry.Kind.STOPPED, startId, 0)));
         AuditFile present = file;
         if (present != null) {
             try {

@@ -16,7 +16,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class AuditQueue {
 
-    record Fact(long atMillis, RegistryEvent event) {}
+    record TimedEvent(long atMillis, RegistryEvent event) {}
 
     /** The remaining capacity. */
     enum Room {
@@ -34,10 +34,10 @@ final class AuditQueue {
     private final ReentrantLock lock = new ReentrantLock();
     private final int max;
     private final long textMax;
-    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Slot> slots = new ArrayDeque<>();
     private long text;
 
-    private record Waiting(Fact fact, long text) {}
+    private record Slot(TimedEvent event, long text) {}
 
     /** {@code max} limits the events; {@code textMax} limits the characters in fields that clients can make long. */
     AuditQueue(int max, long textMax) {
@@ -49,29 +49,29 @@ final class AuditQueue {
     Room offer(long atMillis, RegistryEvent event) {
         RegistryEvent bare = bare(event);
         long more = text(bare);
-        Waiting next = new Waiting(new Fact(atMillis, bare), more);
+        Slot next = new Slot(new TimedEvent(atMillis, bare), more);
         lock.lock();
         try {
-            if (!waiting.isEmpty() && (waiting.size() >= max || text + more > textMax)) {
+            if (!slots.isEmpty() && (slots.size() >= max || text + more > textMax)) {
                 return Room.NONE;
             }
             text += more;
-            waiting.add(next);
-            return waiting.size() >= max / 2 || text >= textMax / 2 ? Room.SCARCE : Room.PLENTY;
+            slots.add(next);
+            return slots.size() >= max / 2 || text >= textMax / 2 ? Room.SCARCE : Room.PLENTY;
         } finally {
             lock.unlock();
         }
     }
 
     /** Removes up to {@code most} events, oldest first. */
-    List<Fact> take(int most) {
-        List<Fact> taken = new ArrayList<>(most);
+    List<TimedEvent> take(int most) {
+        List<TimedEvent> taken = new ArrayList<>(most);
         lock.lock();
         try {
-            while (taken.size() < most && !waiting.isEmpty()) {
-                Waiting next = waiting.remove();
+            while (taken.size() < most && !slots.isEmpty()) {
+                Slot next = slots.remove();
                 text -= next.text();
-                taken.add(next.fact());
+                taken.add(next.event());
             }
             return taken;
         } finally {
@@ -82,7 +82,7 @@ final class AuditQueue {
     int size() {
         lock.lock();
         try {
-            return waiting.size();
+            return slots.size();
         } finally {
             lock.unlock();
         }
@@ -99,9 +99,12 @@ final class AuditQueue {
             return new RegistryEvent.InstanceChanged(
                     changed.service(), bare(changed.before()), bare(changed.now()), changed.source());
         }
-        if (event instanceof RegistryEvent.LossReleased over) {
+        if (event instanceof RegistryEvent.LossReleased released) {
             return new RegistryEvent.LossReleased(
-                    over.service(), over.gone().stream().map(AuditQueue::bare).toList(), over.why(), over.origin());
+                    released.service(),
+                    released.gone().stream().map(AuditQueue::bare).toList(),
+                    released.why(),
+                    released.origin());
         }
         return event;
     }
@@ -117,8 +120,8 @@ final class AuditQueue {
         if (event instanceof RegistryEvent.InstanceChanged changed) {
             return text(changed.before()) + text(changed.now());
         }
-        if (event instanceof RegistryEvent.LossReleased over) {
-            return (long) INSTANCE * over.gone().size();
+        if (event instanceof RegistryEvent.LossReleased released) {
+            return (long) INSTANCE * released.gone().size();
         }
         if (event instanceof RegistryEvent.Operated done) {
             return (long) done.action().length() + done.detail().length();

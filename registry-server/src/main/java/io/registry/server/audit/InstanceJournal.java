@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class InstanceJournal implements Consumer<RegistryEvent> {
 
-    private static final Duration MOMENT = Duration.ofMillis(200);
+    private static final Duration BATCH_DELAY = Duration.ofMillis(200);
 
     /** Per batch, which allows 1,000 lines a second. */
     private static final int LINES_MAX = 200;
@@ -63,7 +63,7 @@ public final class InstanceJournal implements Consumer<RegistryEvent> {
         }
         if (!armed) {
             armed = true;
-            timer.after(MOMENT, this::flush);
+            timer.after(BATCH_DELAY, this::flush);
         }
     }
 
@@ -96,12 +96,12 @@ public final class InstanceJournal implements Consumer<RegistryEvent> {
                     held.living(),
                     held.addresses(),
                     held.cause());
-        } else if (loss instanceof RegistryEvent.LossReleased over) {
+        } else if (loss instanceof RegistryEvent.LossReleased released) {
             LOG.info(
                     "loss held no longer: service={} gone={} cause={}",
-                    over.service(),
-                    over.gone().size(),
-                    over.why());
+                    released.service(),
+                    released.gone().size(),
+                    released.why());
         }
     }
 
@@ -115,7 +115,8 @@ public final class InstanceJournal implements Consumer<RegistryEvent> {
             }
         }
         if (more > 0) {
-            LOG.info("instances came, went or changed their health: {} more within {} ms", more, MOMENT.toMillis());
+            LOG.info(
+                    "instances came, went or changed their health: {} more within {} ms", more, BATCH_DELAY.toMillis());
         }
     }
 

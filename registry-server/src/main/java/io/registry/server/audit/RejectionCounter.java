@@ -21,7 +21,7 @@ final class RejectionCounter {
     /** Further distinct rejections in a minute share one counter. This keeps a week of any flood below 200 MB. */
     private static final int KINDS_MAX = 64;
 
-    private record Like(Origin origin, String action, String reason) {}
+    private record Key(Origin origin, String action, String reason) {}
 
     private static final class Count {
         final AuditEntry first;
@@ -32,7 +32,7 @@ final class RejectionCounter {
         }
     }
 
-    private final Map<Like, Count> counts = new LinkedHashMap<>();
+    private final Map<Key, Count> counts = new LinkedHashMap<>();
     private long others;
     private long sinceMillis;
 
@@ -42,8 +42,8 @@ final class RejectionCounter {
         if (counts.isEmpty() && others == 0) {
             sinceMillis = entry.atMillis();
         }
-        Like like = new Like(refused.origin(), refused.action(), refused.reason());
-        Count count = counts.get(like);
+        Key key = new Key(refused.origin(), refused.action(), refused.reason());
+        Count count = counts.get(key);
         if (count != null) {
             count.more++;
             return null;
@@ -52,7 +52,7 @@ final class RejectionCounter {
             others++;
             return null;
         }
-        counts.put(like, new Count(entry));
+        counts.put(key, new Count(entry));
         return entry;
     }
 
@@ -80,7 +80,7 @@ final class RejectionCounter {
         List<AuditEntry> entries = new ArrayList<>();
         for (Count count : counts.values()) {
             if (count.more > 0) {
-                entries.add(count.first.again(nowMillis, count.more));
+                entries.add(count.first.repeated(nowMillis, count.more));
             }
         }
         if (others > 0) {

@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 public final class MessageReader {
 
     private final ByteBuffer bytes;
-    private final boolean passesOver;
+    private final boolean skipsUnknown;
     private int tag;
 
-    private MessageReader(ByteBuffer bytes, boolean passesOver) {
+    private MessageReader(ByteBuffer bytes, boolean skipsUnknown) {
         this.bytes = bytes.order(ByteOrder.LITTLE_ENDIAN);
-        this.passesOver = passesOver;
+        this.skipsUnknown = skipsUnknown;
         nextTag();
     }
 
@@ -47,15 +47,15 @@ public final class MessageReader {
         return read(bytes.slice(), codec, true);
     }
 
-    private static <T> T read(ByteBuffer bytes, Codec<T> codec, boolean passesOver) {
-        MessageReader reader = new MessageReader(bytes, passesOver);
+    private static <T> T read(ByteBuffer bytes, Codec<T> codec, boolean skipsUnknown) {
+        MessageReader reader = new MessageReader(bytes, skipsUnknown);
         T value = codec.read(reader);
         while (reader.tag != 0) {
-            if (!passesOver) {
+            if (!skipsUnknown) {
                 throw new DecodeException("field " + (reader.tag >>> 3) + " of " + codec.name()
                         + " (expected: one that this server knows)");
             }
-            reader.passOver();
+            reader.skipField();
         }
         return value;
     }
@@ -117,7 +117,7 @@ public final class MessageReader {
             return 0;
         }
         if (bytes.remaining() < Long.BYTES) {
-            throw cutOff();
+            throw truncated();
         }
         long value = bytes.getLong();
         nextTag();
@@ -130,7 +130,7 @@ public final class MessageReader {
         }
         ByteBuffer content = content().order(ByteOrder.LITTLE_ENDIAN);
         if (content.remaining() % Long.BYTES != 0) {
-            throw cutOff();
+            throw truncated();
         }
         long[] values = new long[content.remaining() / Long.BYTES];
         content.asLongBuffer().get(values);
@@ -161,7 +161,7 @@ public final class MessageReader {
         if (!at(field, MessageWriter.DELIMITED)) {
             return null;
         }
-        T value = read(content(), codec, passesOver);
+        T value = read(content(), codec, skipsUnknown);
         nextTag();
         return value;
     }
@@ -198,26 +198,26 @@ public final class MessageReader {
 
     private boolean at(int field, int type) {
         // Fields are read in ascending order, so a lower number is an unknown field.
-        while (passesOver && tag != 0 && tag >>> 3 < field) {
-            passOver();
+        while (skipsUnknown && tag != 0 && tag >>> 3 < field) {
+            skipField();
         }
         return tag == (field << 3 | type);
     }
 
-    private void passOver() {
+    private void skipField() {
         switch (tag & 7) {
             case MessageWriter.VARINT -> varint();
-            case MessageWriter.FIXED64 -> leaveOut(Long.BYTES);
+            case MessageWriter.FIXED64 -> skipBytes(Long.BYTES);
             case MessageWriter.DELIMITED -> content();
-            case MessageWriter.FIXED32 -> leaveOut(Integer.BYTES);
+            case MessageWriter.FIXED32 -> skipBytes(Integer.BYTES);
             default -> throw new DecodeException("tag: " + tag + " (expected: that of a field)");
         }
         nextTag();
     }
 
-    private void leaveOut(int length) {
+    private void skipBytes(int length) {
         if (bytes.remaining() < length) {
-            throw cutOff();
+            throw truncated();
         }
         bytes.position(bytes.position() + length);
     }
@@ -237,7 +237,7 @@ public final class MessageReader {
     private ByteBuffer content() {
         long length = varint();
         if (length < 0 || length > bytes.remaining()) {
-            throw cutOff();
+            throw truncated();
         }
         ByteBuffer content = bytes.slice(bytes.position(), (int) length);
         bytes.position(bytes.position() + (int) length);
@@ -248,7 +248,7 @@ public final class MessageReader {
         long value = 0;
         for (int shift = 0; shift < Long.SIZE; shift += 7) {
             if (!bytes.hasRemaining()) {
-                throw cutOff();
+                throw truncated();
             }
             byte next = bytes.get();
             value |= (long) (next & 0x7F) << shift;
@@ -259,7 +259,7 @@ public final class MessageReader {
         throw new DecodeException("number: longer than 64 bits");
     }
 
-    private static DecodeException cutOff() {
+    private static DecodeException truncated() {
         return new DecodeException("message: cut off");
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Decodes text files as editors save them: UTF-8 or UTF-16, with or without a byte-order mark. */
 public final class SavedText {
 
-    private static final char MARK = '\ufeff';
+    private static final char BOM = '\ufeff';
 
     private SavedText() {}
 
@@ -20,7 +20,7 @@ public final class SavedText {
     public static String read(Path file) throws IOException {
         byte[] content = Files.readAllBytes(file);
         try {
-            return unmarked(charset(content)
+            return stripBom(charset(content)
                     .newDecoder()
                     .decode(ByteBuffer.wrap(content))
                     .toString());
@@ -31,26 +31,26 @@ public final class SavedText {
 
     /** Decodes leniently: malformed input becomes U+FFFD. Line endings are preserved. */
     public static String of(byte[] content) {
-        return unmarked(new String(content, charset(content)));
+        return stripBom(new String(content, charset(content)));
     }
 
-    private static String unmarked(String text) {
-        return text.isEmpty() || text.charAt(0) != MARK ? text : text.substring(1);
+    private static String stripBom(String text) {
+        return text.isEmpty() || text.charAt(0) != BOM ? text : text.substring(1);
     }
 
     private static Charset charset(byte[] content) {
-        Charset wide = wide(content);
-        return wide == null ? StandardCharsets.UTF_8 : wide;
+        Charset utf16 = utf16(content);
+        return utf16 == null ? StandardCharsets.UTF_8 : utf16;
     }
 
     /** Returns whether the content is UTF-16 or starts with the UTF-8 byte-order mark. */
     public static boolean isMarked(byte[] content) {
-        return wide(content) != null
+        return utf16(content) != null
                 || (content.length >= 3 && at(content, 0) == 0xEF && at(content, 1) == 0xBB && at(content, 2) == 0xBF);
     }
 
     /** Detects UTF-16 by the byte-order mark or a zero byte in the first character; null if it has neither. */
-    private static @Nullable Charset wide(byte[] content) {
+    private static @Nullable Charset utf16(byte[] content) {
         if (content.length < 2) {
             return null;
         }

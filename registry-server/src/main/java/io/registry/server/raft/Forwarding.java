@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
 final class Forwarding {
 
     /** Clients expect a response within 3 s. */
-    private static final Duration PATIENCE = Duration.ofMillis(2_500);
+    private static final Duration TIMEOUT = Duration.ofMillis(2_500);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
     private static final int SENDERS_MAX = 4;
     private static final int BATCH_ENTRIES_MAX = 256;
     private static final int BATCH_BYTES_MAX = 2 << 20;
-    private static final int WAITING_MAX = 8_192;
+    private static final int QUEUED_MAX = 8_192;
 
     /** The local Raft log. */
     interface Log {
@@ -51,7 +51,7 @@ final class Forwarding {
     private final Log log;
     private final RegistryLoop loop;
     private final ExecutorService threads;
-    private final Queue<Proposal> waiting = new ConcurrentLinkedQueue<>();
+    private final Queue<Proposal> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicInteger senders = new AtomicInteger();
 
@@ -64,25 +64,25 @@ final class Forwarding {
 
     CompletableFuture<@Nullable Void> propose(byte[] entry) {
         CompletableFuture<@Nullable Void> answer = new CompletableFuture<>();
-        var timer = loop.after(PATIENCE, () -> answer.completeExceptionally(Refusal.unknown()));
+        var timer = loop.after(TIMEOUT, () -> answer.completeExceptionally(Refusal.unknown()));
         Proposal proposal = new Proposal(entry, answer);
-        tryHere(proposal);
+        submitLocally(proposal);
         return answer.whenComplete((done, failure) -> timer.cancel());
     }
 
-    private void tryHere(Proposal proposal) {
+    private void submitLocally(Proposal proposal) {
         RaftMember member = log.member();
         if (proposal.answer.isDone()) {
             return;
         }
         if (member == null) {
-            later(proposal);
+            retryLater(proposal);
             return;
         }
         try {
             var unused = member.submit(proposal.entry).handle((reply, failure) -> {
                 if (reply != null && reply.isSuccess()) {
-                    member.tellCommit();
+                    member.broadcastCommit();
                     proposal.answer.complete(null);
                     return null;
                 }
@@ -99,19 +99,19 @@ final class Forwarding {
         }
     }
 
-    private void later(Proposal proposal) {
-        var unused = loop.after(RETRY_DELAY, () -> tryHere(proposal));
+    private void retryLater(Proposal proposal) {
+        var unused = loop.after(RETRY_DELAY, () -> submitLocally(proposal));
     }
 
     private void send(Proposal proposal) {
-        if (count.incrementAndGet() > WAITING_MAX) {
+        if (count.incrementAndGet() > QUEUED_MAX) {
             count.decrementAndGet();
             proposal.answer.completeExceptionally(new RegistryException(
                     ErrorCode.OVERLOADED,
-                    "changes on their way to the leader: " + WAITING_MAX + " (expected: fewer; try again later)"));
+                    "changes on their way to the leader: " + QUEUED_MAX + " (expected: fewer; try again later)"));
             return;
         }
-        waiting.add(proposal);
+        queue.add(proposal);
         startSender();
     }
 
@@ -124,7 +124,7 @@ final class Forwarding {
             threads.execute(() -> {
                 try {
                     for (List<Proposal> batch = take(); !batch.isEmpty(); batch = take()) {
-                        sendTogether(batch);
+                        sendBatch(batch);
                     }
                 } finally {
                     endSender();
@@ -138,7 +138,7 @@ final class Forwarding {
 
     private void endSender() {
         senders.decrementAndGet();
-        if (!waiting.isEmpty()) {
+        if (!queue.isEmpty()) {
             startSender();
         }
     }
@@ -147,7 +147,7 @@ final class Forwarding {
         List<Proposal> batch = new ArrayList<>();
         int bytes = 0;
         while (batch.size() < BATCH_ENTRIES_MAX && bytes < BATCH_BYTES_MAX) {
-            Proposal next = waiting.poll();
+            Proposal next = queue.poll();
             if (next == null) {
                 break;
             }
@@ -158,18 +158,18 @@ final class Forwarding {
         return batch;
     }
 
-    private void sendTogether(List<Proposal> batch) {
+    private void sendBatch(List<Proposal> batch) {
         List<Outcome> outcomes;
         try {
             RaftMember member = log.member();
             String leader = member == null ? null : member.leader();
             if (leader == null) {
-                batch.forEach(this::later);
+                batch.forEach(this::retryLater);
                 return;
             }
             outcomes = group.propose(leader, batch.stream().map(Proposal::entry).toList());
         } catch (PeerClient.Unreached | PeerClient.Refused e) {
-            batch.forEach(this::later);
+            batch.forEach(this::retryLater);
             return;
         } catch (IOException | RuntimeException e) {
             batch.forEach(proposal -> proposal.answer.completeExceptionally(Refusal.unknown()));
@@ -186,7 +186,7 @@ final class Forwarding {
         if (outcome.code().isEmpty()) {
             var unused = log.visible(outcome.index()).thenAccept(seen -> proposal.answer.complete(null));
         } else if (outcome.notTaken()) {
-            later(proposal);
+            retryLater(proposal);
         } else {
             ErrorCode code = outcome.code().equals(ErrorCode.OVERLOADED.name())
                     ? ErrorCode.OVERLOADED

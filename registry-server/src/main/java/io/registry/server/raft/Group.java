@@ -58,7 +58,7 @@ final class Group implements Closeable {
     }
 
     /** Repeats the member lookup, so that its errors are logged before the addresses are needed. */
-    void lookAround() {
+    void refreshLookup() {
         var unused = group.lookup().addresses();
     }
 
@@ -78,7 +78,7 @@ final class Group implements Closeable {
         }
         wanted = new ArrayList<>(new TreeSet<>(group.lookup().addresses()));
         List<ClusterMember> blank = new ArrayList<>();
-        List<String> silent = new ArrayList<>();
+        List<String> unreachable = new ArrayList<>();
         for (String http : wanted) {
             if (http.equals(self.http())) {
                 blank.add(self);
@@ -93,18 +93,18 @@ final class Group implements Closeable {
                 check(hello, blank);
                 blank.add(hello.self());
             } catch (IOException e) {
-                silent.add(http + " (" + e.getMessage() + ")");
+                unreachable.add(http + " (" + e.getMessage() + ")");
             }
         }
-        String waits = waits(silent);
-        if (waits.isEmpty()) {
+        String obstacle = obstacle(unreachable);
+        if (obstacle.isEmpty()) {
             membership.learn(0, blank);
             LOG.info("the group is founded: cluster={} members={}", cluster, blank);
             return Optional.of(membership.members());
         }
-        if (!waits.equals(waitingFor)) {
-            waitingFor = waits;
-            LOG.info("the group is not formed yet; waiting for {}", waits);
+        if (!obstacle.equals(waitingFor)) {
+            waitingFor = obstacle;
+            LOG.info("the group is not formed yet; waiting for {}", obstacle);
         }
         return Optional.empty();
     }
@@ -123,7 +123,7 @@ final class Group implements Closeable {
     }
 
     /** Describes why this node cannot form the group yet; empty if it can. */
-    private String waits(List<String> silent) {
+    private String obstacle(List<String> unreachable) {
         if (wanted.size() < group.lookup().foundingSize()) {
             return group.lookup().foundingSize() + " addresses from "
                     + group.lookup().describe() + "; there are " + wanted.size();
@@ -132,14 +132,14 @@ final class Group implements Closeable {
             return "this node's own address " + self.http() + " in "
                     + group.lookup().describe() + ", which has " + wanted;
         }
-        if (!silent.isEmpty()) {
-            return String.join(", ", silent);
+        if (!unreachable.isEmpty()) {
+            return String.join(", ", unreachable);
         }
         return wanted.get(0).equals(self.http()) ? "" : wanted.get(0) + " to found the group";
     }
 
     /** Fetches the member list from all known addresses. The request also announces this node's addresses. */
-    void ask() throws IOException {
+    void fetchMembers() throws IOException {
         for (String address : addresses()) {
             try {
                 Known known = hello(address).known();
@@ -152,10 +152,10 @@ final class Group implements Closeable {
 
     /** Asks each member in turn to admit this node or update its addresses; returns whether the leader did. */
     boolean join() {
-        byte[] question = PeerMessages.encode(self);
+        byte[] request = PeerMessages.encode(self);
         for (String address : addresses()) {
             try {
-                clients.to(address).call(PeerMessages.JOIN, question, CHANGE_MILLIS);
+                clients.to(address).call(PeerMessages.JOIN, request, CHANGE_MILLIS);
                 return true;
             } catch (IOException e) {
                 LOG.debug("not taken in by {}", address, e);
@@ -178,8 +178,8 @@ final class Group implements Closeable {
     }
 
     Hello hello(String address) throws IOException {
-        byte[] question = PeerMessages.encode(self);
-        return PeerMessages.hello(clients.to(address).call(PeerMessages.HELLO, question, HELLO_MILLIS));
+        byte[] request = PeerMessages.encode(self);
+        return PeerMessages.hello(clients.to(address).call(PeerMessages.HELLO, request, HELLO_MILLIS));
     }
 
     List<Outcome> propose(String leader, List<byte[]> entries) throws IOException {
@@ -188,8 +188,8 @@ final class Group implements Closeable {
     }
 
     /** Sends a membership change to the leader. */
-    Outcome change(String leader, int kind, byte[] question) throws IOException {
-        return PeerMessages.outcomes(clients.to(leader).callOnce(kind, question, CHANGE_MILLIS))
+    Outcome change(String leader, int kind, byte[] request) throws IOException {
+        return PeerMessages.outcomes(clients.to(leader).callOnce(kind, request, CHANGE_MILLIS))
                 .get(0);
     }
 

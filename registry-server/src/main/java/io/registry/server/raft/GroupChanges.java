@@ -43,7 +43,7 @@ final class GroupChanges {
      */
     Outcome outcome(RaftMember leader, int kind, String node) {
         try {
-            alone(leader, () -> {
+            exclusively(leader, () -> {
                 if (kind == PeerMessages.ADD) {
                     add(leader, node);
                 } else {
@@ -65,7 +65,7 @@ final class GroupChanges {
      */
     void join(RaftMember leader, ClusterMember joining) throws IOException {
         try {
-            alone(leader, () -> {
+            exclusively(leader, () -> {
                 List<ClusterMember> members = new ArrayList<>(leader.members());
                 ClusterMember before = members.stream()
                         .filter(each -> each.id().equals(joining.id()))
@@ -95,7 +95,7 @@ final class GroupChanges {
                 .orElse(null);
     }
 
-    private void alone(RaftMember leader, Change change) throws IOException {
+    private void exclusively(RaftMember leader, Change change) throws IOException {
         if (!leader.leadsReady()) {
             throw Refusal.noLeader();
         }
@@ -118,7 +118,7 @@ final class GroupChanges {
             throw illegal(
                     "members: " + members.size() + " (expected: less than " + MEMBERS_MAX + " before one is added)");
         }
-        ClusterMember node = waiting(http, members);
+        ClusterMember node = candidate(http, members);
         members.add(node);
         LOG.info("a member is being added: member={}", node);
         leader.reconfigure(members);
@@ -126,7 +126,7 @@ final class GroupChanges {
     }
 
     /** Contacts the node at an address and checks that it is waiting to be added. */
-    private ClusterMember waiting(String http, List<ClusterMember> members) {
+    private ClusterMember candidate(String http, List<ClusterMember> members) {
         String raft = group.raftAddress(http);
         Hello hello;
         try {
@@ -164,14 +164,14 @@ final class GroupChanges {
                 .orElseThrow(() -> new RegistryException(
                         ErrorCode.NOT_FOUND, "member: " + node + " (expected: one of " + members + ")"));
         members.remove(member);
-        List<NodeId> living = living(leader, members);
+        List<NodeId> reachable = reachable(leader, members);
         int majority = members.size() / 2 + 1;
-        if (living.size() < majority) {
+        if (reachable.size() < majority) {
             throw illegal("member: " + member + ", without which " + members.size() + " members are left, of whom "
-                    + living.size() + " answer (expected: at least " + majority + ", a majority)");
+                    + reachable.size() + " answer (expected: at least " + majority + ", a majority)");
         }
         if (leader.is(member.id())) {
-            leader.handOver(living);
+            leader.transferLeadership(reachable);
             LOG.info("this member was asked to leave, and has handed its lead over");
             // The caller retries on the new leader.
             throw Refusal.noLeader();
@@ -180,18 +180,18 @@ final class GroupChanges {
         LOG.info("a member was removed: member={} members={}", member, members.size());
     }
 
-    private List<NodeId> living(RaftMember leader, List<ClusterMember> members) {
-        List<NodeId> living = new ArrayList<>();
+    private List<NodeId> reachable(RaftMember leader, List<ClusterMember> members) {
+        List<NodeId> reachable = new ArrayList<>();
         for (ClusterMember each : members) {
             try {
                 if (leader.is(each.id()) || group.hello(each.raft()).self().id().equals(each.id())) {
-                    living.add(each.id());
+                    reachable.add(each.id());
                 }
             } catch (IOException e) {
                 LOG.debug("no answer from {}", each, e);
             }
         }
-        return living;
+        return reachable;
     }
 
     static RegistryException illegal(String message) {

@@ -59,8 +59,8 @@ final class GroupMembership implements Membership {
     GroupMembership(RaftConfig config, RegistryLoop loop) throws IOException {
         this.self = config.self().id();
         this.loop = loop;
-        boolean alone = config.group() == null;
-        this.file = alone ? null : new MembersFile(config);
+        boolean standalone = config.group() == null;
+        this.file = standalone ? null : new MembersFile(config);
         this.known = file == null ? new Known(0, List.of(config.self()), false) : file.read();
     }
 
@@ -80,12 +80,12 @@ final class GroupMembership implements Membership {
                 return;
             }
             Known before = known;
-            Known news = new Known(index, members, false);
-            if (!news.has(self) && (before.left() || before.has(self))) {
-                news = new Known(index, members, true);
+            Known updated = new Known(index, members, false);
+            if (!updated.has(self) && (before.left() || before.has(self))) {
+                updated = new Known(index, members, true);
             }
-            known = news;
-            List<ClusterMember> all = news.members();
+            known = updated;
+            List<ClusterMember> all = updated.members();
             if (!all.equals(before.members())) {
                 // One task per listener, so that a failing listener does not affect the others.
                 listeners.forEach(listener -> loop.post(() -> listener.membersChanged(all)));
@@ -93,7 +93,7 @@ final class GroupMembership implements Membership {
                     LOG.info("the members have changed: members={}", all);
                 }
             }
-            file.write(news);
+            file.write(updated);
         } finally {
             lock.unlock();
         }

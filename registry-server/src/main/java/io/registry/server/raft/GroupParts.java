@@ -31,11 +31,11 @@ record GroupParts(
             RegistryLoop loop,
             ExecutorService threads)
             throws IOException {
-        GroupConfig several = config.group();
-        if (several == null) {
+        GroupConfig groupConfig = config.group();
+        if (groupConfig == null) {
             return null;
         }
-        Group group = new Group(config, several, membership);
+        Group group = new Group(config, groupConfig, membership);
         GroupChanges changes = new GroupChanges(group);
         return new GroupParts(
                 group,
@@ -43,11 +43,11 @@ record GroupParts(
                 new Joining(config.self(), group, membership, changes),
                 new ForwardedChanges(group, changes, log::member, loop, threads),
                 new PeerServer(
-                        several.secret(),
-                        several.tls(),
+                        groupConfig.secret(),
+                        groupConfig.tls(),
                         new GroupRequestHandler(config.self(), group, membership, changes, log::member),
                         threads),
-                several.listen());
+                groupConfig.listen());
     }
 
     /** Throws {@link UnusableLogException} if a standalone node has a member's data directory, or the reverse. */

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading</b>: thread-safe; a request may block its thread.
  */
-final class GroupRequestHandler implements PeerServer.Answers {
+final class GroupRequestHandler implements PeerServer.Handler {
 
     /** The timeout for a whole batch of entries; the caller does not wait longer. */
     private static final int PROPOSE_MILLIS = 3_000;
@@ -51,10 +51,10 @@ final class GroupRequestHandler implements PeerServer.Answers {
     }
 
     @Override
-    public byte[] answer(int kind, byte[] question) throws IOException {
+    public byte[] answer(int kind, byte[] request) throws IOException {
         RaftMember open = member.get();
         if (kind == PeerMessages.HELLO) {
-            return PeerMessages.encode(hello(open, PeerMessages.member(question)));
+            return PeerMessages.encode(hello(open, PeerMessages.member(request)));
         }
         if (open == null) {
             throw new IOException("the log of this member is not open");
@@ -62,28 +62,28 @@ final class GroupRequestHandler implements PeerServer.Answers {
         return switch (kind) {
             case PeerMessages.VOTE ->
                 open.server()
-                        .requestVote(RequestVoteRequestProto.parseFrom(question))
+                        .requestVote(RequestVoteRequestProto.parseFrom(request))
                         .toByteArray();
             case PeerMessages.APPEND ->
                 open.server()
-                        .appendEntries(AppendEntriesRequestProto.parseFrom(question))
+                        .appendEntries(AppendEntriesRequestProto.parseFrom(request))
                         .toByteArray();
             case PeerMessages.INSTALL_SNAPSHOT ->
                 open.server()
-                        .installSnapshot(InstallSnapshotRequestProto.parseFrom(question))
+                        .installSnapshot(InstallSnapshotRequestProto.parseFrom(request))
                         .toByteArray();
             case PeerMessages.START_ELECTION ->
                 open.server()
-                        .startLeaderElection(StartLeaderElectionRequestProto.parseFrom(question))
+                        .startLeaderElection(StartLeaderElectionRequestProto.parseFrom(request))
                         .toByteArray();
-            case PeerMessages.PROPOSE -> PeerMessages.encodeOutcomes(take(open, PeerMessages.entries(question)));
+            case PeerMessages.PROPOSE -> PeerMessages.encodeOutcomes(submitAll(open, PeerMessages.entries(request)));
             case PeerMessages.JOIN -> {
-                changes.join(open, PeerMessages.member(question));
+                changes.join(open, PeerMessages.member(request));
                 yield new byte[0];
             }
             case PeerMessages.ADD, PeerMessages.REMOVE ->
                 PeerMessages.encodeOutcomes(
-                        List.of(changes.outcome(open, kind, new String(question, StandardCharsets.UTF_8))));
+                        List.of(changes.outcome(open, kind, new String(request, StandardCharsets.UTF_8))));
             default -> throw new IOException("kind of question: " + kind + " (expected: one that this member knows)");
         };
     }
@@ -92,12 +92,12 @@ final class GroupRequestHandler implements PeerServer.Answers {
         if (open != null && membership.known().has(caller.id())) {
             // The caller's address may be newer than the committed one, and committing it may require reaching the
             // caller.
-            open.found(caller);
+            open.updateAddress(caller);
         }
         return new Hello(self, membership.known(), open == null ? 0 : open.committed(), group.wanted());
     }
 
-    private static List<Outcome> take(RaftMember open, List<byte[]> entries) throws IOException {
+    private static List<Outcome> submitAll(RaftMember open, List<byte[]> entries) throws IOException {
         List<CompletableFuture<RaftClientReply>> replies = new ArrayList<>();
         for (byte[] entry : entries) {
             replies.add(open.submit(entry));
@@ -108,7 +108,7 @@ final class GroupRequestHandler implements PeerServer.Answers {
         for (CompletableFuture<RaftClientReply> reply : replies) {
             outcomes.add(outcome(reply, all));
         }
-        open.tellCommit();
+        open.broadcastCommit();
         return outcomes;
     }
 

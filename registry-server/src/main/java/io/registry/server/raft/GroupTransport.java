@@ -35,12 +35,12 @@ final class GroupTransport implements RaftServerRpc {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupTransport.class);
 
-    private static final int ANSWER_MILLIS = 3_000;
+    private static final int RESPONSE_MILLIS = 3_000;
 
     private final PeerClients clients;
     private final InetSocketAddress own;
     private final Map<RaftPeerId, String> addresses = new ConcurrentHashMap<>();
-    private final Set<String> silent = ConcurrentHashMap.newKeySet();
+    private final Set<String> unreachable = ConcurrentHashMap.newKeySet();
     private final Set<LogAppender> appenders = ConcurrentHashMap.newKeySet();
 
     GroupTransport(PeerClients clients, InetSocketAddress own) {
@@ -57,7 +57,7 @@ final class GroupTransport implements RaftServerRpc {
     }
 
     /** Sends the commit index to the followers now instead of with the next heartbeat. */
-    void tellCommit() {
+    void broadcastCommit() {
         appenders.forEach(appender -> {
             if (appender.isRunning()) {
                 appender.triggerHeartbeat();
@@ -100,20 +100,20 @@ final class GroupTransport implements RaftServerRpc {
                 call(request.getServerRequest(), PeerMessages.START_ELECTION, request.toByteArray()));
     }
 
-    private byte[] call(RaftRpcRequestProto header, int kind, byte[] question) throws IOException {
+    private byte[] call(RaftRpcRequestProto header, int kind, byte[] request) throws IOException {
         RaftPeerId to = RaftPeerId.valueOf(header.getReplyId());
         String address = addresses.get(to);
         if (address == null) {
             throw new IOException("member: " + to + " (expected: one whose address is known)");
         }
         try {
-            byte[] answer = clients.to(address).call(kind, question, ANSWER_MILLIS);
-            if (silent.remove(address)) {
+            byte[] response = clients.to(address).call(kind, request, RESPONSE_MILLIS);
+            if (unreachable.remove(address)) {
                 LOG.info("member answers again: address={}", address);
             }
-            return answer;
+            return response;
         } catch (IOException e) {
-            if (silent.add(address)) {
+            if (unreachable.add(address)) {
                 LOG.warn("member does not answer, asked until it does: address={} cause={}", address, e.getMessage());
             }
             throw e;

@@ -19,15 +19,15 @@ final class Joining {
         /** The node has not joined or found the leader yet. */
         BEHIND,
         /** The node is a regular member. */
-        AMONG,
+        MEMBER,
         /** The node has been removed. */
         LEFT,
         /** Ratis has closed itself, although the node is not known to have been removed. */
-        OVER
+        CLOSED
     }
 
     /** The member lookup is repeated once in this many checks. */
-    private static final int LOOKS_PER_LOOKUP = 5;
+    private static final int CHECKS_PER_LOOKUP = 5;
 
     private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
 
@@ -35,8 +35,8 @@ final class Joining {
     private final Group group;
     private final GroupMembership membership;
     private final GroupChanges changes;
-    private boolean saidToWait;
-    private int looks;
+    private boolean waitLogged;
+    private int checks;
 
     Joining(ClusterMember self, Group group, GroupMembership membership, GroupChanges changes) {
         this.self = self;
@@ -50,62 +50,62 @@ final class Joining {
      *
      * @param behind receives the index that this member must apply to catch up; null if that is already known
      */
-    State look(RaftMember member, @Nullable LongConsumer behind) {
+    State check(RaftMember member, @Nullable LongConsumer behind) {
         try {
-            return tryToLook(member, behind);
+            return tryCheck(member, behind);
         } catch (IOException | RuntimeException e) {
             LOG.debug("tried again soon", e);
             return State.BEHIND;
         }
     }
 
-    private State tryToLook(RaftMember member, @Nullable LongConsumer behind) throws IOException {
-        boolean over = member.isOver();
-        boolean leads = !over && member.leads();
-        String leader = over ? null : member.leader();
-        boolean counts = !over && member.counts();
-        if (looks++ % LOOKS_PER_LOOKUP == 0) {
-            group.lookAround();
+    private State tryCheck(RaftMember member, @Nullable LongConsumer behind) throws IOException {
+        boolean closed = member.isClosed();
+        boolean leads = !closed && member.leads();
+        String leader = closed ? null : member.leader();
+        boolean voter = !closed && member.isVoter();
+        if (checks++ % CHECKS_PER_LOOKUP == 0) {
+            group.refreshLookup();
         }
-        if (!counts || (!leads && leader == null)) {
-            group.ask();
+        if (!voter || (!leads && leader == null)) {
+            group.fetchMembers();
         }
         if (membership.left()) {
             return State.LEFT;
         }
-        if (over) {
-            return State.OVER;
+        if (closed) {
+            return State.CLOSED;
         }
         ClusterMember known = membership.members().stream()
                 .filter(each -> each.id().equals(self.id()))
                 .findFirst()
                 .orElse(null);
         if (known == null) {
-            comeIn();
+            join();
             return State.BEHIND;
         }
         if (!known.equals(self)) {
-            tellWhere(member, leads);
+            announceAddresses(member, leads);
         }
         if (behind == null || leads) {
-            return State.AMONG;
+            return State.MEMBER;
         }
-        if (leader == null || !counts) {
+        if (leader == null || !voter) {
             return State.BEHIND;
         }
         behind.accept(group.hello(leader).committed());
-        return State.AMONG;
+        return State.MEMBER;
     }
 
-    private void comeIn() {
+    private void join() {
         boolean replaces =
                 membership.members().stream().anyMatch(each -> each.raft().equals(self.raft()));
         if (replaces) {
             if (group.join()) {
                 LOG.info("taken into the group, in the place of the member that had this address");
             }
-        } else if (!saidToWait) {
-            saidToWait = true;
+        } else if (!waitLogged) {
+            waitLogged = true;
             LOG.warn(
                     "this node is not a member of the cluster, and waits, not ready, until an operator adds it: "
                             + "POST /nacos/v3/admin/core/cluster/member?address={} on any of {}",
@@ -114,7 +114,7 @@ final class Joining {
         }
     }
 
-    private void tellWhere(RaftMember member, boolean leads) throws IOException {
+    private void announceAddresses(RaftMember member, boolean leads) throws IOException {
         if (leads) {
             changes.join(member, self);
         } else {

@@ -23,7 +23,7 @@ final class LogFiles {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
 
-    private static final byte[] MARK = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] MAGIC = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
 
     /** The tags of an entry's first two fields, term and index, both varints. A term is never 0. */
     private static final byte TERM_TAG = 0x08;
@@ -117,8 +117,8 @@ final class LogFiles {
         /** Returns the length of the segment's valid prefix. */
         private int end() {
             int at = 0;
-            while (at < MARK.length) {
-                if (at >= bytes.length || bytes[at] != MARK[at]) {
+            while (at < MAGIC.length) {
+                if (at >= bytes.length || bytes[at] != MAGIC[at]) {
                     // If only zeros follow, the crash happened while the file was being created.
                     return at;
                 }
@@ -137,7 +137,7 @@ final class LogFiles {
          * corrupt instead: it may have been acknowledged.
          */
         private boolean isTorn(int at) {
-            if (at < MARK.length) {
+            if (at < MAGIC.length) {
                 return false;
             }
             for (int later = at + 1; later < used; later++) {

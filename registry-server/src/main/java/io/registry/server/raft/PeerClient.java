@@ -56,18 +56,18 @@ public final class PeerClient implements Closeable {
      * @param kind the request type, 0..200
      * @param millis the response timeout
      */
-    public byte[] call(int kind, byte[] question, int millis) throws IOException {
-        PeerSocket kept = idle.pollFirst();
-        if (kept != null) {
+    public byte[] call(int kind, byte[] request, int millis) throws IOException {
+        PeerSocket pooled = idle.pollFirst();
+        if (pooled != null) {
             try {
-                return ask(kept, kind, question, millis);
+                return exchange(pooled, kind, request, millis);
             } catch (SocketTimeoutException | Refused e) {
                 throw e;
             } catch (IOException e) {
                 // The member closed the idle connection; retry on a new one.
             }
         }
-        return ask(connect(), kind, question, millis);
+        return exchange(connect(), kind, request, millis);
     }
 
     /**
@@ -75,7 +75,7 @@ public final class PeerClient implements Closeable {
      *
      * @throws Unreached if the request was not sent
      */
-    public byte[] callOnce(int kind, byte[] question, int millis) throws IOException {
+    public byte[] callOnce(int kind, byte[] request, int millis) throws IOException {
         PeerSocket socket = idle.pollFirst();
         if (socket != null) {
             try {
@@ -86,7 +86,7 @@ public final class PeerClient implements Closeable {
                 socket = null;
             }
         }
-        return ask(socket == null ? connect() : socket, kind, question, millis);
+        return exchange(socket == null ? connect() : socket, kind, request, millis);
     }
 
     private PeerSocket connect() throws Unreached {
@@ -97,13 +97,13 @@ public final class PeerClient implements Closeable {
         }
     }
 
-    private byte[] ask(PeerSocket socket, int kind, byte[] question, int millis) throws IOException {
-        PeerSocket.@Nullable Frame answer = null;
+    private byte[] exchange(PeerSocket socket, int kind, byte[] request, int millis) throws IOException {
+        PeerSocket.@Nullable Frame response = null;
         try {
-            socket.send(new PeerSocket.Frame(kind, question));
-            answer = socket.receive(millis);
+            socket.send(new PeerSocket.Frame(kind, request));
+            response = socket.receive(millis);
         } finally {
-            if (answer == null || closed) {
+            if (response == null || closed) {
                 socket.close();
             } else {
                 idle.addFirst(socket);
@@ -112,10 +112,10 @@ public final class PeerClient implements Closeable {
                 }
             }
         }
-        if (answer.kind() == PeerServer.REFUSED) {
-            throw new Refused(new String(answer.content(), StandardCharsets.UTF_8));
+        if (response.kind() == PeerServer.REFUSED) {
+            throw new Refused(new String(response.content(), StandardCharsets.UTF_8));
         }
-        return answer.content();
+        return response.content();
     }
 
     @Override

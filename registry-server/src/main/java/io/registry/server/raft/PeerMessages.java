@@ -162,16 +162,16 @@ final class PeerMessages {
         read(bytes, (field, in) -> {
             checked(field, 1);
             long[] index = {0};
-            String[] words = {"", ""};
+            String[] strings = {"", ""};
             boolean[] notTaken = {false};
             read(in.readByteArray(), (innerField, inner) -> {
                 switch (checked(innerField, 4)) {
                     case 1 -> index[0] = inner.readUInt64();
                     case 4 -> notTaken[0] = inner.readBool();
-                    default -> words[innerField - 2] = inner.readString();
+                    default -> strings[innerField - 2] = inner.readString();
                 }
             });
-            outcomes.add(new Outcome(index[0], words[0], words[1], notTaken[0]));
+            outcomes.add(new Outcome(index[0], strings[0], strings[1], notTaken[0]));
         });
         return outcomes;
     }

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PeerServer implements Closeable {
 
-    public interface Answers {
+    public interface Handler {
 
         /**
          * Returns the response to a request.
@@ -50,25 +50,25 @@ public final class PeerServer implements Closeable {
     private static final int MEMBERS_MAX = 128;
 
     /** Limits concurrent handshakes, each of which holds a thread. */
-    private static final int STRANGERS_MAX = 32;
+    private static final int UNAUTHENTICATED_MAX = 32;
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final PeerSecret secret;
     private final @Nullable SocketTls tls;
-    private final Answers answers;
+    private final Handler handler;
     private final ExecutorService threads;
     private final ServerSocket server;
     private final Set<Socket> members = ConcurrentHashMap.newKeySet();
-    private final ConcurrentLinkedDeque<Socket> strangers = new ConcurrentLinkedDeque<>();
+    private final ConcurrentLinkedDeque<Socket> unauthenticated = new ConcurrentLinkedDeque<>();
     private final RateLimitedLog refusals = new RateLimitedLog(System::nanoTime);
 
     /** Does not bind the port. {@code tls} is null for plain text. */
-    public PeerServer(PeerSecret secret, @Nullable SocketTls tls, Answers answers, ExecutorService threads)
+    public PeerServer(PeerSecret secret, @Nullable SocketTls tls, Handler handler, ExecutorService threads)
             throws IOException {
         this.secret = secret;
         this.tls = tls;
-        this.answers = answers;
+        this.handler = handler;
         this.threads = threads;
         this.server = new ServerSocket();
     }
@@ -98,9 +98,9 @@ public final class PeerServer implements Closeable {
     private void begin(Socket socket) throws IOException {
         boolean begun = false;
         try {
-            strangers.addLast(socket);
+            unauthenticated.addLast(socket);
             // Evict the oldest handshake. Members finish theirs quickly, so a flood cannot lock them out.
-            Socket oldest = strangers.size() > STRANGERS_MAX ? strangers.pollFirst() : null;
+            Socket oldest = unauthenticated.size() > UNAUTHENTICATED_MAX ? unauthenticated.pollFirst() : null;
             if (oldest != null) {
                 oldest.close();
             }
@@ -108,7 +108,7 @@ public final class PeerServer implements Closeable {
             begun = true;
         } finally {
             if (!begun) {
-                strangers.remove(socket);
+                unauthenticated.remove(socket);
                 socket.close();
             }
         }
@@ -118,13 +118,13 @@ public final class PeerServer implements Closeable {
         try (Socket socket = accepted) {
             PeerSocket peer = admit(socket);
             while (peer != null) {
-                PeerSocket.Frame question = peer.receive(IDLE_MILLIS);
-                peer.send(answer(question));
+                PeerSocket.Frame request = peer.receive(IDLE_MILLIS);
+                peer.send(answer(request));
             }
         } catch (IOException e) {
             LOG.debug("a connection of another member has ended", e);
         } finally {
-            strangers.remove(accepted);
+            unauthenticated.remove(accepted);
             members.remove(accepted);
         }
     }
@@ -134,7 +134,7 @@ public final class PeerServer implements Closeable {
         try {
             PeerSocket peer = PeerSocket.accept(socket, secret, tls);
             members.add(socket);
-            strangers.remove(socket);
+            unauthenticated.remove(socket);
             if (server.isClosed()) {
                 throw new IOException("closed meanwhile");
             }
@@ -155,12 +155,12 @@ public final class PeerServer implements Closeable {
         }
     }
 
-    private PeerSocket.Frame answer(PeerSocket.Frame question) {
-        if (question.kind() == PROBE) {
+    private PeerSocket.Frame answer(PeerSocket.Frame request) {
+        if (request.kind() == PROBE) {
             return new PeerSocket.Frame(PROBE, new byte[0]);
         }
         try {
-            return new PeerSocket.Frame(ANSWERED, answers.answer(question.kind(), question.content()));
+            return new PeerSocket.Frame(ANSWERED, handler.answer(request.kind(), request.content()));
         } catch (IOException | RuntimeException e) {
             String message = e.getMessage() == null ? e.toString() : e.getMessage();
             return new PeerSocket.Frame(REFUSED, message.getBytes(StandardCharsets.UTF_8));
@@ -173,7 +173,7 @@ public final class PeerServer implements Closeable {
         for (Socket socket : members) {
             socket.close();
         }
-        for (Socket socket : strangers) {
+        for (Socket socket : unauthenticated) {
             socket.close();
         }
     }

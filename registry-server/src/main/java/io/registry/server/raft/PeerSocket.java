@@ -42,7 +42,7 @@ final class PeerSocket implements Closeable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerSocket.class);
 
-    private static final byte[] MARK = "registry-raft-1\n".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] MAGIC = "registry-raft-1\n".getBytes(StandardCharsets.US_ASCII);
     private static final int CONNECT_MILLIS = 1_000;
 
     /** Covers the whole handshake, not each read. */
@@ -78,11 +78,11 @@ final class PeerSocket implements Closeable {
         try {
             // Resolve on every connect: a member may restart with another IP.
             socket.connect(new InetSocketAddress(host, address.getPort()), CONNECT_MILLIS);
-            return inTime(
+            return withTimeout(
                     socket,
                     HANDSHAKE_MILLIS,
                     NO_HANDSHAKE,
-                    () -> shake(socket, tls == null ? Streams.of(socket) : tls.called(socket, host), secret, true));
+                    () -> handshake(socket, tls == null ? Streams.of(socket) : tls.called(socket, host), secret, true));
         } catch (IOException | RuntimeException e) {
             socket.close();
             throw e;
@@ -91,11 +91,11 @@ final class PeerSocket implements Closeable {
 
     /** Authenticates an incoming connection. */
     static PeerSocket accept(Socket socket, PeerSecret secret, @Nullable SocketTls tls) throws IOException {
-        return inTime(
+        return withTimeout(
                 socket,
                 HANDSHAKE_MILLIS,
                 NO_HANDSHAKE,
-                () -> shake(socket, tls == null ? Streams.of(socket) : tls.accepted(socket), secret, false));
+                () -> handshake(socket, tls == null ? Streams.of(socket) : tls.accepted(socket), secret, false));
     }
 
     private interface Step<T> {
@@ -107,19 +107,19 @@ final class PeerSocket implements Closeable {
      * Runs a blocking step and closes the socket on timeout. A read timeout covers neither a trickled handshake nor a
      * write to a vanished member, which TCP would retry for minutes.
      */
-    private static <T> T inTime(Socket socket, int millis, String what, Step<T> step) throws IOException {
-        CompletableFuture<Void> over = new CompletableFuture<>();
-        var unused = over.orTimeout(millis, TimeUnit.MILLISECONDS).exceptionally(late -> {
+    private static <T> T withTimeout(Socket socket, int millis, String what, Step<T> step) throws IOException {
+        CompletableFuture<Void> finished = new CompletableFuture<>();
+        var unused = finished.orTimeout(millis, TimeUnit.MILLISECONDS).exceptionally(late -> {
             end(socket);
             return null;
         });
         try {
             T made = step.take();
-            if (over.complete(null)) {
+            if (finished.complete(null)) {
                 return made;
             }
         } catch (IOException e) {
-            if (over.complete(null)) {
+            if (finished.complete(null)) {
                 throw e;
             }
         }
@@ -134,20 +134,20 @@ final class PeerSocket implements Closeable {
         }
     }
 
-    private static PeerSocket shake(Socket socket, Streams streams, PeerSecret secret, boolean calling)
+    private static PeerSocket handshake(Socket socket, Streams streams, PeerSecret secret, boolean calling)
             throws IOException {
         socket.setTcpNoDelay(true);
         byte[] mine = PeerSecret.nonce();
         if (calling) {
-            say(streams, MARK, mine);
+            write(streams, MAGIC, mine);
         }
-        if (!Arrays.equals(hear(streams, MARK.length), MARK)) {
+        if (!Arrays.equals(read(streams, MAGIC.length), MAGIC)) {
             throw new IOException("not a member's port, or a member's of another version");
         }
-        byte[] theirs = hear(streams, PeerSecret.NONCE_BYTES);
+        byte[] theirs = read(streams, PeerSecret.NONCE_BYTES);
         if (!calling) {
             // Send nothing before the caller's magic number, so that a port scan learns nothing.
-            say(streams, MARK, mine);
+            write(streams, MAGIC, mine);
         }
         byte[] caller = calling ? mine : theirs;
         byte[] called = calling ? theirs : mine;
@@ -155,7 +155,7 @@ final class PeerSocket implements Closeable {
         if (!calling) {
             checkProof(streams, secret.proof(CALLER, caller, called));
         }
-        say(streams, secret.proof(calling ? CALLER : CALLED, caller, called));
+        write(streams, secret.proof(calling ? CALLER : CALLED, caller, called));
         if (calling) {
             checkProof(streams, secret.proof(CALLED, caller, called));
         }
@@ -167,13 +167,13 @@ final class PeerSocket implements Closeable {
     }
 
     private static void checkProof(Streams streams, byte[] expected) throws IOException {
-        if (!PeerSecret.same(hear(streams, PeerSecret.PROOF_BYTES), expected)) {
+        if (!PeerSecret.same(read(streams, PeerSecret.PROOF_BYTES), expected)) {
             throw new IOException("the other side does not know the secret of this cluster (expected: the same"
                     + " registry.cluster.name and registry.cluster.secret on every member)");
         }
     }
 
-    private static void say(Streams streams, byte[]... parts) throws IOException {
+    private static void write(Streams streams, byte[]... parts) throws IOException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         for (byte[] part : parts) {
             all.writeBytes(part);
@@ -181,12 +181,12 @@ final class PeerSocket implements Closeable {
         streams.out().write(all.toByteArray());
     }
 
-    private static byte[] hear(Streams streams, int length) throws IOException {
-        byte[] heard = streams.in().readNBytes(length);
-        if (heard.length < length) {
+    private static byte[] read(Streams streams, int length) throws IOException {
+        byte[] bytes = streams.in().readNBytes(length);
+        if (bytes.length < length) {
             throw new EOFException("the other side has closed the connection during the handshake");
         }
-        return heard;
+        return bytes;
     }
 
     void send(Frame frame) throws IOException {
@@ -194,7 +194,7 @@ final class PeerSocket implements Closeable {
             throw new IOException(
                     "frame: " + frame.content().length + " bytes (expected: at most " + FRAME_BYTES_MAX + ")");
         }
-        var unused = inTime(socket, SEND_MILLIS, "frame not sent", () -> {
+        var unused = withTimeout(socket, SEND_MILLIS, "frame not sent", () -> {
             out.writeInt(frame.content().length);
             out.writeByte(frame.kind());
             out.write(frame.content());
@@ -213,8 +213,8 @@ final class PeerSocket implements Closeable {
         }
         int kind = in.readUnsignedByte();
         byte[] content = in.readNBytes(length);
-        byte[] seal = in.readNBytes(FrameMac.BYTES);
-        if (content.length < length || !PeerSecret.same(seal, receiving.next(kind, content))) {
+        byte[] mac = in.readNBytes(FrameMac.BYTES);
+        if (content.length < length || !PeerSecret.same(mac, receiving.next(kind, content))) {
             throw new IOException("frame: cut off or changed on its way");
         }
         return new Frame(kind, content);

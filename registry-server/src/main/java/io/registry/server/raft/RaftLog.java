@@ -43,13 +43,13 @@ public final class RaftLog implements PersistentLog {
     private static final Duration REOPEN_DELAY = Duration.ofSeconds(2);
 
     /** The retry interval while the group is forming or this node is joining. */
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     /** The interval between checks that this node is still a member. */
     private static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
 
     /** Without a quorum, a member starts serving its local state after this time. */
-    private static final Duration LOAD_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(30);
 
     private static final String CLOSED = "the log of this node cannot be written at the moment; try again later";
 
@@ -65,7 +65,7 @@ public final class RaftLog implements PersistentLog {
     private final CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
 
     /** Null while the log is not open. */
-    private volatile @Nullable Life life;
+    private volatile @Nullable OpenLog current;
 
     private volatile boolean closed;
 
@@ -94,7 +94,7 @@ public final class RaftLog implements PersistentLog {
         this.unusable = unusable;
         this.disk = new DiskReserve(config.directory(), config.diskReserve());
         this.membership = new GroupMembership(config, loop);
-        this.group = GroupParts.of(config, membership, new Here(), loop, peers);
+        this.group = GroupParts.of(config, membership, new LocalLog(), loop, peers);
     }
 
     @Override
@@ -108,10 +108,10 @@ public final class RaftLog implements PersistentLog {
             }
             group.open();
             if (membership.left()) {
-                sayLeft();
+                logRemoval();
                 return;
             }
-            var unused = loop.after(LOAD_PATIENCE, this::serveWhatThereIs);
+            var unused = loop.after(CATCH_UP_TIMEOUT, this::serveLocalState);
             form(group.group());
         }));
         return ready;
@@ -132,15 +132,15 @@ public final class RaftLog implements PersistentLog {
         }
     }
 
-    private void form(Group several) throws IOException {
+    private void form(Group forming) throws IOException {
         if (closed) {
             return;
         }
-        Optional<List<ClusterMember>> members = several.form();
+        Optional<List<ClusterMember>> members = forming.form();
         if (members.isPresent()) {
             open(members.get());
         } else {
-            later(LOOK_AGAIN, () -> form(several));
+            later(RETRY_DELAY, () -> form(forming));
         }
     }
 
@@ -153,7 +153,7 @@ public final class RaftLog implements PersistentLog {
     }
 
     private void open(List<ClusterMember> members) throws IOException {
-        Life opening = new Life();
+        OpenLog opening = new OpenLog();
         GroupTransport transport = group == null
                 ? null
                 : new GroupTransport(
@@ -163,7 +163,7 @@ public final class RaftLog implements PersistentLog {
             transport.addMembers(members);
         }
         RaftMember opened = RaftMember.open(config, opening.machine, members, transport);
-        life = opening;
+        current = opening;
         opening.member = opened;
         if (closed) {
             opened.close();
@@ -174,33 +174,33 @@ public final class RaftLog implements PersistentLog {
         }
     }
 
-    /** Checks membership and catch-up periodically until this generation ends. */
-    private void watch(Joining several, Life opened, RaftMember member) throws IOException {
-        if (life != opened) {
+    /** Checks membership and catch-up periodically until this log closes. */
+    private void watch(Joining joining, OpenLog opened, RaftMember member) throws IOException {
+        if (current != opened) {
             return;
         }
-        LongConsumer behind = opened.asked ? null : opened::publishAt;
-        switch (several.look(member, behind)) {
-            case BEHIND -> later(LOOK_AGAIN, () -> watch(several, opened, member));
-            case AMONG -> later(WATCH_INTERVAL, () -> watch(several, opened, member));
-            case OVER -> opened.end(member);
+        LongConsumer behind = opened.catchUpIndexKnown ? null : opened::publishAt;
+        switch (joining.check(member, behind)) {
+            case BEHIND -> later(RETRY_DELAY, () -> watch(joining, opened, member));
+            case MEMBER -> later(WATCH_INTERVAL, () -> watch(joining, opened, member));
+            case CLOSED -> opened.end(member);
             case LEFT -> {
-                life = null;
+                current = null;
                 member.close();
-                sayLeft();
+                logRemoval();
             }
         }
     }
 
-    private void sayLeft() {
+    private void logRemoval() {
         LOG.warn(
                 "this node is no longer a member of the cluster: it is not ready and does not vote; stop it, or start it with"
                         + " an empty data directory and add it again: members={}",
                 membership.members());
     }
 
-    private void serveWhatThereIs() {
-        Life open = life;
+    private void serveLocalState() {
+        OpenLog open = current;
         if (!ready.isDone() && membership.includesSelf()) {
             LOG.warn(
                     "no majority of the members answers; serving what this member has: persistent instances may be out of"
@@ -213,16 +213,16 @@ public final class RaftLog implements PersistentLog {
     }
 
     /** The log from one opening until it fails or closes. */
-    private final class Life implements StoreStateMachine.Events {
+    private final class OpenLog implements StoreStateMachine.Events {
 
         private final StoreStateMachine machine = new StoreStateMachine(store, loop, listener, this, disk);
         private final AtomicBoolean ended = new AtomicBoolean();
         private volatile @Nullable RaftMember member;
         private volatile boolean failed;
-        private boolean asked;
+        private boolean catchUpIndexKnown;
 
         private void publishAt(long committed) {
-            asked = true;
+            catchUpIndexKnown = true;
             var unused = machine.applied(committed).thenAccept(seen -> publish());
         }
 
@@ -268,7 +268,7 @@ public final class RaftLog implements PersistentLog {
         /** Schedules one reopening, even if both the opening thread and the failure callback detect the failure. */
         private void end(RaftMember over) {
             if (ended.compareAndSet(false, true)) {
-                life = null;
+                current = null;
                 reopenLater(over);
             }
         }
@@ -281,7 +281,7 @@ public final class RaftLog implements PersistentLog {
         }
     }
 
-    private final class Here implements Forwarding.Log {
+    private final class LocalLog implements Forwarding.Log {
 
         @Override
         public @Nullable RaftMember member() {
@@ -290,28 +290,28 @@ public final class RaftLog implements PersistentLog {
 
         @Override
         public CompletableFuture<@Nullable Void> visible(long index) {
-            Life open = life;
+            OpenLog open = current;
             // With a closed log this never completes, and the proposal times out.
             return open == null ? new CompletableFuture<>() : open.machine.applied(index);
         }
     }
 
     private @Nullable RaftMember openMember() {
-        Life open = life;
+        OpenLog open = current;
         return open == null ? null : open.member;
     }
 
-    private void reopenLater(@Nullable RaftMember over) {
-        var unused = loop.after(REOPEN_DELAY, () -> blocking.execute(() -> reopen(over)));
+    private void reopenLater(@Nullable RaftMember previous) {
+        var unused = loop.after(REOPEN_DELAY, () -> blocking.execute(() -> reopen(previous)));
     }
 
-    private void reopen(@Nullable RaftMember over) {
+    private void reopen(@Nullable RaftMember previous) {
         if (closed) {
             return;
         }
         try {
-            if (over != null) {
-                over.close();
+            if (previous != null) {
+                previous.close();
             }
             if (!disk.hasRoom()) {
                 reopenLater(null);
@@ -366,7 +366,7 @@ public final class RaftLog implements PersistentLog {
 
     /** Returns whether this member has caught up, so that data absent here was recently absent in the whole cluster. */
     public boolean isWhole() {
-        Life open = life;
+        OpenLog open = current;
         return group == null || open != null && open.machine.isWhole();
     }
 
@@ -404,7 +404,7 @@ public final class RaftLog implements PersistentLog {
     public void close() {
         closed = true;
         RaftMember open = openMember();
-        life = null;
+        current = null;
         try {
             if (open != null) {
                 open.close();

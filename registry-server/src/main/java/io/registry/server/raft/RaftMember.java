@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RaftMember implements AutoCloseable {
 
-    private static final int HAND_OVER_MILLIS = 5_000;
+    private static final int TRANSFER_MILLIS = 5_000;
 
     private final RaftServer server;
     private final RaftGroupId group;
@@ -141,7 +141,7 @@ final class RaftMember implements AutoCloseable {
     }
 
     /** Returns whether the latest configuration, committed or not, includes this member. */
-    boolean counts() throws IOException {
+    boolean isVoter() throws IOException {
         return server.getDivision(group).getRaftConf().getAllPeers().stream()
                 .anyMatch(peer -> peer.getId().equals(server.getId()));
     }
@@ -159,9 +159,9 @@ final class RaftMember implements AutoCloseable {
     }
 
     /** Sends the commit index to the followers. */
-    void tellCommit() {
+    void broadcastCommit() {
         if (transport != null) {
-            transport.tellCommit();
+            transport.broadcastCommit();
         }
     }
 
@@ -179,12 +179,12 @@ final class RaftMember implements AutoCloseable {
     }
 
     /** Ratis closes itself when the other members report that this one was removed. */
-    boolean isOver() {
+    boolean isClosed() {
         return server.getLifeCycleState().isClosingOrClosed();
     }
 
     /** Records the current address of another member. */
-    void found(ClusterMember other) {
+    void updateAddress(ClusterMember other) {
         if (transport != null && !is(other.id())) {
             transport.addMembers(List.of(other));
         }
@@ -247,7 +247,7 @@ final class RaftMember implements AutoCloseable {
      *
      * @throws IOException if this member is still the leader
      */
-    void handOver(List<NodeId> others) throws IOException {
+    void transferLeadership(List<NodeId> others) throws IOException {
         String cause = "there is none";
         for (NodeId other : others) {
             RaftClientReply reply = server.transferLeadership(new TransferLeadershipRequest(
@@ -256,7 +256,7 @@ final class RaftMember implements AutoCloseable {
                     group,
                     calls.incrementAndGet(),
                     RaftPeerId.valueOf(other.value()),
-                    HAND_OVER_MILLIS));
+                    TRANSFER_MILLIS));
             if (reply.isSuccess() || !leads()) {
                 return;
             }

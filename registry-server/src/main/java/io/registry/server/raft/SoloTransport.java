@@ -41,29 +41,29 @@ final class SoloTransport implements RaftServerRpc {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        throw nobody();
+        throw noMembers();
     }
 
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
-        throw nobody();
+        throw noMembers();
     }
 
     @Override
     public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
-        throw nobody();
+        throw noMembers();
     }
 
     @Override
     public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
             throws IOException {
-        throw nobody();
+        throw noMembers();
     }
 
     @Override
     public void close() {}
 
-    private static IOException nobody() {
+    private static IOException noMembers() {
         return new IOException("a member alone has nobody to ask");
     }
 }

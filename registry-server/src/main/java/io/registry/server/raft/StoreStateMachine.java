@@ -154,7 +154,7 @@ final class StoreStateMachine extends BaseStateMachine {
         try {
             deliver(target.restore(state));
             setLastAppliedTermIndex(snapshot.getTermIndex());
-            tellWaiters();
+            completeWaiters();
         } finally {
             applying.unlock();
         }
@@ -184,7 +184,7 @@ final class StoreStateMachine extends BaseStateMachine {
 
     private void deliver(List<PersistentChange> changes) {
         if (target == shared && !changes.isEmpty()) {
-            loop.post(() -> changes.forEach(this::tell));
+            loop.post(() -> changes.forEach(this::notifyListener));
         }
     }
 
@@ -197,7 +197,7 @@ final class StoreStateMachine extends BaseStateMachine {
      * A listener failure is a bug, but must not block other changes or the proposal's future: Ratis would stop applying
      * entries and hang on shutdown.
      */
-    private void tell(PersistentChange change) {
+    private void notifyListener(PersistentChange change) {
         try {
             listener.accept(change);
         } catch (RuntimeException | StackOverflowError e) {
@@ -211,18 +211,18 @@ final class StoreStateMachine extends BaseStateMachine {
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
-        CompletableFuture<Message> seen = new CompletableFuture<>();
+        CompletableFuture<Message> delivered = new CompletableFuture<>();
         if (halted) {
-            seen.completeExceptionally(new IllegalStateException("an entry before this one is not understood"));
-            return seen;
+            delivered.completeExceptionally(new IllegalStateException("an entry before this one is not understood"));
+            return delivered;
         }
         PersistentCommand command;
         try {
             command = command(entry);
         } catch (DecodeException e) {
             // Do not throw: on shutdown Ratis would retry the committed entry forever.
-            seen.completeExceptionally(e);
-            return seen;
+            delivered.completeExceptionally(e);
+            return delivered;
         }
         applying.lock();
         try {
@@ -230,20 +230,20 @@ final class StoreStateMachine extends BaseStateMachine {
             PersistentChange change = caughtUp ? applied : applied.asRestored();
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
             if (target != shared) {
-                seen.complete(Message.EMPTY);
-                tellWaiters();
-                return seen;
+                delivered.complete(Message.EMPTY);
+                completeWaiters();
+                return delivered;
             }
             loop.post(() -> {
-                tell(change);
+                notifyListener(change);
                 // Complete only after the events caused by this change have been delivered.
-                loop.post(() -> seen.complete(Message.EMPTY));
+                loop.post(() -> delivered.complete(Message.EMPTY));
             });
-            tellWaiters();
+            completeWaiters();
         } finally {
             applying.unlock();
         }
-        return seen;
+        return delivered;
     }
 
     @Override
@@ -254,7 +254,7 @@ final class StoreStateMachine extends BaseStateMachine {
         applying.lock();
         try {
             super.notifyTermIndexUpdated(term, index);
-            tellWaiters();
+            completeWaiters();
         } finally {
             applying.unlock();
         }
@@ -262,24 +262,24 @@ final class StoreStateMachine extends BaseStateMachine {
 
     /** Completes on the event loop once the index is applied and the listener has received its change. */
     CompletableFuture<@Nullable Void> applied(long index) {
-        CompletableFuture<@Nullable Void> told = new CompletableFuture<>();
+        CompletableFuture<@Nullable Void> future = new CompletableFuture<>();
         applying.lock();
         try {
-            waiters.add(new Waiter(index, told));
-            tellWaiters();
+            waiters.add(new Waiter(index, future));
+            completeWaiters();
         } finally {
             applying.unlock();
         }
-        return told;
+        return future;
     }
 
     /** The caller holds the lock. */
-    private void tellWaiters() {
+    private void completeWaiters() {
         long applied = getLastAppliedTermIndex().getIndex();
         for (Waiter next = waiters.peek(); next != null && next.index <= applied; next = waiters.peek()) {
-            CompletableFuture<@Nullable Void> told = next.told;
+            CompletableFuture<@Nullable Void> future = next.told;
             waiters.poll();
-            loop.post(() -> told.complete(null));
+            loop.post(() -> future.complete(null));
         }
     }
 

@@ -48,7 +48,7 @@ public record BackupFile(
     /** The newest version that this server writes and reads. */
     public static final int VERSION = 1;
 
-    private static final long MARK = 0x5247_4241_434B_5550L;
+    private static final long MAGIC = 0x5247_4241_434B_5550L;
     private static final int SUM_BYTES = 32;
     private static final int CHUNK = 1 << 16;
 
@@ -62,7 +62,7 @@ public record BackupFile(
             throws IOException {
         DigestOutputStream summed = new DigestOutputStream(stream, Sha256.begin());
         DataOutputStream out = new DataOutputStream(summed);
-        out.writeLong(MARK);
+        out.writeLong(MAGIC);
         out.writeInt(VERSION);
         out.writeLong(origin.madeMillis());
         out.writeUTF(origin.cluster());
@@ -103,7 +103,7 @@ public record BackupFile(
     public static BackupFile check(Path path, String name) throws IOException {
         long length = Files.size(path);
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(path), CHUNK))) {
-            if (length < Long.BYTES || in.readLong() != MARK) {
+            if (length < Long.BYTES || in.readLong() != MAGIC) {
                 throw new UnusableBackupException(name + ": not a backup (expected: a file that backup has written)");
             }
             int version = in.readInt();

@@ -36,7 +36,7 @@ public final class PrivateFiles {
     private static final int OF_OTHERS = 07;
 
     /** The setgid bit marks a directory that is deliberately shared with a group, as Kubernetes volumes are. */
-    private static final int FOR_A_GROUP = 02000;
+    private static final int SETGID = 02000;
 
     /** The entries that a node creates in its data directory. */
     private static final Pattern OURS = Pattern.compile(
@@ -46,7 +46,7 @@ public final class PrivateFiles {
     private static final List<String> NEEDED = List.of("raft", "cluster.properties", "ephemeral.snapshot");
 
     /** Other entries that do not indicate a shared directory. */
-    private static final Set<String> BESIDE = Set.of("cluster.conf", "lost+found");
+    private static final Set<String> TOLERATED = Set.of("cluster.conf", "lost+found");
 
     private PrivateFiles() {}
 
@@ -92,12 +92,12 @@ public final class PrivateFiles {
     }
 
     private static FileAttribute<?>[] rights(Path file, String rights) {
-        return knowsRights(file)
+        return hasPosixPermissions(file)
                 ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(rights))}
                 : new FileAttribute<?>[0];
     }
 
-    private static boolean knowsRights(Path file) {
+    private static boolean hasPosixPermissions(Path file) {
         return file.getFileSystem().supportedFileAttributeViews().contains("unix");
     }
 
@@ -108,14 +108,14 @@ public final class PrivateFiles {
      * @param written a file that this process created, which identifies its user
      */
     static void closeDirectory(Path directory, Path written) throws IOException {
-        if (!knowsRights(directory)) {
+        if (!hasPosixPermissions(directory)) {
             return;
         }
         IOException open = close(directory);
         if (open != null) {
             LOG.warn("others may read files of the data directory: cause={}", open.toString());
         }
-        boolean shared = (mode(directory) & FOR_A_GROUP) != 0;
+        boolean shared = (mode(directory) & SETGID) != 0;
         boolean own = Files.getAttribute(directory, "unix:uid").equals(Files.getAttribute(written, "unix:uid"));
         IOException problem = own && holdsNothingElse(directory)
                 ? restrict(directory, shared ? OF_OTHERS : OF_GROUP_AND_OTHERS)
@@ -133,7 +133,7 @@ public final class PrivateFiles {
 
     /** Restricts the node's files in the data directory, including those that libraries created. */
     public static void closeContents(Path directory) {
-        IOException problem = knowsRights(directory) ? close(directory) : null;
+        IOException problem = hasPosixPermissions(directory) ? close(directory) : null;
         if (problem != null) {
             LOG.debug("others may read files of the data directory, as was said at the start", problem);
         }
@@ -157,7 +157,7 @@ public final class PrivateFiles {
     private static boolean holdsNothingElse(Path directory) throws IOException {
         return entries(directory).stream()
                 .map(entry -> entry.getFileName().toString())
-                .allMatch(name -> OURS.matcher(name).matches() || BESIDE.contains(name));
+                .allMatch(name -> OURS.matcher(name).matches() || TOLERATED.contains(name));
     }
 
     private static List<Path> entries(Path directory) throws IOException {

@@ -100,13 +100,13 @@ public final class Restore {
         if (file.tally().configuration() > 0) {
             steps.await(readers.get());
         }
-        file.read(new StateCommands(steps::make));
+        file.read(new StateCommands(steps::propose));
         steps.finish();
     }
 
     private final class Steps {
 
-        private final Queue<CompletionStage<@Nullable Void>> underWay = new ArrayDeque<>();
+        private final Queue<CompletionStage<@Nullable Void>> pending = new ArrayDeque<>();
         private final long total;
         private long done;
 
@@ -115,25 +115,25 @@ public final class Restore {
             progress = new Progress(0, total);
         }
 
-        void make(PersistentCommand change) {
-            if (underWay.size() == WINDOW) {
+        void propose(PersistentCommand change) {
+            if (pending.size() == WINDOW) {
                 await();
             }
             try {
-                underWay.add(log.propose(change));
+                pending.add(log.propose(change));
             } catch (RegistryException e) {
                 throw unfinished(e.code(), e.getMessage());
             }
         }
 
         void finish() {
-            while (!underWay.isEmpty()) {
+            while (!pending.isEmpty()) {
                 await();
             }
         }
 
         private void await() {
-            await(underWay.remove());
+            await(pending.remove());
             done++;
             progress = new Progress(done, total);
         }

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotCodec {
 
-    private static final int MARK = 0x52454753;
+    private static final int MAGIC = 0x52454753;
     private static final int VERSION = 1;
     private static final int TEXT_MAX = 1 << 20;
 
@@ -47,13 +47,13 @@ final class SnapshotCodec {
             throws IOException {
         CheckedOutputStream sum = new CheckedOutputStream(to, new CRC32C());
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(sum, 1 << 16));
-        out.writeInt(MARK);
+        out.writeInt(MAGIC);
         out.writeInt(VERSION);
         out.writeLong(writtenMillis);
         out.writeInt(records.size());
-        for (SavedRecord<ClientData> kept : records) {
-            out.writeLong(kept.lease().toMillis());
-            write(out, kept.record());
+        for (SavedRecord<ClientData> saved : records) {
+            out.writeLong(saved.lease().toMillis());
+            write(out, saved.record());
         }
         out.flush();
         out.writeLong(sum.getChecksum().getValue());
@@ -63,7 +63,7 @@ final class SnapshotCodec {
     /** Reads only the header. */
     static long writtenMillis(DataInputStream in) throws IOException {
         int mark = in.readInt();
-        if (mark != MARK) {
+        if (mark != MAGIC) {
             throw new IOException("mark: " + Integer.toHexString(mark) + " (expected: a snapshot's)");
         }
         int version = in.readInt();
@@ -87,30 +87,30 @@ final class SnapshotCodec {
         if (trailer.readLong() != sum.getValue()) {
             throw new IOException("checksum: differs (expected: that of the content)");
         }
-        InstanceInterner shared = new InstanceInterner();
+        InstanceInterner interner = new InstanceInterner();
         List<SavedRecord<ClientData>> records = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             long lease = in.readLong();
-            records.add(new SavedRecord<>(read(in, shared), Duration.ofMillis(lease)));
+            records.add(new SavedRecord<>(read(in, interner), Duration.ofMillis(lease)));
         }
         return records;
     }
 
-    private static void write(DataOutputStream out, DistroRecord<ClientData> held) throws IOException {
-        ClientData data = held.data();
+    private static void write(DataOutputStream out, DistroRecord<ClientData> record) throws IOException {
+        ClientData data = record.data();
         if (data == null) {
-            throw new IllegalArgumentException("a tombstone: " + held.client());
+            throw new IllegalArgumentException("a tombstone: " + record.client());
         }
-        text(out, held.client().value());
-        out.writeBoolean(held.kind() == ClientKind.CONNECTION);
-        text(out, held.owner().value());
-        out.writeLong(held.ownerIncarnation());
-        Version stamp = held.version();
-        out.writeLong(stamp.contentTime());
-        out.writeLong(stamp.renewedTime());
-        out.writeInt(stamp.timeouts());
-        text(out, stamp.writer().value());
-        out.writeLong(stamp.writerIncarnation());
+        text(out, record.client().value());
+        out.writeBoolean(record.kind() == ClientKind.CONNECTION);
+        text(out, record.owner().value());
+        out.writeLong(record.ownerIncarnation());
+        Version version = record.version();
+        out.writeLong(version.contentTime());
+        out.writeLong(version.renewedTime());
+        out.writeInt(version.timeouts());
+        text(out, version.writer().value());
+        out.writeLong(version.writerIncarnation());
         out.writeInt(data.publications().size());
         for (Map.Entry<ServiceKey, Publication> entry : data.publications().entrySet()) {
             text(out, entry.getKey().namespace());
@@ -138,27 +138,28 @@ final class SnapshotCodec {
         }
     }
 
-    private static DistroRecord<ClientData> read(DataInputStream in, InstanceInterner shared) throws IOException {
+    private static DistroRecord<ClientData> read(DataInputStream in, InstanceInterner interner) throws IOException {
         ClientId client = new ClientId(text(in));
         ClientKind kind = in.readBoolean() ? ClientKind.CONNECTION : ClientKind.BEAT;
         NodeId owner = new NodeId(text(in));
         long incarnation = in.readLong();
-        Version stamp = new Version(in.readLong(), in.readLong(), in.readInt(), new NodeId(text(in)), in.readLong());
+        Version version = new Version(in.readLong(), in.readLong(), in.readInt(), new NodeId(text(in)), in.readLong());
         ClientData data = ClientData.EMPTY;
         int publications = in.readInt();
         for (int i = 0; i < publications; i++) {
-            ServiceKey service = new ServiceKey(shared.text(text(in)), shared.text(text(in)), shared.text(text(in)));
+            ServiceKey service =
+                    new ServiceKey(interner.text(text(in)), interner.text(text(in)), interner.text(text(in)));
             int count = in.readInt();
             List<InstanceBytes> instances = new ArrayList<>();
             for (int j = 0; j < count; j++) {
-                instances.add(InstanceBytes.of(instance(in, shared), service));
+                instances.add(InstanceBytes.of(instance(in, interner), service));
             }
             data = data.with(service, Publication.of(instances));
         }
-        return new DistroRecord<>(client, kind, owner, incarnation, stamp, data, Cause.PUBLISHED);
+        return new DistroRecord<>(client, kind, owner, incarnation, version, data, Cause.PUBLISHED);
     }
 
-    private static Instance instance(DataInputStream in, InstanceInterner shared) throws IOException {
+    private static Instance instance(DataInputStream in, InstanceInterner interner) throws IOException {
         String id = text(in);
         String ip = text(in);
         int port = in.readInt();
@@ -171,7 +172,7 @@ final class SnapshotCodec {
         for (int i = 0; i < size; i++) {
             metadata.put(text(in), text(in));
         }
-        return shared.instance(new Instance(id, ip, port, weight, healthy, enabled, true, cluster, metadata));
+        return interner.instance(new Instance(id, ip, port, weight, healthy, enabled, true, cluster, metadata));
     }
 
     private static void text(DataOutputStream out, @Nullable String value) throws IOException {

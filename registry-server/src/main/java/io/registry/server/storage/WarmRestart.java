@@ -43,7 +43,7 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
     private final DistroProtocol<ServiceKey, ClientData> distro;
     private final Executor writer;
     private boolean begun;
-    private long pictureMillis;
+    private long snapshotMillis;
 
     /** Whether there are unsaved changes. */
     private volatile boolean changed;
@@ -116,22 +116,22 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
             changed = true;
             if (!begun) {
                 begun = true;
-                lookLater();
+                scheduleSnapshot();
             }
         }
     }
 
     /** Also rewrites an unchanged snapshot periodically, so that it has not expired if an idle node is killed. */
-    private void lookLater() {
+    private void scheduleSnapshot() {
         loop.after(interval, () -> {
             // Reschedule first, so that a failure below does not stop the timer.
-            lookLater();
+            scheduleSnapshot();
             long now = clock.monotonicMillis();
-            if (!writing && (changed || now - pictureMillis >= lease.toMillis() / 2)) {
-                List<SavedRecord<ClientData>> records = picture();
+            if (!writing && (changed || now - snapshotMillis >= lease.toMillis() / 2)) {
+                List<SavedRecord<ClientData>> records = snapshot();
                 changed = false;
                 writing = true;
-                pictureMillis = now;
+                snapshotMillis = now;
                 writer.execute(() -> write(records));
             }
         });
@@ -141,18 +141,18 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
     public void writeNow() {
         CompletableFuture<List<SavedRecord<ClientData>>> records = new CompletableFuture<>();
         // Post a task: an overloaded event loop would reject a command.
-        loop.post(() -> records.complete(picture()));
+        loop.post(() -> records.complete(snapshot()));
         records.thenAcceptAsync(this::write, writer).join();
     }
 
-    private List<SavedRecord<ClientData>> picture() {
+    private List<SavedRecord<ClientData>> snapshot() {
         List<SavedRecord<ClientData>> records = new ArrayList<>();
-        distro.forEachRecord(held -> {
-            if (held.data() != null) {
+        distro.forEachRecord(record -> {
+            if (record.data() != null) {
                 // A restored record keeps only its remaining lease, so that a crash loop cannot preserve dead clients.
                 // Records of migrating connections count as live.
-                Duration left = distro.restoredLeaseLeft(held.client());
-                records.add(new SavedRecord<>(held, left == null ? lease : left));
+                Duration left = distro.restoredLeaseLeft(record.client());
+                records.add(new SavedRecord<>(record, left == null ? lease : left));
             }
         });
         return records;

@@ -204,7 +204,7 @@ class AuditFileTest {
         List<AuditEntry> entries = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             entries.add(AuditEntries.ofNode(1_000 + i, AuditEntry.Kind.OPERATED, cause, i % 100)
-                    .again(1_000 + i, 1 + i % 100));
+                    .repeated(1_000 + i, 1 + i % 100));
         }
         return entries;
     }

@@ -170,7 +170,7 @@ class GroupChangesTest {
         answering(node, (kind, question) -> PeerMessages.encode(new Hello(node, known, 0, List.of())));
     }
 
-    private void answering(ClusterMember node, PeerServer.Answers answers) throws IOException {
+    private void answering(ClusterMember node, PeerServer.Handler answers) throws IOException {
         PeerServer server = new PeerServer(SECRET, null, answers, threads);
         nodes.add(server);
         int port = PeerClients.socketAddress(node.raft()).getPort();

@@ -180,7 +180,8 @@ public final class ConfigOperator {
             }
             switch (outcome) {
                 case DONE -> result.complete(null);
-                case LATE -> result.completeExceptionally(new RegistryException(ErrorCode.ILLEGAL_STATE, CAS_FAILED));
+                case CONFLICT ->
+                    result.completeExceptionally(new RegistryException(ErrorCode.ILLEGAL_STATE, CAS_FAILED));
                 case UNSEEN ->
                     result.completeExceptionally(new RegistryException(
                             ErrorCode.NO_LEADER, "not known whether it was written: this node is still loading"));

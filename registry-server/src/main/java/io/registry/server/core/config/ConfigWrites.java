@@ -25,7 +25,7 @@ public final class ConfigWrites implements Consumer<PersistentChange> {
         UNSEEN,
         DONE,
         /** The current text did not have the expected MD5. */
-        LATE
+        CONFLICT
     }
 
     public ConfigWrites(EventBus events) {
@@ -39,12 +39,12 @@ public final class ConfigWrites implements Consumer<PersistentChange> {
             return;
         }
         ConfigEntry after = config.after();
-        if (config.lateId() != 0) {
-            awaited.replace(config.lateId(), Outcome.LATE);
+        if (config.conflictId() != 0) {
+            awaited.replace(config.conflictId(), Outcome.CONFLICT);
         } else if (after != null) {
             awaited.replace(after.writeId(), Outcome.DONE);
         }
-        if (config.isOfText()) {
+        if (config.textChanged()) {
             events.publish(new RegistryEvent.ConfigChanged(config));
         }
     }

@@ -64,7 +64,9 @@ public record Accounts(
 
     public Accounts without(String name) {
         Account user = users.get(name);
-        return user == null ? this : new Accounts(users.minus(name), permissions, keys).withoutUnheld(user.roles());
+        return user == null
+                ? this
+                : new Accounts(users.minus(name), permissions, keys).withoutUnusedRoles(user.roles());
     }
 
     /** Has no effect for an unknown user. */
@@ -85,15 +87,15 @@ public record Accounts(
                 : withUser(user.withRoles(user.roles().stream()
                                 .filter(each -> !each.equals(role))
                                 .toList()))
-                        .withoutUnheld(List.of(role));
+                        .withoutUnusedRoles(List.of(role));
     }
 
-    private Accounts withoutUnheld(List<String> roles) {
-        TreeSet<String> unheld = new TreeSet<>(roles);
-        users.values().forEach(user -> user.roles().forEach(unheld::remove));
+    private Accounts withoutUnusedRoles(List<String> roles) {
+        TreeSet<String> unused = new TreeSet<>(roles);
+        users.values().forEach(user -> user.roles().forEach(unused::remove));
         TreePSet<Permission> left = permissions;
         for (Permission each : permissions) {
-            if (unheld.contains(each.role())) {
+            if (unused.contains(each.role())) {
                 left = left.minus(each);
             }
         }

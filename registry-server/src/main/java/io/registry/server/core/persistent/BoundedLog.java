@@ -24,7 +24,7 @@ public final class BoundedLog implements PersistentLog {
     private final long bytesMax;
 
     /** The bytes that pending proposals will add. */
-    private final AtomicLong coming = new AtomicLong();
+    private final AtomicLong pendingBytes = new AtomicLong();
 
     /**
      * The creator of {@code log} starts and closes it.
@@ -44,28 +44,28 @@ public final class BoundedLog implements PersistentLog {
      */
     @Override
     public CompletionStage<@Nullable Void> propose(PersistentCommand command) {
-        long growth = isAlwaysTaken(command) ? 0 : store.growth(command);
+        long growth = isExempt(command) ? 0 : store.growth(command);
         if (growth <= 0) {
             return log.propose(command);
         }
         long present = store.bytes();
-        if (present + coming.addAndGet(growth) > bytesMax) {
-            coming.addAndGet(-growth);
+        if (present + pendingBytes.addAndGet(growth) > bytesMax) {
+            pendingBytes.addAndGet(-growth);
             throw new RegistryException(
                     ErrorCode.OVER_LIMIT,
                     "bytes of persistent state: " + present + " and " + growth + " more (expected: at most " + bytesMax
                             + ", a share of the heap)");
         }
         try {
-            return log.propose(command).whenComplete((done, failure) -> coming.addAndGet(-growth));
+            return log.propose(command).whenComplete((done, failure) -> pendingBytes.addAndGet(-growth));
         } catch (RuntimeException e) {
-            coming.addAndGet(-growth);
+            pendingBytes.addAndGet(-growth);
             throw e;
         }
     }
 
     /** Operators need these small commands to control the cluster even when the state is full. */
-    private static boolean isAlwaysTaken(PersistentCommand command) {
+    private static boolean isExempt(PersistentCommand command) {
         return command instanceof PersistentCommand.FoundAccess
                 || command instanceof PersistentCommand.RotateKeys
                 || command instanceof PersistentCommand.SetSwitch;

@@ -13,14 +13,14 @@ public record ConfigChange(
         ConfigKey key,
         @Nullable ConfigEntry before,
         @Nullable ConfigEntry after,
-        long lateId) {
+        long conflictId) {
 
     public ConfigChange(ConfigKey key, @Nullable ConfigEntry before, @Nullable ConfigEntry after) {
         this(key, before, after, 0);
     }
 
     /** Returns whether the text changed. */
-    public boolean isOfText() {
+    public boolean textChanged() {
         return before == null || after == null || !before.md5().equals(after.md5());
     }
 }

@@ -72,16 +72,16 @@ public record PersistentState(
         public Instance shown(Instance registered) {
             return overrides.isEmpty()
                     ? registered
-                    : laid(OverrideTarget.incarnation(registered.key()), underIncarnation(registered));
+                    : applyOverride(OverrideTarget.incarnation(registered.key()), underIncarnation(registered));
         }
 
         /** Applies only the service and address overrides. */
         public Instance underIncarnation(Instance registered) {
-            Instance shown = laid(OverrideTarget.WHOLE_SERVICE, registered);
-            return laid(OverrideTarget.address(registered.ip(), registered.port()), shown);
+            Instance shown = applyOverride(OverrideTarget.WHOLE_SERVICE, registered);
+            return applyOverride(OverrideTarget.address(registered.ip(), registered.port()), shown);
         }
 
-        private Instance laid(OverrideTarget target, Instance under) {
+        private Instance applyOverride(OverrideTarget target, Instance under) {
             InstanceOverride override = overrides.get(target);
             return override == null ? under : override.over(under);
         }

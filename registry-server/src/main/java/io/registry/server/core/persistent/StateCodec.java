@@ -35,7 +35,7 @@ public final class StateCodec {
     /** The newest version that this server writes and reads. */
     public static final int VERSION = 1;
 
-    private static final int MARK = 0x52475053;
+    private static final int MAGIC = 0x52475053;
 
     /** One service may have a million instances of some hundred bytes. */
     private static final int RECORD_BYTES_MAX = 1 << 30;
@@ -88,7 +88,7 @@ public final class StateCodec {
     public static void write(PersistentState state, OutputStream stream) throws IOException {
         CheckedOutputStream checked = new CheckedOutputStream(new BufferedOutputStream(stream, CHUNK), new CRC32C());
         DataOutputStream out = new DataOutputStream(checked);
-        out.writeInt(MARK);
+        out.writeInt(MAGIC);
         out.writeInt(VERSION);
         for (Map.Entry<ServiceKey, PersistentState.Service> each :
                 state.services().entrySet()) {
@@ -117,9 +117,9 @@ public final class StateCodec {
         out.flush();
     }
 
-    private static <T> void record(OutputStream out, int field, Codec<T> form, T value) throws IOException {
+    private static <T> void record(OutputStream out, int field, Codec<T> codec, T value) throws IOException {
         MessageWriter message = new MessageWriter();
-        message.message(field, form, value);
+        message.message(field, codec, value);
         message.writeDelimitedTo(out);
     }
 
@@ -147,9 +147,9 @@ public final class StateCodec {
      * @throws DecodeException if its version or a record is unknown
      */
     public static PersistentState read(InputStream stream) throws IOException {
-        Gathered gathered = new Gathered();
-        read(stream, gathered);
-        return gathered.state();
+        StateBuilder builder = new StateBuilder();
+        read(stream, builder);
+        return builder.state();
     }
 
     /**
@@ -163,7 +163,7 @@ public final class StateCodec {
         DataInputStream in = new DataInputStream(checked);
         try {
             int mark = in.readInt();
-            if (mark != MARK) {
+            if (mark != MAGIC) {
                 throw new IOException("mark: " + Integer.toHexString(mark) + " (expected: that of a snapshot)");
             }
             int version = in.readInt();
@@ -171,9 +171,9 @@ public final class StateCodec {
                 throw new DecodeException("version of a snapshot: " + version + " (expected: 1.." + VERSION
                         + "; a newer server has written it)");
             }
-            Reading reading = new Reading(records);
+            RecordReader reader = new RecordReader(records);
             for (byte[] record = next(in); record.length > 0; record = next(in)) {
-                MessageReader.read(ByteBuffer.wrap(record), reading.form);
+                MessageReader.read(ByteBuffer.wrap(record), reader.form);
             }
             long sum = checked.getChecksum().getValue();
             if (in.readLong() != sum) {
@@ -204,12 +204,12 @@ public final class StateCodec {
         return record;
     }
 
-    private static final class Reading {
+    private static final class RecordReader {
 
         private final Records records;
         private final Codec<Integer> form = new Codec<>("Record", (out, field) -> {}, this::take);
 
-        Reading(Records records) {
+        RecordReader(Records records) {
             this.records = records;
         }
 
@@ -240,7 +240,7 @@ public final class StateCodec {
         }
     }
 
-    private static final class Gathered implements Records {
+    private static final class StateBuilder implements Records {
 
         private final TreeMap<ServiceKey, PersistentState.Service> services = new TreeMap<>();
         private final TreeMap<String, Namespace> namespaces = new TreeMap<>();

@@ -38,7 +38,7 @@ public final class Switches {
     public static final String NULL = "null";
 
     private final PersistentStore store;
-    private final Map<String, String> here = new ConcurrentHashMap<>();
+    private final Map<String, String> local = new ConcurrentHashMap<>();
 
     public Switches(PersistentStore store) {
         this.store = store;
@@ -46,17 +46,17 @@ public final class Switches {
 
     /** Sets a switch on this node only, until the process ends. */
     public void setHere(String entry, String value) {
-        here.put(entry, value);
+        local.put(entry, value);
     }
 
     /** Removes the local value, so that a newer replicated value takes effect. */
     public void clearHere(String entry) {
-        here.remove(entry);
+        local.remove(entry);
     }
 
     /** Returns the local or replicated value, or null if neither is set. */
     public @Nullable String set(String entry) {
-        String value = here.get(entry);
+        String value = local.get(entry);
         if (value == null) {
             value = store.state().switches().get(entry);
         }
