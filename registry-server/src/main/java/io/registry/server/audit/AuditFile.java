@@ -121,7 +121,7 @@ final class AuditFile {
         }
         if (position < newest.length()) {
             LOG.info(
-                    "flight recorder: an entry was not whole and is cut off: file={} bytes={}",
+                    "audit log: truncating an incomplete entry: file={} bytes={}",
                     newest.path().getFileName(),
                     newest.length() - position);
             channel.truncate(position);
@@ -217,7 +217,7 @@ final class AuditFile {
                 channel.truncate(position);
             }
         } catch (IOException e) {
-            LOG.debug("flight recorder: not cut off", e);
+            LOG.debug("audit log: failed to truncate", e);
         }
     }
 

@@ -170,13 +170,13 @@ public final class AuditLog implements Consumer<RegistryEvent> {
         if (!searches.tryAcquire()) {
             throw new RegistryException(
                     ErrorCode.OVERLOADED,
-                    "searches under way: " + SEARCHES_MAX + " (expected: fewer, try again later)");
+                    "concurrent searches: " + SEARCHES_MAX + " (expected: fewer, try again later)");
         }
         try {
             AuditFile present = file;
             return present == null ? new AuditPage(List.of(), 0) : AuditSearch.of(query, present.segments());
         } catch (IOException e) {
-            throw new RegistryException(ErrorCode.STORAGE, "flight recorder cannot be read: " + e.getMessage());
+            throw new RegistryException(ErrorCode.STORAGE, "audit log cannot be read: " + e.getMessage());
         } finally {
             searches.release();
         }
@@ -191,7 +191,7 @@ public final class AuditLog implements Consumer<RegistryEvent> {
         try {
             thread.submit(this::end).get(2, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
-            LOG.warn("flight recorder: the last entries may be missing: cause={}", e.toString());
+            LOG.warn("audit log: the last entries may be missing: cause={}", e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -228,7 +228,7 @@ public final class AuditLog implements Consumer<RegistryEvent> {
             var unused = thread.schedule(task, millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             // The node has stopped, so the task is no longer needed.
-            LOG.debug("flight recorder: over");
+            LOG.debug("audit log: task rejected after shutdown");
         }
     }
 
@@ -246,7 +246,7 @@ public final class AuditLog implements Consumer<RegistryEvent> {
             write(refusals.end(wallMillis.getAsLong(), false));
             recordDrops();
         } catch (RuntimeException e) {
-            LOG.error("flight recorder: what was counted is missing", e);
+            LOG.error("audit log: failed to write queued events or counters", e);
         }
         if (refusals.isOpen() && !minuteArmed) {
             minuteArmed = true;
@@ -266,7 +266,7 @@ public final class AuditLog implements Consumer<RegistryEvent> {
             add(queued, entries);
         } catch (RuntimeException e) {
             failed.add(AuditEntries.count(queued.event()));
-            LOG.error("flight recorder: an event cannot be recorded", e);
+            LOG.error("audit log: an event cannot be recorded", e);
         }
     }
 
@@ -302,7 +302,7 @@ public final class AuditLog implements Consumer<RegistryEvent> {
             try {
                 present.close();
             } catch (IOException e) {
-                LOG.warn("flight recorder: not closed in order: cause={}", e.toString());
+                LOG.warn("audit log: failed to close: cause={}", e.toString());
             }
         }
     }
@@ -323,16 +323,16 @@ public final class AuditLog implements Consumer<RegistryEvent> {
             written = present.append(entries);
             if (failing) {
                 failing = false;
-                LOG.info("flight recorder: records again");
+                LOG.info("audit log: recording resumed");
             }
         } catch (IOException e) {
             if (!failing) {
                 failing = true;
-                LOG.warn("flight recorder: nothing is recorded until it can be written again: cause={}", e.toString());
+                LOG.warn("audit log: write failed, dropping events until it recovers: cause={}", e.toString());
             }
         } catch (RuntimeException e) {
             missing = failed;
-            LOG.error("flight recorder: some entries cannot be written", e);
+            LOG.error("audit log: some entries cannot be written", e);
         }
         recorded.add(written);
         missing.add(entries.size() - written);

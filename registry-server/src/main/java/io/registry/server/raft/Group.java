@@ -99,7 +99,7 @@ final class Group implements Closeable {
         String obstacle = obstacle(unreachable);
         if (obstacle.isEmpty()) {
             membership.learn(0, blank);
-            LOG.info("the group is founded: cluster={} members={}", cluster, blank);
+            LOG.info("Raft group formed: cluster={} members={}", cluster, blank);
             return Optional.of(membership.members());
         }
         if (!obstacle.equals(waitingFor)) {
@@ -135,7 +135,7 @@ final class Group implements Closeable {
         if (!unreachable.isEmpty()) {
             return String.join(", ", unreachable);
         }
-        return wanted.get(0).equals(self.http()) ? "" : wanted.get(0) + " to found the group";
+        return wanted.get(0).equals(self.http()) ? "" : wanted.get(0) + " to form the group";
     }
 
     /** Fetches the member list from all known addresses. The request also announces this node's addresses. */
@@ -158,7 +158,7 @@ final class Group implements Closeable {
                 clients.to(address).call(PeerMessages.JOIN, request, CHANGE_MILLIS);
                 return true;
             } catch (IOException e) {
-                LOG.debug("not taken in by {}", address, e);
+                LOG.debug("join request failed at {}", address, e);
             }
         }
         return false;

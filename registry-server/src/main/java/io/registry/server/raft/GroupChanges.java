@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,7 +71,7 @@ final class GroupChanges {
                 ClusterMember before = members.stream()
                         .filter(each -> each.id().equals(joining.id()))
                         .findFirst()
-                        .orElseGet(() -> inPlaceOf(members, joining));
+                        .orElse(inPlaceOf(members, joining));
                 if (before == null) {
                     throw new IOException("address: " + joining.http()
                             + " (expected: that of a member, or to be added by an operator)");
@@ -87,8 +88,7 @@ final class GroupChanges {
         }
     }
 
-    @SuppressWarnings("NullAway") // null where there is none
-    private static ClusterMember inPlaceOf(List<ClusterMember> members, ClusterMember joining) {
+    private static @Nullable ClusterMember inPlaceOf(List<ClusterMember> members, ClusterMember joining) {
         return members.stream()
                 .filter(each -> each.raft().equals(joining.raft()))
                 .findFirst()
@@ -100,7 +100,7 @@ final class GroupChanges {
             throw Refusal.noLeader();
         }
         if (!busy.compareAndSet(false, true)) {
-            throw illegal("another change of the members is under way (expected: one at a time; try again later)");
+            throw illegal("another membership change is in progress (expected: one at a time; try again later)");
         }
         try {
             change.run();
@@ -138,7 +138,7 @@ final class GroupChanges {
         }
         ClusterMember node = hello.self();
         if (!node.http().equals(http)) {
-            throw illegal("address: " + http + ", where a node is that others should call " + node.http()
+            throw illegal("address: " + http + ", but the node there advertises " + node.http()
                     + " (expected: the address that it advertises)");
         }
         if (hello.known().left()) {
@@ -150,8 +150,9 @@ final class GroupChanges {
             throw illegal("address: " + http + ", which belongs to a cluster already (expected: a node that waits)");
         }
         if (hello.known().members().isEmpty()) {
-            throw illegal("address: " + http + ", which has not found this cluster yet (expected: a node that was told"
-                    + " where its members are; try again later)");
+            throw illegal(
+                    "address: " + http + ", which has not found this cluster yet (expected: a node configured with"
+                            + " the members' addresses; try again later)");
         }
         return node;
     }
@@ -172,7 +173,7 @@ final class GroupChanges {
         }
         if (leader.is(member.id())) {
             leader.transferLeadership(reachable);
-            LOG.info("this member was asked to leave, and has handed its lead over");
+            LOG.info("leadership transferred before this member's removal");
             // The caller retries on the new leader.
             throw Refusal.noLeader();
         }

@@ -60,7 +60,7 @@ record GroupParts(
         }
         if (config.group() != null && !formed && log) {
             throw new UnusableLogException("registry.cluster.members: set, and " + config.directory()
-                    + " belongs to a node that stands alone (expected: another registry.data-dir)");
+                    + " belongs to a standalone node (expected: another registry.data-dir)");
         }
         if (formed && !log) {
             LOG.warn("no log yet, although the group is known: directory={}", config.directory());

@@ -84,7 +84,7 @@ final class GroupRequestHandler implements PeerServer.Handler {
             case PeerMessages.ADD, PeerMessages.REMOVE ->
                 PeerMessages.encodeOutcomes(
                         List.of(changes.outcome(open, kind, new String(request, StandardCharsets.UTF_8))));
-            default -> throw new IOException("kind of question: " + kind + " (expected: one that this member knows)");
+            default -> throw new IOException("request type: " + kind + " (expected: one that this member knows)");
         };
     }
 

@@ -114,7 +114,7 @@ final class GroupTransport implements RaftServerRpc {
             return response;
         } catch (IOException e) {
             if (unreachable.add(address)) {
-                LOG.warn("member does not answer, asked until it does: address={} cause={}", address, e.getMessage());
+                LOG.warn("member does not answer, retrying: address={} cause={}", address, e.getMessage());
             }
             throw e;
         }

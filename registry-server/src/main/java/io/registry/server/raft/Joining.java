@@ -54,7 +54,7 @@ final class Joining {
         try {
             return tryCheck(member, behind);
         } catch (IOException | RuntimeException e) {
-            LOG.debug("tried again soon", e);
+            LOG.debug("membership check failed, retrying", e);
             return State.BEHIND;
         }
     }
@@ -102,7 +102,7 @@ final class Joining {
                 membership.members().stream().anyMatch(each -> each.raft().equals(self.raft()));
         if (replaces) {
             if (group.join()) {
-                LOG.info("taken into the group, in the place of the member that had this address");
+                LOG.info("joined the Raft group, replacing the previous member at this address");
             }
         } else if (!waitLogged) {
             waitLogged = true;

@@ -17,6 +17,6 @@ final class NoChanges implements ClusterChanges {
     }
 
     private static RegistryException refusal() {
-        return GroupChanges.illegal("this node stands alone (expected: a member of a cluster)");
+        return GroupChanges.illegal("this node is standalone (expected: a member of a cluster)");
     }
 }

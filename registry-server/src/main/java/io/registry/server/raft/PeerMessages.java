@@ -122,7 +122,7 @@ final class PeerMessages {
             }
         });
         if (self.size() != 1) {
-            throw new IOException("a member that says who it is: " + self.size() + " times (expected: once)");
+            throw new IOException("sender identity: " + self.size() + " times (expected: once)");
         }
         return new Hello(self.get(0), new Known(indices[1], members, left[0]), indices[0], List.copyOf(wanted));
     }

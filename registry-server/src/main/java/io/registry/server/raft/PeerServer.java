@@ -87,7 +87,7 @@ public final class PeerServer implements Closeable {
                 // File descriptors or threads are exhausted. Back off and keep the port open.
                 if (!server.isClosed()) {
                     if (refusals.open()) {
-                        LOG.warn("connections to the Raft port cannot be taken: cause={}", e.toString());
+                        LOG.warn("cannot accept connections on the Raft port: cause={}", e.toString());
                     }
                     LockSupport.parkNanos(PAUSE_NANOS);
                 }
@@ -146,7 +146,7 @@ public final class PeerServer implements Closeable {
         } catch (IOException e) {
             if (refusals.open()) {
                 LOG.warn(
-                        "a connection to the Raft port was refused, and so may be others that are not logged for a while:"
+                        "a connection to the Raft port was refused (this warning is rate-limited):"
                                 + " from={} cause={}",
                         socket.getRemoteSocketAddress(),
                         e.getMessage());

@@ -130,7 +130,7 @@ final class PeerSocket implements Closeable {
         try {
             socket.close();
         } catch (IOException e) {
-            LOG.debug("a socket closes badly", e);
+            LOG.debug("failed to close a socket", e);
         }
     }
 

@@ -202,9 +202,8 @@ public final class RaftLog implements PersistentLog {
     private void serveLocalState() {
         OpenLog open = current;
         if (!ready.isDone() && membership.includesSelf()) {
-            LOG.warn(
-                    "no majority of the members answers; serving what this member has: persistent instances may be out of"
-                            + " date, and persistent writes are refused until it does");
+            LOG.warn("no majority of the members answers; serving local state: persistent instances may be out of"
+                    + " date, and persistent writes are refused until it does");
             if (open != null) {
                 open.machine.publish(false);
             }
@@ -241,7 +240,7 @@ public final class RaftLog implements PersistentLog {
         public void leader(String id) {
             membership.leads(new NodeId(id));
             if (group != null) {
-                LOG.info("the log has a leader: member={}{}", id, leads() ? " (this node)" : "");
+                LOG.info("Raft leader elected: member={}{}", id, leads() ? " (this node)" : "");
             }
         }
 
@@ -257,7 +256,7 @@ public final class RaftLog implements PersistentLog {
             }
             failed = true;
             LOG.error(
-                    "the log cannot be written; persistent writes are refused until it can, all else goes on: cause={}",
+                    "the Raft log cannot be written; rejecting persistent writes until it recovers: cause={}",
                     cause.toString());
             RaftMember over = member;
             if (over != null) {
@@ -318,11 +317,11 @@ public final class RaftLog implements PersistentLog {
                 return;
             }
             open(membership.members());
-            LOG.info("the log is open again; persistent writes are taken");
+            LOG.info("Raft log reopened; accepting persistent writes");
         } catch (UnusableLogException e) {
             unusable.accept(e.getMessage());
         } catch (IOException | RuntimeException e) {
-            LOG.warn("the log cannot be opened yet, tried again in {}: cause={}", REOPEN_DELAY, e.toString());
+            LOG.warn("cannot reopen the Raft log, retrying in {}: cause={}", REOPEN_DELAY, e.toString());
             reopenLater(null);
         }
     }
@@ -413,7 +412,7 @@ public final class RaftLog implements PersistentLog {
                 group.close();
             }
         } catch (IOException e) {
-            LOG.warn("the log was not closed: cause={}", e.toString());
+            LOG.warn("failed to close the Raft log: cause={}", e.toString());
         }
     }
 }

@@ -237,7 +237,7 @@ final class RaftMember implements AutoCloseable {
             throw Refusal.unknown();
         }
         if (!reply.isSuccess()) {
-            throw new IOException("the members stay as they were: "
+            throw new IOException("membership change failed: "
                     + Refusal.root(reply.getException()).getMessage());
         }
     }
@@ -262,7 +262,7 @@ final class RaftMember implements AutoCloseable {
             }
             cause = String.valueOf(reply.getException());
         }
-        throw new IOException("no other member could take over the lead: " + cause);
+        throw new IOException("leadership transfer failed: " + cause);
     }
 
     @Override

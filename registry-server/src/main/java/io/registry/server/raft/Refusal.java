@@ -18,8 +18,8 @@ final class Refusal {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLog.class);
 
     private static final String NOT_TAKEN =
-            "no leader: a majority of the members does not answer; persistent writes are taken when it does, all else"
-                    + " goes on";
+            "no leader: a majority of the members does not answer; only persistent writes are rejected until"
+                    + " it does";
 
     private Refusal() {}
 
@@ -45,7 +45,7 @@ final class Refusal {
         }
         return new RegistryException(
                 ErrorCode.STORAGE,
-                "the log could not keep the change, which may still come about: " + cause.getMessage());
+                "the Raft log failed to store the change, which may still be committed: " + cause.getMessage());
     }
 
     /** There is no leader, and the change was not accepted. */
@@ -62,7 +62,7 @@ final class Refusal {
     static RegistryException unknown() {
         return new RegistryException(
                 ErrorCode.NO_LEADER,
-                "no leader: a majority of the members has not answered in time; the change may still come about");
+                "no leader: a majority of the members has not answered in time; the change may still be committed");
     }
 
     static Throwable root(Throwable failure) {

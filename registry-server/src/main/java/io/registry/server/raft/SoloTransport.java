@@ -64,6 +64,6 @@ final class SoloTransport implements RaftServerRpc {
     public void close() {}
 
     private static IOException noMembers() {
-        return new IOException("a member alone has nobody to ask");
+        return new IOException("a standalone node has no other members");
     }
 }

@@ -342,7 +342,10 @@ final class StoreStateMachine extends BaseStateMachine {
             files.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file, sum), at));
             return at.getIndex();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("snapshot not written, the log is kept; tried again: file={} cause={}", file, e.toString());
+            LOG.warn(
+                    "snapshot not written, keeping the Raft log and retrying later: file={} cause={}",
+                    file,
+                    e.toString());
             return RaftLog.INVALID_LOG_INDEX;
         }
     }

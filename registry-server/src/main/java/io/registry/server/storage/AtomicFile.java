@@ -56,7 +56,7 @@ public final class AtomicFile {
         try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
             names.force(true);
         } catch (IOException e) {
-            LOG.debug("not a file system that writes a directory when asked: directory={}", directory, e);
+            LOG.debug("the file system cannot sync a directory: directory={}", directory, e);
         }
     }
 }

@@ -135,7 +135,7 @@ public final class PrivateFiles {
     public static void closeContents(Path directory) {
         IOException problem = hasPosixPermissions(directory) ? close(directory) : null;
         if (problem != null) {
-            LOG.debug("others may read files of the data directory, as was said at the start", problem);
+            LOG.debug("others may read files of the data directory; see the warning at startup", problem);
         }
     }
 

@@ -86,7 +86,7 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
             // Check the age before reading the file, which may be as large as the heap.
             age = clock.wallMillis() - writtenMillis();
             if (age > lease.toMillis()) {
-                LOG.info("snapshot too old, passed over: age={}ms (expected: at most {})", age, lease);
+                LOG.info("snapshot too old, ignored: age={}ms (expected: at most {})", age, lease);
                 return List.of();
             }
             records = SnapshotCodec.decode(Files.readAllBytes(file));
@@ -97,7 +97,7 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
             return List.of();
         }
         LOG.info(
-                "snapshot loaded: clients={} age={}ms; held for {} unless they come back or another node knows better",
+                "snapshot loaded: clients={} age={}ms; they expire in {} unless they reconnect or a member has newer data",
                 records.size(),
                 age,
                 lease);

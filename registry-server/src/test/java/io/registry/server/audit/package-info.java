@@ -1,4 +1,4 @@
-/** Tests of the flight recorder, on real files. */
+/** Tests of the audit log, on real files. */
 @NullMarked
 package io.registry.server.audit;
 

@@ -88,7 +88,7 @@ class GroupChangesTest {
                 CompletableFuture.runAsync(() -> fixture.log.changes().add(other.http()), threads);
         await(asked);
 
-        assertRefused(other.http(), "another change of the members is under way (expected: one at a time;");
+        assertRefused(other.http(), "another membership change is in progress (expected: one at a time;");
 
         goOn.countDown();
         assertThat(first).failsWithin(Duration.ofSeconds(20));
@@ -131,7 +131,7 @@ class GroupChangesTest {
         ClusterMember elsewhere = new ClusterMember(other.id(), "10.0.0.1:8848", "", other.raft());
         saying(elsewhere, new Known(7, List.of(self), false));
 
-        assertRefused(other.http(), "where a node is that others should call 10.0.0.1:8848");
+        assertRefused(other.http(), "but the node there advertises 10.0.0.1:8848");
     }
 
     @Test

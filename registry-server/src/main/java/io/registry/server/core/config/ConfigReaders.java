@@ -49,7 +49,7 @@ public final class ConfigReaders {
                         throw new RegistryException(
                                 ErrorCode.UNREACHABLE,
                                 "the first entry of the configuration has to wait: member " + member.http()
-                                        + " has not said that it can read it (expected: all members, of this version): "
+                                        + " has not confirmed that it supports configuration (expected: all members, of this version): "
                                         + Failures.cause(failure).getMessage());
                     }
                     PeerCommandCodec.carriedOut(answer);
