@@ -1,21 +1,20 @@
 package io.registry.server.auth;
 
 /**
- * Who has to log in. Whoever administers always has to.
+ * Which callers must log in. Administration always requires a login.
  *
- * @param clients whether clients have to
- * @param operators whether those have to who look after services and instances, or look at them
- * @param metrics whether those have to who read figures
+ * @param clients for registration and discovery
+ * @param operators for inspecting and changing services and instances
+ * @param metrics for reading metrics
  */
 public record AccessConfig(Login clients, Login operators, Login metrics) {
 
-    /** Whether somebody has to log in. */
     public enum Login {
-        /** They need not. */
+        /** No login is required. */
         OPEN,
-        /** They need not, but it is noted who would be refused if they had to. */
+        /** No login is required, but calls that {@link #REQUIRED} would deny are reported. */
         REPORT,
-        /** They have to, and may do what their roles allow. */
+        /** A login is required, and the user's roles decide. */
         REQUIRED
     }
 }

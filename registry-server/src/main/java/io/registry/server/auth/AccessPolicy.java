@@ -9,13 +9,13 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides about every call of every protocol: who makes it, and whether they may.
+ * Authenticates and authorizes every call of every protocol.
  *
- * <p><b>Threading</b>: from any thread; what {@link Authenticator} says of passwords holds here, too.
+ * <p><b>Threading</b>: thread-safe. Checking a password blocks, see {@link Authenticator}.
  */
 public final class AccessPolicy {
 
-    /** What someone is told who is known and may not do what they ask for. */
+    /** The error for an authenticated user who lacks the permission. */
     public static final String NOT_ALLOWED = "authorization failed!";
 
     private final PersistentStore store;
@@ -24,26 +24,23 @@ public final class AccessPolicy {
     private final DenialReport report;
     private final LongAdder refused = new LongAdder();
 
-    /** The rights that were gathered from the accounts as they are; others replace them as a whole. */
+    /** Replaced as a whole when the accounts change. */
     private volatile Gathered gathered = new Gathered(Accounts.NONE, new ConcurrentHashMap<>());
 
     private record Gathered(Accounts accounts, Map<String, Rights> byUser) {}
 
     /**
-     * A decision.
+     * The caller of a call, and whether the call is allowed.
      *
-     * @param principal who calls
-     * @param refusal why they may not, as they are told; null where they may
+     * @param refusal the error message for the caller; null if the call is allowed
      */
     public record Decision(Principal principal, @Nullable String refusal) {
 
-        /** Returns whether the call may go on. */
         public boolean allowed() {
             return refusal == null;
         }
     }
 
-    /** Makes the policy. */
     public AccessPolicy(PersistentStore store, Authenticator authenticator, AccessConfig config, DenialReport report) {
         this.store = store;
         this.authenticator = authenticator;
@@ -52,9 +49,9 @@ public final class AccessPolicy {
     }
 
     /**
-     * Decides about a call.
+     * Authorizes a call.
      *
-     * @param resource what it is about; counts only where the rule has a verb
+     * @param resource ignored unless the rule has a verb
      * @throws RegistryException as {@link Authenticator#identify} does
      */
     public Decision decide(Rule rule, Credentials credentials, Resource resource) {
@@ -65,13 +62,13 @@ public final class AccessPolicy {
         return decision;
     }
 
-    /** Returns the refusal of a call for what others than this policy say, and counts it with its own. */
+    /** Returns and counts a denial that another check has decided. */
     public Decision refuse(Principal principal, String why) {
         refused.increment();
         return new Decision(principal, why);
     }
 
-    /** Returns how many calls were refused. */
+    /** Returns the number of denied calls. */
     public long refused() {
         return refused.sum();
     }
@@ -100,7 +97,7 @@ public final class AccessPolicy {
         };
     }
 
-    /** Who is let in all the same is so, too, where passwords cannot be compared now. */
+    /** Report mode also admits a call whose password cannot be checked right now. */
     private Decision askOrSay(Rule rule, Credentials credentials, Resource resource) {
         try {
             return ask(rule, credentials, resource);
@@ -109,7 +106,7 @@ public final class AccessPolicy {
         }
     }
 
-    /** Where nobody has to say who they are, a token tells it all the same; a password would cost too much. */
+    /** A token identifies the caller even if no login is required. Passwords are too expensive to check for that. */
     private Principal open(Credentials credentials) {
         String token = credentials.token();
         return token == null
@@ -138,28 +135,27 @@ public final class AccessPolicy {
         return forAll || rights.administrator();
     }
 
-    /** Returns whether a user may do everything. */
     public boolean isAdministrator(Principal principal) {
         return principal.kind() == Principal.Kind.USER
                 && rights(principal.name()).administrator();
     }
 
-    /** Returns whether clients have to log in, and to have the right to what they do. */
+    /** Returns whether clients must log in and hold permissions. */
     public boolean clientsAreAsked() {
         return config.clients() == AccessConfig.Login.REQUIRED;
     }
 
-    /** Returns the accounts by which is decided now; the same object until something about them changes. */
+    /** Returns the current accounts: the same object until they change. */
     public Accounts accounts() {
         return store.state().accounts();
     }
 
-    /** Returns whether a user is there and may do something, for what lasts: nothing is asked, counted or noted. */
+    /** Checks the permission of an already authenticated user. Denials are neither counted nor reported. */
     public boolean allows(Principal user, Rule rule, Resource resource) {
         return mayDo(rule, user, resource);
     }
 
-    // The same accounts are the same object until something about them changes; comparing all of them would cost.
+    // Compares accounts by identity: the object is replaced on each change, and {@code equals} is expensive.
     @SuppressWarnings("ReferenceEquality")
     private Rights rights(String user) {
         Accounts accounts = store.state().accounts();
@@ -168,7 +164,7 @@ public final class AccessPolicy {
             now = new Gathered(accounts, new ConcurrentHashMap<>());
             gathered = now;
         }
-        // As many as there are users, who are bounded in number.
+        // Bounded by the limit on users.
         return now.byUser().computeIfAbsent(user, name -> Rights.of(accounts, name));
     }
 }

@@ -15,10 +15,11 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Users, roles, permissions and keys, as the administrator sets them.
+ * Changes users, roles, permissions and signing keys.
  *
- * <p><b>Threading</b>: from any thread but the loop's, since passwords are hashed on the caller's. <b>Errors</b>: a method
- * throws, or its stage fails with, a {@link RegistryException}, and nothing has changed then.
+ * <p><b>Threading</b>: any thread but the loop, because passwords are hashed on the calling thread.
+ *
+ * <p><b>Errors</b>: a method throws a {@link RegistryException} or fails its stage with one, and changes nothing.
  */
 public final class AccountOperator {
 
@@ -26,21 +27,19 @@ public final class AccountOperator {
     private static final int ROLES_PER_USER_MAX = 100;
     private static final int PERMISSIONS_MAX = 10_000;
 
-    /** How often a reset is repeated that came after another change; who makes that one has a hash to compute first. */
+    /** Retries of a reset that lost a race. Few suffice, because each competing change must compute a hash first. */
     private static final int RESET_AGAIN_MAX = 10;
 
     private final PersistentLog log;
     private final PersistentStore store;
     private final Passwords passwords;
 
-    /** Makes the operator. */
     public AccountOperator(PersistentLog log, PersistentStore store, Passwords passwords) {
         this.log = log;
         this.store = store;
         this.passwords = passwords;
     }
 
-    /** Returns all accounts. */
     public Accounts accounts() {
         return store.state().accounts();
     }
@@ -62,14 +61,14 @@ public final class AccountOperator {
     }
 
     /**
-     * Changes the password of a user who asks for it, and whose other tokens are void then, too. Refused where another
-     * change came first: who asked for this one may not be who they were any more.
+     * Changes the caller's own password and invalidates their tokens. Fails if another change came first, because that
+     * change may have revoked the caller's access.
      */
     public CompletionStage<@Nullable Void> changePassword(String name, String password) {
         return replace(name, password, 0);
     }
 
-    /** Gives a user another password, whatever they change at the same time; all tokens of that user are void then. */
+    /** Sets a user's password despite concurrent changes, and invalidates the user's tokens. */
     public CompletionStage<@Nullable Void> resetPassword(String name, String password) {
         return replace(name, password, RESET_AGAIN_MAX);
     }
@@ -106,7 +105,7 @@ public final class AccountOperator {
         return invalid("user '" + name + "' already exist!");
     }
 
-    /** Removes a user, and the permissions of roles that nobody else has; no effect where it is not there. */
+    /** Removes a user if present, and the permissions of roles that no other user has. */
     public CompletionStage<@Nullable Void> delete(String name) {
         Account account = accounts().user(name);
         if (account == null) {
@@ -118,7 +117,6 @@ public final class AccountOperator {
         return log.propose(new PersistentCommand.RemoveUser(name));
     }
 
-    /** Gives a user a role. */
     public CompletionStage<@Nullable Void> bind(String role, String name) {
         checkName("role", role);
         if (role.equals(Account.ADMIN_ROLE)) {
@@ -135,7 +133,7 @@ public final class AccountOperator {
         return log.propose(new PersistentCommand.BindRole(role, name));
     }
 
-    /** Takes a role from a user, and its permissions from it where nobody else has it; no effect where the user does not. */
+    /** Removes a role from a user, and the role's permissions if no other user has it. Idempotent. */
     public CompletionStage<@Nullable Void> unbind(String role, String name) {
         if (role.equals(Account.ADMIN_ROLE)) {
             throw invalid("role '" + role + "' stays with the administrator");
@@ -143,7 +141,7 @@ public final class AccountOperator {
         return log.propose(new PersistentCommand.UnbindRole(role, name));
     }
 
-    /** Gives a role a permission; of all actions that mean the same, one form is kept. */
+    /** Grants a permission. Its action is stored in canonical spelling. */
     public CompletionStage<@Nullable Void> grant(Permission asked) {
         PermissionPattern.of(asked.resource(), asked.action());
         Permission permission = plain(asked);
@@ -158,12 +156,12 @@ public final class AccountOperator {
         }
     }
 
-    /** Takes a permission from a role; no effect where it does not have it. */
+    /** Revokes a permission. Idempotent. */
     public CompletionStage<@Nullable Void> revoke(Permission permission) {
         return log.propose(new PersistentCommand.Revoke(plain(permission)));
     }
 
-    /** Returns whether a role has exactly this permission, whatever else covers it. */
+    /** Returns whether a role has exactly this permission; broader ones do not count. */
     public boolean isGranted(Permission permission) {
         return accounts().permissions().contains(plain(permission));
     }
@@ -174,15 +172,14 @@ public final class AccountOperator {
     }
 
     /**
-     * Has another key sign.
+     * Makes a new key the signing key.
      *
-     * @param othersUntilMillis until when the tokens of keys before it are taken, in milliseconds since 1970
+     * @param othersUntilMillis when the previous keys expire, in epoch milliseconds
      */
     public CompletionStage<@Nullable Void> rotate(SigningKey key, long othersUntilMillis) {
         return log.propose(new PersistentCommand.RotateKeys(key, othersUntilMillis));
     }
 
-    /** Refuses a password that nobody may have. */
     public static void checkPassword(String password) {
         int bytes = password.getBytes(StandardCharsets.UTF_8).length;
         if (bytes == 0 || bytes > Passwords.BYTES_MAX) {

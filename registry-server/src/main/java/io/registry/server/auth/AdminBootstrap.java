@@ -21,20 +21,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a cluster its administrator and the key that signs its tokens, once. Of several members that try, one succeeds, and
- * that one shows the password, or where it is; nobody else can. Who starts a node may have the administrator's password set
- * anew: they could read all of its data anyway.
+ * Creates the cluster's administrator and first signing key. If several members try, one succeeds, and only that member
+ * prints the password or its file. A setting can reset the password: a person who can start the node can read its data
+ * anyway.
  *
- * <p>A change that was refused, or is late, may still be committed. So all attempts of a member ask for the same password and
- * hash, and it is by the hash that the member knows, whenever it looks, that the password to show is its own.
+ * <p>A proposal that failed or timed out may still commit. All attempts of a member therefore propose the same hash,
+ * and the member recognizes its own password by that hash.
  *
- * <p><b>Threading</b>: one thread at a time, which waits.
+ * <p><b>Threading</b>: one thread at a time; blocks.
  */
 public final class AdminBootstrap {
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminBootstrap.class);
 
-    /** Longer than the log takes to refuse. */
+    /** Longer than the Raft log takes to reject a proposal. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(5);
 
     private final PersistentStore store;
@@ -47,21 +47,20 @@ public final class AdminBootstrap {
     private final Consumer<String> output;
     private final @Nullable Path file;
 
-    /** What the administrator shall have; null until it is asked for the first time. */
+    /** Created on first use. */
     private @Nullable Made made;
 
     private boolean shown;
 
-    /** A password, and what makes it known again. */
     private record Made(String password, String hash) {}
 
     /**
-     * Prepares it.
+     * Creates the bootstrap step.
      *
-     * @param given the administrator's password; empty for one that is made here and shown
-     * @param resetAsked whether an administrator who is there already gets this password, too
-     * @param output shows a text to whoever starts the node
-     * @param file where the password goes, and not to the output, since that is kept; null where somebody looks at it
+     * @param given the administrator's password; empty to generate one
+     * @param resetAsked whether to replace the password of an existing administrator
+     * @param output prints a line for the operator
+     * @param file receives the password if the output is logged; null to print the password
      */
     public AdminBootstrap(
             PersistentStore store,
@@ -84,7 +83,7 @@ public final class AdminBootstrap {
         this.file = file;
     }
 
-    /** Makes what is missing, and what was asked for; returns whether all is there. */
+    /** Makes one attempt, and returns whether it succeeded. */
     public boolean complete() {
         try {
             if (store.state().accounts().keys().isEmpty()) {
@@ -106,7 +105,7 @@ public final class AdminBootstrap {
         return false;
     }
 
-    /** A password that is right already stays, and with it all tokens: the setting may be there at many starts. */
+    /** Keeps a password that already matches, and so its tokens: the setting may stay on for many starts. */
     private void reset() throws ExecutionException, TimeoutException, InterruptedException {
         Account before = store.state().accounts().user(Account.ADMINISTRATOR);
         if (before != null && before.isAdministrator() && isRight(before.passwordHash())) {

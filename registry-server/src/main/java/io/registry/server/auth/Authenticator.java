@@ -3,36 +3,34 @@ package io.registry.server.auth;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The port to whoever knows callers by what they say.
+ * Identifies callers by their credentials.
  *
- * <p><b>Threading</b>: from any thread. A token is checked at once; a password may take some tenths of a second, so it
- * is not to be given on a thread of the loop.
+ * <p><b>Threading</b>: thread-safe. Checking a token is quick. Checking a password can block for tenths of a second and
+ * must not run on the loop.
  */
 @FunctionalInterface
 public interface Authenticator {
 
     /**
-     * Finds out who calls.
+     * Identifies a caller.
      *
-     * @throws io.registry.api.error.RegistryException {@code OVER_LIMIT} where too many passwords were wrong, {@code
-     *     OVERLOADED} where too many are being checked
+     * @throws io.registry.api.error.RegistryException {@code OVER_LIMIT} after too many wrong passwords, {@code
+     *     OVERLOADED} if too many checks are in progress
      */
     Identity identify(Credentials credentials);
 
     /**
-     * Who calls.
+     * The result of authentication.
      *
-     * @param principal who it is; {@link Principal#ANONYMOUS} where that is not known
-     * @param problem why it is not known, as callers are told; null where it is
+     * @param principal {@link Principal#ANONYMOUS} on failure
+     * @param problem the error message for the caller; null on success
      */
     record Identity(Principal principal, @Nullable String problem) {
 
-        /** Returns the identity of a user. */
         public static Identity of(Principal principal) {
             return new Identity(principal, null);
         }
 
-        /** Returns the identity of someone who could not be made out. */
         public static Identity unknown(String problem) {
             return new Identity(Principal.ANONYMOUS, problem);
         }

@@ -11,27 +11,26 @@ import org.springframework.security.crypto.bcrypt.BCryptPasswordEncoder;
 import org.springframework.security.crypto.password.PasswordEncoder;
 
 /**
- * Hashes passwords with bcrypt. Few are hashed at once, so that a flood of logins leaves the node its processors; some may
- * wait for their turn, and no more.
+ * Hashes passwords with bcrypt. Concurrency and queue are bounded, so a flood of logins cannot use all processors.
  *
- * <p><b>Threading</b>: from any thread, which waits.
+ * <p><b>Threading</b>: thread-safe; blocks.
  */
 public final class BcryptPasswords implements Passwords {
 
-    /** Rounds as a power of two: some 50 ms on one processor. */
+    /** The base-2 logarithm of the rounds: about 50 ms on one processor. */
     private static final int STRENGTH = 10;
 
     private static final int WAITING_MAX = 32;
     private static final Duration WAIT_MAX = Duration.ofSeconds(3);
 
-    /** What no password that counts is compared as: the encoder would not hash an empty text at all. */
+    /** Compared instead of an empty or oversized password. The encoder would skip hashing an empty one. */
     private static final String SOMETHING = "something";
 
     private final PasswordEncoder encoder;
     private final Semaphore running;
     private final Semaphore seats;
 
-    /** Makes the hash; at most half of the processors are at it. */
+    /** Uses at most half of the processors. */
     public BcryptPasswords(int processors) {
         this(processors, new BCryptPasswordEncoder(STRENGTH));
     }
@@ -56,7 +55,7 @@ public final class BcryptPasswords implements Passwords {
 
     @Override
     public boolean matches(String password, String hash) {
-        // What is longer would count by its beginning. It is wrong, as an empty one is, and takes as long as any other.
+        // bcrypt would truncate an oversized password. Reject it, and an empty one, in the usual time.
         int bytes = password.getBytes(StandardCharsets.UTF_8).length;
         boolean fits = bytes > 0 && bytes <= BYTES_MAX;
         return inTurn(() -> encoder.matches(fits ? password : SOMETHING, hash) && fits);

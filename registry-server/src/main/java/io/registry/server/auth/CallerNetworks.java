@@ -6,20 +6,20 @@ import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** From where somebody calls, as far as attempts are counted by it. */
+/** Groups caller addresses for rate limiting. */
 final class CallerNetworks {
 
     private static final int NETWORK_BYTES = 8;
 
     private CallerNetworks() {}
 
-    /** Returns an address of IPv4, or the network of 64 bits around one of IPv6, in which a host has as many as it likes. */
+    /** Returns an IPv4 address as is, and the /64 of an IPv6 address, because one host can use all of it. */
     static String of(String address) {
         if (address.indexOf(':') < 0) {
             return address;
         }
         try {
-            // With a colon it is an address or nothing: no name is looked up.
+            // A string with a colon is parsed as a literal, without a DNS lookup.
             InetAddress parsed = InetAddress.getByName(address);
             return parsed instanceof Inet6Address
                     ? HexFormat.of().formatHex(Arrays.copyOf(parsed.getAddress(), NETWORK_BYTES))

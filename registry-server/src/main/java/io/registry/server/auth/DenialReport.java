@@ -10,19 +10,19 @@ import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
 /**
- * What would have been refused while clients need not log in, counted by who, from where, what and why. Bounded: what comes
- * when it is full is only counted as a whole. Gone with the process.
+ * Counts the calls that report mode admitted but would have denied, by user, address, resource and reason. The report
+ * lives in memory. Once it is full, further kinds of denial are only counted.
  *
- * <p><b>Threading</b>: from any thread.
+ * <p><b>Threading</b>: thread-safe.
  */
 public final class DenialReport {
 
-    /** How many different ones are kept: some hundred bytes each. */
+    /** An entry takes a few hundred bytes. */
     private static final int ENTRIES_MAX = 1_000;
 
     private static final int NAME_MAX = 128;
 
-    /** Who comes too often is told how long to wait, each time something else. */
+    /** The wait time in a rate-limit error varies, and must not create a new entry each time. */
     private static final Pattern WAIT = Pattern.compile("\\d+ s\\b");
 
     private final LongSupplier wallMillis;
@@ -30,7 +30,6 @@ public final class DenialReport {
     private final LongAdder all = new LongAdder();
     private final LongAdder unlisted = new LongAdder();
 
-    /** What is counted together. */
     private record Refused(String user, String address, Rule rule, Resource resource, String why) {}
 
     private static final class Tally {
@@ -41,23 +40,16 @@ public final class DenialReport {
     /**
      * One line of the report.
      *
-     * @param user who it was; empty where that is not known
-     * @param address where they called from
-     * @param rule what the call asks of its caller
-     * @param resource what it was about
-     * @param why the refusal
-     * @param count how often
-     * @param lastMillis when last, in milliseconds since 1970
+     * @param user empty if the caller was not authenticated
+     * @param lastMillis the latest occurrence, in epoch milliseconds
      */
     public record Line(
             String user, String address, Rule rule, Resource resource, String why, long count, long lastMillis) {}
 
-    /** Makes an empty report. */
     public DenialReport(LongSupplier wallMillis) {
         this.wallMillis = wallMillis;
     }
 
-    /** Counts one. */
     public void add(Principal who, String address, Rule rule, Resource resource, String why) {
         all.increment();
         Refused refused = new Refused(who.name(), address, rule, brief(resource), alike(why));
@@ -100,17 +92,17 @@ public final class DenialReport {
         return lines;
     }
 
-    /** Returns how many there were. */
+    /** Returns the number of denials since the start. */
     public long count() {
         return all.sum();
     }
 
-    /** Returns how many are in no line, since the list was emptied. */
+    /** Returns the number of denials that did not fit since the last {@link #clear}. */
     public long unlisted() {
         return unlisted.sum();
     }
 
-    /** Forgets all lines and begins anew, as does the count of what is in none; the count of all goes on. */
+    /** Resets everything but {@link #count}. */
     public void clear() {
         entries.clear();
         unlisted.reset();

@@ -4,12 +4,12 @@ import io.registry.server.codec.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 
-/** The digests by which secrets are known without being kept. */
+/** Digests that identify secrets without storing them. */
 final class Digests {
 
     private Digests() {}
 
-    /** Returns the SHA-256 of texts; each stands after a byte that no text has, so that none can run into another. */
+    /** Each string is prefixed with a byte that UTF-8 never uses, so the boundaries are unambiguous. */
     static byte[] sha256(String... texts) {
         MessageDigest digest = Sha256.begin();
         for (String text : texts) {

@@ -1,13 +1,13 @@
 package io.registry.server.auth;
 
-/** Patterns in which {@code *} stands for any text, none included, and whatever else stands for itself. */
+/** Patterns in which {@code *} matches any text, even none, and all other characters are literal. */
 public final class Glob {
 
     private static final char ANY = '*';
 
     private Glob() {}
 
-    /** Returns whether the whole of a text fits a pattern; takes at most the product of their lengths. */
+    /** Matches the whole text, in time proportional to at most the product of the lengths. */
     public static boolean fits(String pattern, String text) {
         int p = 0;
         int t = 0;

@@ -7,10 +7,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
- * How many attempts someone has left: so many at once, and one more after each pause. An attempt that succeeds is given
- * back. Bounded: who was not seen for longest is forgotten first.
+ * A token bucket of login attempts per key: a burst, then one attempt per pause. A successful attempt is refunded. At
+ * the size limit the least recently used key is evicted.
  *
- * <p><b>Threading</b>: from any thread; the lock protects the map for some lookups.
+ * <p><b>Threading</b>: thread-safe; the lock guards the map.
  */
 final class LoginRateLimiter {
 
@@ -20,7 +20,7 @@ final class LoginRateLimiter {
     private final LongSupplier nanos;
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** When all attempts of someone will be back, in nanoseconds. */
+    /** When each bucket will be full again, in nanoseconds. */
     private final Map<String, Long> fullAt = new LinkedHashMap<>(16, 0.75f, true);
 
     LoginRateLimiter(int entriesMax, int burst, Duration pause, LongSupplier nanos) {
@@ -30,7 +30,7 @@ final class LoginRateLimiter {
         this.nanos = nanos;
     }
 
-    /** Takes an attempt; returns how long to wait for one where none is left, in nanoseconds, else 0. */
+    /** Takes an attempt and returns 0, or returns the nanoseconds until one is available. */
     long take(String who) {
         lock.lock();
         try {
@@ -51,7 +51,6 @@ final class LoginRateLimiter {
         }
     }
 
-    /** Gives an attempt back. */
     void giveBack(String who) {
         lock.lock();
         try {

@@ -21,25 +21,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows callers by their tokens or passwords. A wrong password and an unknown name have one answer and one cost. Who fails
- * too often has to wait, by place and by name. Nobody who works here is locked out by the failures of others: who has proved
- * a password lately does not wait; a user has attempts of their own at each place from which they have logged in; and who
- * says the same wrong password again and again, as a process does that was given one, uses up one attempt for all.
+ * Authenticates callers by token or password. A wrong password and an unknown user get the same error at the same cost.
+ * Failed logins are rate-limited by network and by user name.
  *
- * <p><b>Threading</b>: as {@link Authenticator} says.
+ * <p>Three rules keep the failures of others from locking a user out. A recently verified password bypasses the limits.
+ * A user has a separate limit for each network they have logged in from. Repeating one wrong password, as a
+ * misconfigured process does, costs a single attempt.
+ *
+ * <p><b>Threading</b>: see {@link Authenticator}.
  */
 public final class Logins implements Authenticator {
 
     private static final Logger LOG = LoggerFactory.getLogger(Logins.class);
 
-    /** What is said of whoever is not known, whatever the reason. */
+    /** Nacos's error for an unknown caller. */
     public static final String UNKNOWN = "user not found!";
 
-    /** What someone is told who has to log in and gives nothing. */
+    /** The error for missing credentials. */
     public static final String NO_LOGIN = UNKNOWN + " This needs a login (expected: a token of POST"
             + " /nacos/v3/auth/user/login, or a user name and a password, as curl -u sends them)";
 
-    /** What someone is told whose user name or password is wrong; which of them, nobody is told. */
+    /** The error for a wrong user name or password. It does not reveal which. */
     public static final String WRONG_LOGIN = UNKNOWN + " No user of this registry has this name and password"
             + " (expected: one that its administrator has made; a client needs none where no login is asked for)";
 
@@ -47,10 +49,10 @@ public final class Logins implements Authenticator {
     private static final int NAME_MAX = 256;
     private static final int SALT_BYTES = 16;
 
-    /** So many may wait for what others have compared; each has a thread of the HTTP port meanwhile. */
+    /** Limits the callers that wait for another caller's check; each holds an HTTP thread. */
     private static final int WAITING_MAX = 64;
 
-    /** A hash in the form of all others, of no password: comparing with it costs the same. */
+    /** A well-formed hash of no password, so that checking an unknown user costs the usual time. */
     private static final String NOBODY = "$2a$10$" + ".".repeat(53);
 
     private final PersistentStore store;
@@ -58,33 +60,32 @@ public final class Logins implements Authenticator {
     private final Tokens tokens;
     private final String salt;
 
-    /** Who guesses from one place meets this bound first, so that it is not the user who is locked out by it. */
+    /** The tightest limit. An attacker on one network reaches it before exhausting the user's limit. */
     private final LoginRateLimiter byBoth;
 
     private final LoginRateLimiter byAddress;
     private final LoginRateLimiter byName;
 
-    /** Of users where they have logged in before, in the place of the others. */
+    /** Replaces the other limits for a user on a network they have logged in from. */
     private final LoginRateLimiter byKnown;
 
-    /** The hash that a password was found to have, by what only that name and password give. */
+    /** Maps the salted digest of a name and password to the stored hash that they matched. */
     private final VerifiedCache<String, String> proved = new VerifiedCache<>(REMEMBERED_MAX);
 
-    /** The hash that a password was found not to have, by the same. */
+    /** Maps the same digest to the stored hash that they did not match. */
     private final VerifiedCache<String, String> refuted = new VerifiedCache<>(REMEMBERED_MAX);
 
-    /** From where users have logged in: a place and a name, and anything. */
+    /** The pairs of network and user with a successful login. */
     private final VerifiedCache<String, Boolean> known = new VerifiedCache<>(REMEMBERED_MAX);
 
-    /** Who was refused already, by place and name, and anything. */
+    /** The pairs of network and user whose failure has been logged. */
     private final VerifiedCache<String, Boolean> complained = new VerifiedCache<>(REMEMBERED_MAX);
 
-    /** Comparisons that are under way, by the same. */
+    /** Running password checks, by digest. */
     private final ConcurrentMap<String, CompletableFuture<@Nullable Void>> underWay = new ConcurrentHashMap<>();
 
     private final Semaphore waiting = new Semaphore(WAITING_MAX);
 
-    /** Makes the logins of a node. */
     public Logins(PersistentStore store, Passwords passwords, Tokens tokens, Secrets secrets, LongSupplier nanos) {
         this.store = store;
         this.passwords = passwords;
@@ -112,11 +113,10 @@ public final class Logins implements Authenticator {
     }
 
     /**
-     * Returns the user that a password belongs to, or null.
+     * Returns the user with this name and password, or null.
      *
-     * @param address where the caller is
-     * @throws RegistryException {@code OVER_LIMIT} where too many attempts have failed, {@code OVERLOADED} where too many
-     *     are under way
+     * @throws RegistryException {@code OVER_LIMIT} after too many failures, {@code OVERLOADED} if too many checks are
+     *     in progress
      */
     public @Nullable Account account(String user, String password, String address) {
         Account account = find(user, password, address);
@@ -126,7 +126,7 @@ public final class Logins implements Authenticator {
         return account;
     }
 
-    /** An application that was given a wrong password tries for ever, from each of its processes: one line for each is enough. */
+    /** Logs once per user and network, because a misconfigured application retries forever. */
     private void complain(String user, String address) {
         String both = CallerNetworks.of(address) + " " + brief(user);
         if (complained.get(both) == null) {
@@ -151,12 +151,12 @@ public final class Logins implements Authenticator {
         CompletableFuture<@Nullable Void> mine = new CompletableFuture<>();
         CompletableFuture<@Nullable Void> others = underWay.putIfAbsent(proof, mine);
         if (others != null) {
-            // Many who say the same at once, as all processes of an application do, have it compared once.
+            // The processes of an application send the same credentials at once; they share one check.
             await(others);
             return proved(user, proof);
         }
         try {
-            // Somebody else may have just been through with it.
+            // Another thread may have just finished the same check.
             if (proved(user, proof) == null) {
                 compare(user, password, address, proof);
             }
@@ -178,7 +178,7 @@ public final class Logins implements Authenticator {
         return user.length() > NAME_MAX ? null : store.state().accounts().user(user);
     }
 
-    /** Returns a user as they are now, where this is the proof of their present password: it may be another one meanwhile. */
+    /** Returns the account if the digest was verified against its current password. */
     private @Nullable Account proved(String user, String proof) {
         Account now = present(user);
         return now != null && now.passwordHash().equals(proved.get(proof)) ? now : null;
@@ -197,10 +197,7 @@ public final class Logins implements Authenticator {
         }
     }
 
-    /**
-     * Compares a password, and remembers where it is right. Takes an attempt of each kind, and gives all of them back but
-     * where it is wrong.
-     */
+    /** Checks a password and caches the result. Only a wrong password uses up attempts. */
     private void compare(String user, String password, String address, String proof) {
         Account account = present(user);
         String hash = hash(account);
@@ -213,7 +210,7 @@ public final class Logins implements Authenticator {
             if (known.get(both) != null) {
                 taken.add(take(byKnown, both));
             } else {
-                // The address first: who has none left there takes none of anybody's name.
+                // The address comes first, so a blocked network cannot use up a user's attempts.
                 taken.add(take(byAddress, place));
                 taken.add(take(byBoth, both));
                 taken.add(take(byName, name));
@@ -233,7 +230,7 @@ public final class Logins implements Authenticator {
         }
     }
 
-    /** Takes an attempt; returns what gives it back. */
+    /** Takes an attempt and returns the action that refunds it. */
     private static Runnable take(LoginRateLimiter attempts, String who) {
         long wait = attempts.take(who);
         if (wait > 0) {

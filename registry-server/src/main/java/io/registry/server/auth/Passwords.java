@@ -1,10 +1,11 @@
 package io.registry.server.auth;
 
 /**
- * The port to a slow hash of passwords.
+ * A slow password hash.
  *
- * <p><b>Threading</b>: from any thread but the loop's; a call takes some tenths of a second of computing time, and few run
- * at once. <b>Errors</b>: {@code RegistryException} with {@code OVERLOADED} where too many wait.
+ * <p><b>Threading</b>: any thread but the loop. A call can take tenths of a second, and few run at once.
+ *
+ * <p><b>Errors</b>: {@code RegistryException} with {@code OVERLOADED} if too many calls wait.
  */
 public interface Passwords {
 
@@ -14,6 +15,5 @@ public interface Passwords {
     /** Returns the hash of a password, with a new salt. */
     String hash(String password);
 
-    /** Returns whether a password has a hash. */
     boolean matches(String password, String hash);
 }

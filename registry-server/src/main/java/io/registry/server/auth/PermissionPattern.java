@@ -9,11 +9,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A permission as it is compared with calls. The parts of a resource are compared one by one, so that no part of a name can
- * stand for another: {@code namespace:group:naming/service}, or {@code namespace:group:config/dataId} for the configuration,
- * with {@code *} for any text in each. The namespace {@code public} may be written as nothing; a part that is left out after
- * {@code *} is {@code *}; and of what is neither {@code naming} nor {@code config}, which others keep in the same lists,
- * nothing follows.
+ * A parsed permission: {@code namespace:group:naming/service} or {@code namespace:group:config/dataId}, with {@code *}
+ * as a wildcard. Parts are matched separately, so a wildcard never spans two. An empty namespace means {@code public},
+ * and parts omitted after {@code *} are {@code *}. Other resource types, which Nacos stores in the same lists, grant
+ * nothing.
  */
 final class PermissionPattern {
 
@@ -24,7 +23,7 @@ final class PermissionPattern {
                     + " at most 512 characters)";
     private static final int LENGTH_MAX = 512;
 
-    /** Some more than all names of verbs with blanks after the commas. */
+    /** Fits all verbs, with spaces after the commas. */
     private static final int ACTION_MAX = 64;
 
     private static final Set<Verb> READ = Set.of(Verb.DISCOVER);
@@ -51,7 +50,7 @@ final class PermissionPattern {
     /**
      * Reads a permission.
      *
-     * @throws RegistryException {@code INVALID_PARAMETER} where it is malformed
+     * @throws RegistryException {@code INVALID_PARAMETER} if it is malformed
      */
     static PermissionPattern of(String resource, String action) {
         Set<Verb> verbs = verbs(action);
@@ -70,7 +69,7 @@ final class PermissionPattern {
         if (rest.equals(Resource.ALL)) {
             return new PermissionPattern(namespace, Resource.ALL, Resource.ALL, true, true, verbs);
         }
-        // A group has no slash in it, so that this is where it ends, whatever colons it has.
+        // A group may contain colons but no slash, so it ends at the last colon before the slash.
         int slash = rest.indexOf('/');
         int colon = slash < 0 ? rest.lastIndexOf(':') : rest.lastIndexOf(':', slash);
         if (colon < 0) {
@@ -87,10 +86,9 @@ final class PermissionPattern {
     }
 
     /**
-     * Returns the one form of an action among all that mean the same: {@code r}, {@code w} or {@code rw} where that says it,
-     * else the names of the verbs.
+     * Returns the canonical spelling of an action: {@code r}, {@code w}, {@code rw}, or else a list of verbs.
      *
-     * @throws RegistryException {@code INVALID_PARAMETER} where it is malformed
+     * @throws RegistryException {@code INVALID_PARAMETER} if it is malformed
      */
     static String plainAction(String action) {
         Set<Verb> verbs = verbs(action);
@@ -134,7 +132,6 @@ final class PermissionPattern {
                         + ACTION_MAX + " characters)");
     }
 
-    /** Returns whether a call is allowed by this. */
     boolean allows(Verb verb, Resource resource) {
         return (resource.configuration() ? configuration : naming)
                 && verbs.contains(verb)

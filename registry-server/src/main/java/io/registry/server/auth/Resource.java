@@ -4,32 +4,28 @@ import io.registry.api.model.ServiceKey;
 import io.registry.server.core.persistent.ConfigKey;
 
 /**
- * What a call is about.
+ * The services or configuration entries that a call accesses. Each name may be {@link #ALL}.
  *
- * @param namespace the namespace, or {@link #ALL}
- * @param group the group, or {@link #ALL}
- * @param service the name of the service, or of the entry of the configuration; or {@link #ALL}
- * @param configuration whether it is about the configuration, and not about services
+ * @param service the service name or data id
+ * @param configuration true for configuration entries, false for services
  */
 public record Resource(String namespace, String group, String service, boolean configuration) {
 
-    /** In the place of a name: whatever there is. */
+    /** Stands for all names. */
     public static final String ALL = "*";
 
     /** All services of all namespaces. */
     public static final Resource EVERYTHING = new Resource(ALL, ALL, ALL);
 
-    /** Makes one that is about services. */
+    /** Creates a resource of services. */
     public Resource(String namespace, String group, String service) {
         this(namespace, group, service, false);
     }
 
-    /** Returns a service. */
     public static Resource of(ServiceKey service) {
         return new Resource(service.namespace(), service.group(), service.name());
     }
 
-    /** Returns an entry of the configuration. */
     public static Resource of(ConfigKey entry) {
         return new Resource(entry.namespace(), entry.group(), entry.dataId(), true);
     }

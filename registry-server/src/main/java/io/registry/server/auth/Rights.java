@@ -8,13 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What one user may do, gathered from all their roles. */
+/** The permissions of all roles of one user. */
 record Rights(boolean administrator, List<PermissionPattern> permissions) {
 
-    /** What someone may do whom nobody knows. */
     static final Rights NONE = new Rights(false, List.of());
 
-    /** Gathers the rights of a user. */
     static Rights of(Accounts accounts, String name) {
         Account account = accounts.user(name);
         if (account == null) {
@@ -29,7 +27,7 @@ record Rights(boolean administrator, List<PermissionPattern> permissions) {
         return new Rights(account.isAdministrator(), patterns);
     }
 
-    /** From a newer server or an older backup: what is not understood allows nothing. */
+    /** A permission from a newer server or an older backup may not parse. It then grants nothing. */
     private static Optional<PermissionPattern> understood(Permission permission) {
         try {
             return Optional.of(PermissionPattern.of(permission.resource(), permission.action()));
@@ -38,7 +36,6 @@ record Rights(boolean administrator, List<PermissionPattern> permissions) {
         }
     }
 
-    /** Returns whether the user may do something. */
     boolean allow(Verb verb, Resource resource) {
         if (administrator) {
             return true;

@@ -3,71 +3,68 @@ package io.registry.server.auth;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a call asks of its caller. Every call has one.
+ * The access requirement of a call. Every call has one.
  *
- * @param need what the caller has to be
- * @param verb what the caller must be allowed to do; null where that is not asked
+ * @param verb the permission required on the resource; null for none
  */
 public record Rule(Need need, @Nullable Verb verb) {
 
-    /** What a caller has to be. */
     public enum Need {
-        /** Anybody. */
+        /** No requirement. */
         NOTHING,
-        /** A user who may do it, where clients have to log in at all. */
+        /** A permitted user, if clients must log in. */
         CLIENT,
-        /** A user who may do it, where operators have to log in at all. */
+        /** A permitted user, if operators must log in. */
         OPERATOR,
-        /** A user who may do it, always: it has the server call others. */
+        /** A permitted user, always, because health checks make the server connect to other hosts. */
         CHECKER,
-        /** Any user, where operators have to log in at all. */
+        /** Any user, if operators must log in. */
         USER,
-        /** The administrator, where operators have to log in at all. */
+        /** The administrator, if operators must log in. */
         CARETAKER,
         /** Any user, always. */
         ACCOUNT,
         /** The administrator, always. */
         ADMINISTRATOR,
-        /** Any user, where those who read figures have to log in at all. */
+        /** Any user, if metrics require a login. */
         METRICS
     }
 
-    /** Anybody: probes, and the login itself. */
+    /** Probes and the login itself. */
     public static final Rule OPEN = new Rule(Need.NOTHING, null);
 
-    /** A client that says what it is. */
+    /** A client registers or deregisters an instance. */
     public static final Rule REGISTER = new Rule(Need.CLIENT, Verb.REGISTER);
 
-    /** A client that asks for others. */
+    /** A client queries or subscribes. */
     public static final Rule DISCOVER = new Rule(Need.CLIENT, Verb.DISCOVER);
 
-    /** A client, or somebody, that changes the configuration. */
+    /** A client or operator changes configuration entries. */
     public static final Rule CONFIGURE = new Rule(Need.CLIENT, Verb.OPERATE);
 
-    /** A client whose rights are looked at later, for each thing that it asks for. */
+    /** A client call whose handler authorizes each requested item. */
     public static final Rule ANY_CLIENT = new Rule(Need.CLIENT, null);
 
-    /** An operator who looks at what clients see, and at what they do not. */
+    /** An operator reads state, including state hidden from clients. */
     public static final Rule INSPECT = new Rule(Need.OPERATOR, Verb.DISCOVER);
 
-    /** An operator who changes what is said of services and instances. */
+    /** An operator changes services or instances. */
     public static final Rule OPERATE = new Rule(Need.OPERATOR, Verb.OPERATE);
 
-    /** An operator who says how the server looks whether instances are well. */
+    /** An operator configures health checks. */
     public static final Rule CHECK = new Rule(Need.CHECKER, Verb.OPERATE);
 
-    /** What every user may see. */
+    /** Data that every user may read. */
     public static final Rule ANY_USER = new Rule(Need.USER, null);
 
-    /** Which namespaces there are. */
+    /** Creating, changing and deleting namespaces. */
     public static final Rule ARRANGE = new Rule(Need.CARETAKER, null);
 
     /** A user's own account. */
     public static final Rule OWN_ACCOUNT = new Rule(Need.ACCOUNT, null);
 
-    /** What concerns the node, the cluster or its users as a whole. */
+    /** Administration of the node, the cluster or its users. */
     public static final Rule ADMINISTER = new Rule(Need.ADMINISTRATOR, null);
 
-    /** Who reads figures. */
     public static final Rule METRICS = new Rule(Need.METRICS, null);
 }

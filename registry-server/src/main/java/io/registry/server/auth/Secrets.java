@@ -5,16 +5,16 @@ import java.security.SecureRandom;
 import java.util.Base64;
 
 /**
- * What nobody may guess.
+ * Generates random passwords, keys and salts.
  *
- * <p><b>Threading</b>: from any thread.
+ * <p><b>Threading</b>: thread-safe.
  */
 public final class Secrets {
 
-    /** As long as what the signature yields: longer adds nothing. */
+    /** The output size of HMAC-SHA256. A longer key adds no strength. */
     static final int KEY_BYTES = 32;
 
-    /** Without those that are taken for one another. */
+    /** Omits characters that look alike. */
     private static final String LETTERS = "abcdefghijkmnpqrstuvwxyzABCDEFGHJKLMNPQRSTUVWXYZ23456789";
 
     private static final int PASSWORD_LENGTH = 24;
@@ -29,7 +29,7 @@ public final class Secrets {
                 .collect(java.util.stream.Collectors.joining());
     }
 
-    /** Returns a key that signs tokens, without an end. */
+    /** Returns a new signing key that does not expire. */
     public SigningKey signingKey(long wallMillis) {
         String id = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes(ID_BYTES));
         return new SigningKey(id, Base64.getEncoder().encodeToString(bytes(KEY_BYTES)), wallMillis, 0);

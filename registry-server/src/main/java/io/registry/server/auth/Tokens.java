@@ -23,11 +23,11 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signs tokens and checks them. A token is a JWT (RFC 7519) with HS256: it names its key, its user, its end, and which of
- * the user's passwords it was given for, so that it ends with a change of the password, or with the user. Only tokens of the
- * one form that is written here are taken, and nothing of one is read before its signature is found right.
+ * Issues and verifies tokens. A token is an HS256 JWT (RFC 7519) with a key id, user, expiry and password version, so
+ * changing the password or deleting the user invalidates it. Only the exact layout written here is accepted, and the
+ * payload is parsed only after the signature is verified.
  *
- * <p><b>Threading</b>: from any thread. A token that was seen before costs a few lookups.
+ * <p><b>Threading</b>: thread-safe. Verified tokens are cached.
  */
 public final class Tokens {
 
@@ -40,7 +40,7 @@ public final class Tokens {
     private static final Pattern PAYLOAD =
             Pattern.compile("\\{\"sub\":\"([^\"\\\\]{1,256})\",\"exp\":(\\d{1,12}),\"ver\":\"([0-9a-f]{16})\"}");
 
-    /** Clients look every 5 s whether it is time to log in again, and some of them no sooner than at the end. */
+    /** Clients check every 5 s whether to log in again, and some wait until the token has expired. */
     private static final Duration GRACE = Duration.ofSeconds(15);
 
     private final PersistentStore store;
@@ -53,11 +53,10 @@ public final class Tokens {
     private record Proved(Account account, SigningKey key, long endMillis, Identity identity) {}
 
     /**
-     * Makes the tokens of a node.
+     * Creates the issuer.
      *
-     * @param given keys from outside, of which the first one signs in the place of the kept ones, which are taken only for
-     *     the life of a token more; empty for none
-     * @param life how long clients are told that a token is taken
+     * @param given configured keys, or empty. The first one signs, and stored keys expire after one token lifetime
+     * @param life the token lifetime reported to clients
      */
     public Tokens(PersistentStore store, List<SigningKey> given, Duration life, LongSupplier wallMillis) {
         this.store = store;
@@ -67,22 +66,21 @@ public final class Tokens {
         this.startedAtMillis = wallMillis.getAsLong();
     }
 
-    /** Returns how long clients are told that a token is taken. */
+    /** Returns the token lifetime reported to clients. */
     public Duration life() {
         return life;
     }
 
-    /** Returns how long a token is taken: somewhat longer than clients are told, so that none of them is late. */
+    /** Returns how long a token is accepted: the reported lifetime plus a grace period. */
     public Duration takenFor() {
         return life.plus(GRACE);
     }
 
-    /** Returns whether the keys are those that were given, so that another one cannot be made here. */
+    /** Returns whether the keys come from the settings, in which case the server cannot rotate them. */
     public boolean areKeysGiven() {
         return !given.isEmpty();
     }
 
-    /** Returns a token for a user. */
     public String issue(Account account) {
         SigningKey key = given.isEmpty() ? store.state().accounts().newestKey() : given.get(0);
         if (key == null) {
@@ -103,7 +101,6 @@ public final class Tokens {
         return signed + "." + text(signature(key, signed));
     }
 
-    /** Finds out whose token it is, and whether it is still taken. */
     public Identity check(String token) {
         Proved before = proved.get(token);
         if (before != null && stillHolds(before)) {
@@ -174,7 +171,7 @@ public final class Tokens {
                 return each;
             }
         }
-        // Where keys are given, the kept ones count for tokens only that were signed before that was so.
+        // With configured keys, stored keys only serve tokens that were issued before this start.
         boolean over = !given.isEmpty() && now >= startedAtMillis + takenFor().toMillis();
         SigningKey key = over ? null : store.state().accounts().keys().get(id);
         return key != null && key.isValidAt(now) ? key : null;
@@ -190,7 +187,7 @@ public final class Tokens {
         }
     }
 
-    /** Another one after each change of the password: the hash has its salt in it. */
+    /** Differs after each password change, because the hash contains a new salt. */
     private static String version(Account account) {
         return HexFormat.of().formatHex(Arrays.copyOf(Digests.sha256(account.passwordHash()), VERSION_BYTES));
     }

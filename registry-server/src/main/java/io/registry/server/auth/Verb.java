@@ -1,11 +1,11 @@
 package io.registry.server.auth;
 
-/** What may be done with services. */
+/** The actions that a permission grants. */
 public enum Verb {
-    /** To say and take back that an instance is there. */
+    /** Register and deregister instances. */
     REGISTER,
-    /** To see which services there are, and their instances. */
+    /** List services and their instances. */
     DISCOVER,
-    /** To change what others have registered, and what is set about services. */
+    /** Change service settings and the instances of other clients. */
     OPERATE
 }

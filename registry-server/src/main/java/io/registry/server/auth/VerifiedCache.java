@@ -5,10 +5,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers what has been proved, within a bound: two generations, of which the older one is forgotten when the younger one
- * is full. What is asked for stays.
+ * A bounded cache of verification results in two generations. The old one is dropped when the young one is full, and a
+ * hit copies its entry to the young one.
  *
- * <p><b>Threading</b>: from any thread; two that fill it at once may forget a generation too many, which costs a proof.
+ * <p><b>Threading</b>: thread-safe. A race may drop an extra generation, which only causes cache misses.
  */
 final class VerifiedCache<K, V> {
 

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.Properties;
 import java.util.Set;
 
-/** Says how the server is used, or which one it is. */
+/** Prints the help or the version. */
 public final class AboutCommand {
 
     private static final String HELP = """
@@ -30,17 +30,15 @@ public final class AboutCommand {
 
     private AboutCommand() {}
 
-    /** Returns whether this is asked for, whatever else the arguments say. */
+    /** Returns whether any argument asks for the help or the version. */
     public static boolean isMeant(String[] args) {
         return asksFor(HELP_WORDS, args) || asksFor(VERSION_WORDS, args);
     }
 
-    /** Prints what the arguments ask for on standard output. */
     public static void run(String[] args) {
         System.out.println(answer(args));
     }
 
-    /** Returns what is printed. */
     public static String answer(String[] args) {
         return asksFor(HELP_WORDS, args)
                 ? HELP + BackupCommand.USAGE + "\n\n" + StatusCommand.USAGE

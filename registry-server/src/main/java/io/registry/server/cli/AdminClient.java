@@ -13,10 +13,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The running server that a command asks.
+ * The HTTP client through which a command calls a running server.
  *
- * @param base where its calls are
- * @param authorization what they log in with; null for nothing
+ * @param authorization the value of the {@code Authorization} header; null for none
  */
 record AdminClient(URI base, @Nullable String authorization) {
 
@@ -26,12 +25,12 @@ record AdminClient(URI base, @Nullable String authorization) {
 
     private static final String PASSWORD = "REGISTRY_ACCESS_ADMIN_PASSWORD";
 
-    /** Returns where the calls of a server are, of {@code host:port}. */
+    /** Returns the URL of a path on {@code host:port}. */
     static URI at(String server, String path) {
         return URI.create("http://" + server + path);
     }
 
-    /** Takes an option out of the arguments. */
+    /** Removes an option from the arguments and returns its value. */
     static String option(List<String> arguments, String name, String otherwise) {
         for (int i = 0; i < arguments.size(); i++) {
             if (arguments.get(i).startsWith(name)) {
@@ -41,8 +40,8 @@ record AdminClient(URI base, @Nullable String authorization) {
         return otherwise;
     }
 
-    /** Not an argument: those of a process are seen by all users of its machine. */
-    @SuppressWarnings("SystemConsoleNull") // Null or not, there is nobody to ask where nothing is typed.
+    /** The password is never an argument, because all users of a machine can see a process's arguments. */
+    @SuppressWarnings("SystemConsoleNull") // A missing console and missing input are handled alike.
     static String authorization(String user) throws CommandFailure {
         String password = System.getenv(PASSWORD);
         if (password == null || password.isEmpty()) {

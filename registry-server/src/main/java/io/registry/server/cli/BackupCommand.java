@@ -30,10 +30,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Makes, restores and verifies backups from the command line. Ends with 0 where all went well, with 1 where it did not,
- * and with 2 where the arguments are not understood.
- */
+/** Creates, restores and verifies backups. Exits with 0 on success, 1 on failure and 2 on a usage error. */
 public final class BackupCommand {
 
     static final String USAGE = """
@@ -49,7 +46,7 @@ public final class BackupCommand {
     private static final Duration ANSWER_MAX = Duration.ofMinutes(30);
     private static final int CHUNK = 1 << 16;
 
-    /** Of an answer that is no backup, this much is shown, in bytes. */
+    /** How much of an error response is printed. */
     private static final int REFUSAL_BYTES_MAX = 4_096;
 
     private final PrintStream out;
@@ -63,7 +60,7 @@ public final class BackupCommand {
         return args.length > 0 && WORDS.contains(args[0]);
     }
 
-    /** Does what the arguments say, prints on standard output, and returns the status to end with. */
+    /** Runs the command, prints to standard output, and returns the exit status. */
     public static int run(String[] args) {
         return new BackupCommand(System.out).status(args);
     }
@@ -132,7 +129,7 @@ public final class BackupCommand {
             for (int count = in.read(chunk); count >= 0; count = in.read(chunk)) {
                 to.write(chunk, 0, count);
                 done += count;
-                // Some ten lines for a long file, and one for a short.
+                // About ten progress lines for a large file, one for a small file.
                 if (done == length || done - shown >= Math.max(length / 10, CHUNK)) {
                     shown = done;
                     out.println("backup: " + done + " of " + length + " bytes");
@@ -185,7 +182,7 @@ public final class BackupCommand {
                     ? progress.group(1) + " of " + progress.group(2) + " changes"
                     : "under way";
         } catch (IOException e) {
-            // The restore itself says what is wrong.
+            // The restore request reports the error.
             return "under way";
         }
     }

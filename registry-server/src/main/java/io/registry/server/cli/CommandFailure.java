@@ -2,7 +2,7 @@ package io.registry.server.cli;
 
 import java.io.IOException;
 
-/** Why a command did not do what it should; the message is for the operator. */
+/** A command failed. The message is written for the operator. */
 final class CommandFailure extends IOException {
 
     private static final long serialVersionUID = 1L;

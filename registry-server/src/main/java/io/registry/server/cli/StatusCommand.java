@@ -20,8 +20,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Asks a running server what is wrong in its cluster, and prints it, the worst first. Ends with 0 where nothing is worse than
- * good to know, with 1 where something is, and with 2 where nobody could be asked.
+ * Prints the problems of a running cluster, worst first. Exits with 0 if there are at most notices, 1 if there is a
+ * worse problem, and 2 if the request failed.
  */
 public final class StatusCommand {
 
@@ -46,7 +46,7 @@ public final class StatusCommand {
         return args.length > 0 && args[0].equals("status");
     }
 
-    /** Does what the arguments say, prints on standard output, and returns the status to end with. */
+    /** Runs the command, prints to standard output, and returns the exit status. */
     public static int run(String[] args) {
         return new StatusCommand(System.out).status(args);
     }

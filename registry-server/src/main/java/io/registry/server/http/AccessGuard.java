@@ -8,11 +8,12 @@ import io.registry.server.auth.Rule;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads from a call who makes it, and asks the policy. A token is looked for in the parameter {@code accessToken}, and
- * in the headers {@code Authorization} and {@code accessToken}; a name and a password in the header {@code Authorization},
- * and in parameters and headers of their own, but not where the call is about users, whose these are then.
+ * Extracts a call's credentials and passes them to the policy. A token comes from the {@code accessToken} parameter or
+ * the {@code Authorization} or {@code accessToken} header. A name and password come from Basic authentication or from
+ * {@code username} and {@code password} parameters or headers, except on the account routes, where those name the
+ * account being changed.
  *
- * <p><b>Threading</b>: from any thread.
+ * <p><b>Threading</b>: thread-safe.
  */
 public final class AccessGuard implements Guard {
 
@@ -20,7 +21,6 @@ public final class AccessGuard implements Guard {
 
     private final AccessPolicy policy;
 
-    /** Makes the guard. */
     public AccessGuard(AccessPolicy policy) {
         this.policy = policy;
     }

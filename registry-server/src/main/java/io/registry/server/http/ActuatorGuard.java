@@ -13,10 +13,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands before what is not ours to route: the framework's paths for health and figures. Health is open to anybody, by the
- * few paths that it has; whatever else is asked for there asks for a reader of figures, whether it is there or not.
+ * Authorizes the paths that Spring serves. The health paths are open. All others, known or not, require {@link
+ * Access#METRICS}.
  *
- * <p><b>Threading</b>: container threads, many at once; holds nothing that changes.
+ * <p><b>Threading</b>: stateless.
  */
 public final class ActuatorGuard implements Filter {
 
@@ -25,7 +25,6 @@ public final class ActuatorGuard implements Filter {
 
     private final AuthFilter admission;
 
-    /** Makes the filter. */
     public ActuatorGuard(AuthFilter admission) {
         this.admission = admission;
     }

@@ -5,18 +5,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a caller gets: a status, a content type and a body. The body may share its middle part with other answers, so
- * that a long list is neither copied nor joined again for each caller.
+ * An HTTP response. The body has three parts, so that responses can share a long list without copying it. The arrays
+ * must not be modified.
  *
- * @param status the HTTP status
- * @param contentType the content type, or null for none
- * @param noCache whether caches are told to keep off
- * @param headers further headers
- * @param head the first bytes of the body; not to be written to
- * @param shared the middle of the body; not to be written to
- * @param tail the last bytes of the body; not to be written to
+ * @param noCache whether to send headers that forbid caching
+ * @param headers additional headers
+ * @param shared the middle of the body, which other responses may also use
  */
-// A value to be written out, never compared: the arrays are shared so that nothing is copied.
+// Responses are never compared, and share their arrays on purpose.
 @SuppressWarnings("ArrayRecordComponent")
 public record Answer(
         int status,
@@ -31,7 +27,7 @@ public record Answer(
     private static final String JSON = "application/json";
     private static final String TEXT = "text/plain;charset=UTF-8";
 
-    /** The plain {@code ok} of a write that went well. */
+    /** The plain {@code ok} of a successful write. */
     public static final Answer OK = text(200, "ok");
 
     /** Returns a JSON answer with status 200. */
@@ -39,7 +35,6 @@ public record Answer(
         return json(200, body);
     }
 
-    /** Returns a JSON answer. */
     public static Answer json(int status, byte[] body) {
         return new Answer(status, JSON, false, Map.of(), body, NOTHING, NOTHING);
     }
@@ -59,17 +54,15 @@ public record Answer(
         return new Answer(status, "application/json;charset=UTF-8", false, Map.of(), body, NOTHING, NOTHING);
     }
 
-    /** Returns a plain text. */
     public static Answer text(int status, String text) {
         return new Answer(status, TEXT, false, Map.of(), bytes(text), NOTHING, NOTHING);
     }
 
-    /** Returns a page of HTML. */
     public static Answer html(String text) {
         return new Answer(200, "text/html;charset=UTF-8", false, Map.of(), bytes(text), NOTHING, NOTHING);
     }
 
-    /** Returns a body without a content type, as filters answer. */
+    /** Returns a body without a content type, as Nacos's filters do. */
     public static Answer bare(int status, String text) {
         return new Answer(status, null, false, Map.of(), bytes(text), NOTHING, NOTHING);
     }
@@ -79,32 +72,30 @@ public record Answer(
         return new Answer(400, null, true, Map.of(), bytes(text + "\r\n"), NOTHING, NOTHING);
     }
 
-    /** Returns this with a token in the header for it. */
+    /** Returns a copy whose only additional header is {@code Authorization}. */
     public Answer withBearer(String token) {
         return with(Map.of("Authorization", "Bearer " + token));
     }
 
-    /** Returns this with other headers. */
+    /** Returns a copy with the additional headers replaced. */
     public Answer with(Map<String, String> others) {
         return new Answer(status, contentType, noCache, others, head, shared, tail);
     }
 
-    /** Returns this, told to caches as nothing to keep. */
+    /** Returns a copy that forbids caching. */
     public Answer uncached() {
         return new Answer(status, contentType, true, headers, head, shared, tail);
     }
 
-    /** Returns the body in its parts, some of which may be empty; not to be written to. */
+    /** Returns the parts of the body; some may be empty. */
     byte[][] parts() {
         return new byte[][] {head, shared, tail};
     }
 
-    /** Returns how many bytes the body has. */
     public int length() {
         return head.length + shared.length + tail.length;
     }
 
-    /** Returns the body as text. */
     String body() {
         return string(head) + string(shared) + string(tail);
     }

@@ -4,17 +4,17 @@ import java.util.IdentityHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * How much memory the answers may take together that callers have not taken yet: their bytes, and what the container holds
- * for each connection. What several are sent counts once; an answer that is alone is always sent, however long.
+ * Limits the memory of responses in flight: their bodies, plus Tomcat's buffer for each connection. A shared array
+ * counts once. A single response is always admitted, whatever its size.
  *
- * <p><b>Threading</b>: any thread; the lock keeps the parts and their sum together.
+ * <p><b>Threading</b>: thread-safe; the lock guards all mutable fields.
  */
 final class AnswerBudget {
 
     private final long bytesMax;
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** In how many answers under way an array is. */
+    /** The reference count of each array. */
     private final IdentityHashMap<byte[], Integer> parts = new IdentityHashMap<>();
 
     private int answers;
@@ -28,7 +28,7 @@ final class AnswerBudget {
         return bytesMax;
     }
 
-    /** Makes room for an answer; returns false where there is none, and nothing has changed then. */
+    /** Reserves memory for a response, or returns false and reserves nothing. */
     boolean take(Answer answer) {
         lock.lock();
         try {
@@ -43,7 +43,7 @@ final class AnswerBudget {
         }
     }
 
-    /** Gives back the room of an answer for which there was some. */
+    /** Releases a successful reservation. */
     void release(Answer answer) {
         lock.lock();
         try {

@@ -12,18 +12,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes answers: a short one at once, a long one as the caller takes it, so that one who does not read holds no thread.
+ * Writes short responses directly and long ones without blocking, so that a slow reader holds no thread.
  *
- * <p><b>Threading</b>: the container brings one event at a time.
+ * <p><b>Threading</b>: Tomcat delivers one event at a time.
  */
 final class AnswerWriter implements WriteListener {
 
     private static final Logger log = LoggerFactory.getLogger(AnswerWriter.class);
 
-    /** The longest answer that is written at once, in bytes: the socket's buffer takes it unless many wait there. */
+    /** The limit for a blocking write. The socket's send buffer holds this much unless earlier responses fill it. */
     private static final int SHORT_BYTES_MAX = 16 * 1024;
 
-    /** How much is written at a time: what the socket does not take of it is copied by the container. */
+    /** The size of one write. Tomcat copies the part that the socket does not accept. */
     static final int STEP_BYTES = 64 * 1024;
 
     private final AsyncContext later;
@@ -43,11 +43,7 @@ final class AnswerWriter implements WriteListener {
         this.parts = answer.parts();
     }
 
-    /**
-     * Answers a request that is not asynchronous yet.
-     *
-     * @param budget has room for long answers, or not: then the caller is told so, in the words of the dialect
-     */
+    /** Answers a request that is not yet asynchronous. A long response that exceeds the budget becomes an error. */
     static void write(
             Answer answer,
             AnswerBudget budget,
@@ -62,19 +58,19 @@ final class AnswerWriter implements WriteListener {
         }
     }
 
-    /** Answers with something short. */
+    /** Writes a short response. */
     static void write(Answer answer, HttpServletResponse response) throws IOException {
         start(answer, response);
         OutputStream out = response.getOutputStream();
         for (byte[] part : answer.parts()) {
-            // A write of nothing behind a whole answer would make the container end the connection.
+            // Tomcat closes the connection on an empty write after a complete body.
             if (part.length > 0) {
                 out.write(part, 0, part.length);
             }
         }
     }
 
-    /** Answers at once with something short, whatever the request is still to bring. */
+    /** Sends a short response before the request body has arrived. */
     static void writeAhead(Answer answer, HttpServletResponse response) throws IOException {
         write(answer, response);
         response.flushBuffer();
@@ -106,7 +102,7 @@ final class AnswerWriter implements WriteListener {
         try {
             start(answer, response);
             ServletOutputStream out = response.getOutputStream();
-            // A caller that takes nothing for the connection's time-out is given up; there is no other bound.
+            // Only the connection's write timeout ends a stalled response.
             later.setTimeout(0);
             out.setWriteListener(new AnswerWriter(later, out, answer, budget));
         } catch (IOException e) {

@@ -10,13 +10,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gathers a body that arrives later than its headers, without holding a thread.
+ * Reads a body that arrives after its headers, without holding a thread.
  *
- * <p><b>Threading</b>: the container brings one event at a time.
+ * <p><b>Threading</b>: Tomcat delivers one event at a time.
  */
 final class AsyncBodyReader implements ReadListener, AsyncListener {
 
-    /** How long a body may take to arrive: a caller that drips it holds a connection for no longer. */
+    /** The deadline for the whole body, so that a slow sender cannot hold a connection. */
     private static final Duration TIME_MAX = Duration.ofSeconds(10);
 
     private static final byte[] NOTHING = new byte[0];
@@ -32,11 +32,7 @@ final class AsyncBodyReader implements ReadListener, AsyncListener {
         this.end = end;
     }
 
-    /**
-     * Begins to read.
-     *
-     * @param end is told once, with the whole body or with what went wrong
-     */
+    /** Starts reading. Calls {@code end} exactly once. */
     static void begin(AsyncContext later, ServletInputStream in, FormBody body, End end) {
         AsyncBodyReader gathering = new AsyncBodyReader(in, body, end);
         later.setTimeout(TIME_MAX.toMillis());
@@ -49,7 +45,7 @@ final class AsyncBodyReader implements ReadListener, AsyncListener {
         try {
             boolean whole = false;
             while (!ended && !whole && in.isReady()) {
-                // Where this is the end the container says so next; what is answered before gets lost.
+                // Wait for onAllDataRead even after the last byte: Tomcat loses a response written earlier.
                 whole = body.read(in);
             }
         } catch (IOException e) {
@@ -79,12 +75,12 @@ final class AsyncBodyReader implements ReadListener, AsyncListener {
 
     @Override
     public void onComplete(AsyncEvent event) {
-        // Said before, whatever the end was.
+        // The callback has already run.
     }
 
     @Override
     public void onStartAsync(AsyncEvent event) {
-        // Nothing starts again.
+        // The request is never restarted.
     }
 
     private void end(@Nullable Throwable problem) {
@@ -98,19 +94,13 @@ final class AsyncBodyReader implements ReadListener, AsyncListener {
         end.ended(bytes, reason);
     }
 
-    /** What is told of the end. */
     interface End {
 
-        /**
-         * The body has come, or will not come.
-         *
-         * @param body the whole body; empty where there is a problem
-         * @param problem why it will not come; null where it came
-         */
+        /** Receives the whole body, or an empty array and the failure. */
         void ended(byte[] body, @Nullable Throwable problem);
     }
 
-    /** The body takes longer than is waited. */
+    /** The body missed its deadline. */
     static final class TooSlow extends IOException {
         private static final long serialVersionUID = 1L;
     }

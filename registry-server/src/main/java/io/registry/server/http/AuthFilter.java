@@ -8,21 +8,16 @@ import io.registry.server.auth.Rule;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has it decided whether a caller may have a call answered, and has it noted where not.
+ * Authorizes calls, applies the cross-site checks, and reports denials to the listener.
  *
- * <p><b>Threading</b>: container threads, many at once; holds nothing that changes.
- *
- * @param guard decides
- * @param witness is told of who may not
- * @param pages knows what browsers do for web pages
+ * <p><b>Threading</b>: stateless.
  */
 public record AuthFilter(Guard guard, CallListener witness, CrossSiteCheck pages) {
 
     /**
-     * Decides.
+     * Authorizes a call.
      *
-     * @param access what the mapping of the call asks
-     * @throws RegistryException where that cannot be decided now
+     * @throws RegistryException if the password cannot be checked right now
      */
     AccessPolicy.Decision decide(Access access, HttpCall call) {
         try {
@@ -56,10 +51,8 @@ public record AuthFilter(Guard guard, CallListener witness, CrossSiteCheck pages
     }
 
     /**
-     * Says why it was not looked whether a password is right, in words that stay the same, so that many of them can be
-     * counted together.
-     *
-     * @return null where that is not the error
+     * Returns why a password was not checked, or null for other errors. The text is constant, so that the audit log can
+     * aggregate it.
      */
     public static @Nullable String undecided(ErrorCode code) {
         return switch (code) {

@@ -12,7 +12,7 @@ final class BasicLogin {
 
     private BasicLogin() {}
 
-    /** Returns what the header {@code Authorization} says; null where it is not of this kind, or malformed. */
+    /** Parses an {@code Authorization} header. Returns null if it is malformed or has another scheme. */
     static @Nullable Credentials read(String header, String address) {
         if (!header.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
             return null;

@@ -7,16 +7,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the JSON of a full beat: who it is that beats, and everything that is needed to register it. Members that the
- * registry has no use for ({@code period}, {@code scheduled}, {@code cpu} and others that old clients send) are ignored,
- * and so is the name of the service: the one of the request counts.
+ * The JSON of a full heartbeat, which carries enough to register the instance. Unused fields of old clients ({@code
+ * period}, {@code scheduled}, {@code cpu}) are ignored. So is the service name: the request's parameter decides. Absent
+ * address fields are null.
  *
- * @param ip the address; null where the beat has none
- * @param port the port; null where the beat has none
- * @param cluster the cluster; null where the beat has none
- * @param weight 0..10000; 1 where the beat has none
- * @param ephemeral false only where the beat says so
- * @param metadata what the client attached
+ * @param weight 0..10000; 1 if absent
+ * @param ephemeral true if absent
  */
 public record BeatText(
         @Nullable String ip,
@@ -27,10 +23,10 @@ public record BeatText(
         Map<String, String> metadata) {
 
     /**
-     * Reads a beat.
+     * Parses a heartbeat.
      *
-     * @throws RegistryException where the text is no JSON object or a member is out of its range
-     * @throws RejectedRequest where address or port are malformed
+     * @throws RegistryException if the text is not a JSON object or a field is invalid
+     * @throws RejectedRequest if address, port or cluster are malformed
      */
     public static BeatText parse(String text) {
         Map<String, @Nullable Object> beat = JsonText.object(text);
@@ -54,7 +50,7 @@ public record BeatText(
                 MetadataText.member(beat.get("metadata")));
     }
 
-    /** Returns the instance that a beat registers where nobody knows it. */
+    /** Returns the instance to register if the heartbeat finds none. */
     public Instance instance(String address, int portNumber, String clusterName) {
         return new Instance("", address, portNumber, weight, true, true, true, clusterName, metadata);
     }

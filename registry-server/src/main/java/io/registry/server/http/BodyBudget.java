@@ -4,10 +4,9 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How much memory bodies may take: of requests while they arrive, each for itself and all together, and of answers while
- * they leave.
+ * Limits the memory of request and response bodies in flight.
  *
- * <p><b>Threading</b>: any thread.
+ * <p><b>Threading</b>: thread-safe.
  */
 public final class BodyBudget {
 
@@ -17,11 +16,10 @@ public final class BodyBudget {
     private final AnswerBudget answers;
 
     /**
-     * Makes a budget.
+     * Creates a budget.
      *
-     * @param bodyBytesMax the longest body
-     * @param allBytesMax what the bodies of requests that are under way may take together, at least one body; and what
-     *     those of answers may
+     * @param bodyBytesMax the limit for one request body
+     * @param allBytesMax the limit for all request bodies (at least one fits), and separately for all responses
      */
     public BodyBudget(int bodyBytesMax, long allBytesMax) {
         this.bodyBytesMax = bodyBytesMax;
@@ -48,7 +46,7 @@ public final class BodyBudget {
         allBytes.addAndGet(-bytes);
     }
 
-    /** So many bodies are under way that there is no room for another. */
+    /** The budget has no room for another request body. */
     static final class Exhausted extends IOException {
         private static final long serialVersionUID = 1L;
     }

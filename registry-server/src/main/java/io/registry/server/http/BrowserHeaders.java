@@ -7,16 +7,16 @@ import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
 
 /**
- * Has browsers take every answer for what it says it is: names and metadata are strangers' text, and must not run where
- * they are shown. Errors of the container have the same headers.
+ * Adds security headers to every response, including Tomcat's errors. Names and metadata are untrusted, and a browser
+ * must not execute them.
  *
- * <p><b>Threading</b>: container threads, many at once; holds nothing that changes.
+ * <p><b>Threading</b>: stateless.
  */
 public final class BrowserHeaders extends ValveBase {
 
     private static final String POLICY = "Content-Security-Policy";
 
-    /** Makes a valve that is to stand in front of all others. */
+    /** Creates the valve, which must come first in the pipeline. */
     public BrowserHeaders() {
         super(true);
     }
@@ -26,7 +26,7 @@ public final class BrowserHeaders extends ValveBase {
         add(response);
         getNext().invoke(request, response);
         if (!response.isCommitted() && !response.containsHeader(POLICY)) {
-            // What went wrong has emptied the answer.
+            // Error handling has reset the response.
             add(response);
         }
     }

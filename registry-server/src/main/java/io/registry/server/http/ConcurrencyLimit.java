@@ -7,35 +7,30 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Answers calls that look through all there is: two at a time, while some more wait for their turn. They are for people
- * and scripts, who ask for several at once at most, and they leave processor, memory and threads to the calls of clients.
+ * Runs at most two full scans at a time, with a short queue. People and scripts request such scans, and must leave CPU,
+ * memory and threads to the clients.
  *
- * <p><b>Threading</b>: any thread; the semaphores keep what follows one another apart.
+ * <p><b>Threading</b>: thread-safe.
  */
 final class ConcurrencyLimit {
 
     private static final int AT_A_TIME = 2;
 
-    /** Those who wait keep a thread each, of some hundreds. */
+    /** Running plus waiting calls. Each holds one of Tomcat's threads. */
     private static final int PRESENT_MAX = 16;
 
     private final Duration patience;
     private final Semaphore present = new Semaphore(PRESENT_MAX);
     private final Semaphore turns = new Semaphore(AT_A_TIME, true);
 
-    /**
-     * Makes the turns.
-     *
-     * @param patience how long a call waits for its own
-     */
     ConcurrencyLimit(Duration patience) {
         this.patience = patience;
     }
 
     /**
-     * Answers a call when it is its turn.
+     * Waits for a permit and runs the handler.
      *
-     * @throws RegistryException {@code OVER_LIMIT} where too many are there, or the turn does not come
+     * @throws RegistryException {@code OVER_LIMIT} if the queue is full or the wait times out
      */
     Answer answer(Handler handler, HttpCall call) {
         if (!present.tryAcquire()) {

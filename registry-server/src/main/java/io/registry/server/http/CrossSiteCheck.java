@@ -10,13 +10,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps web pages from using the browser of somebody who reaches this node. Clients and scripts notice nothing of it: it
- * is about calls only that say, by headers which no page can hide, that a browser makes them.
+ * Protects against cross-site request forgery and DNS rebinding. It applies only to browsers, which it recognizes by
+ * headers that a page cannot suppress.
  *
- * <p>A page of another site may change nothing. A page may also have the name of its own host lead to this node, and is
- * of the same site then; so whoever needs no login here is served under names only that nobody else can have.
+ * <p>A page of another site may change nothing. A page can also point its own host name at this node and so become
+ * same-site. Anonymous browser calls are therefore served only under host names that an outsider cannot own.
  *
- * <p><b>Threading</b>: from any thread.
+ * <p><b>Threading</b>: immutable.
  */
 public final class CrossSiteCheck {
 
@@ -24,21 +24,21 @@ public final class CrossSiteCheck {
     private static final String FORWARDED_HOST = "X-Forwarded-Host";
     private static final Set<String> LOOKING = Set.of("GET", "HEAD", "OPTIONS");
 
-    /** Nobody can own a name that ends so on the Internet, nor one without a dot. */
+    /** These suffixes, like names without a dot, cannot be registered on the Internet. */
     private static final List<String> PRIVATE = List.of(".localhost", ".local", ".internal");
 
     private final Set<String> hosts;
 
     /**
-     * Makes the rule of a node.
+     * Creates the check.
      *
-     * @param hosts names by which browsers may reach it without a login, besides those that only this network can have
+     * @param hosts further host names under which browsers may call without a login
      */
     public CrossSiteCheck(Collection<String> hosts) {
         this.hosts = hosts.stream().map(name -> name.toLowerCase(Locale.ROOT)).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Returns why a page may not make a call, whoever looks at it; null where it may, or no page makes it. */
+    /** Returns the error for a cross-site change, logged in or not; null for any other call. */
     @Nullable
     String refusalOfSite(Rule rule, HttpCall call) {
         if (!changes(rule, call.method())) {
@@ -46,13 +46,13 @@ public final class CrossSiteCheck {
         }
         String site = call.header(SITE);
         if (!site.isEmpty()) {
-            // The browser knows better than a comparison of names, which a proxy may have changed.
+            // Prefer the browser's verdict: a proxy may have rewritten the host name.
             return site.equals("same-origin") || site.equals("none") ? null : refusal(SITE, site);
         }
         String origin = call.header("Origin");
         boolean own = origin.isEmpty()
                 || isAt(origin, call.header("Host"))
-                // No page can have a browser send this one to another site without asking first.
+                // A page cannot send this header cross-site without a preflight.
                 || isAt(origin, first(call.header(FORWARDED_HOST)));
         return own ? null : refusal("Origin", origin);
     }
@@ -70,13 +70,13 @@ public final class CrossSiteCheck {
                 || rule.need() == Rule.Need.ADMINISTRATOR;
     }
 
-    /** Returns whether an origin is that of a host, as headers have them: both leave the usual port out. */
+    /** Both headers omit the default port, so their texts are comparable. */
     private static boolean isAt(String origin, String host) {
         return !host.isEmpty()
                 && (origin.equalsIgnoreCase("http://" + host) || origin.equalsIgnoreCase("https://" + host));
     }
 
-    /** Returns why a call that is let in without a login may not come under its host's name; null where it may. */
+    /** Returns the error for an anonymous browser call under an untrusted host name, or null. */
     @Nullable
     String refusalOfHost(Rule rule, HttpCall call) {
         if (rule.need() == Rule.Need.NOTHING || !isOfBrowser(call)) {
@@ -84,7 +84,7 @@ public final class CrossSiteCheck {
         }
         String host = call.header("Host");
         if (isOurs(host)) {
-            // Browsers say this over TLS only, where a proxy has to show who it is, and to their own machine.
+            // Browsers send Sec-Fetch-Site only to loopback or over TLS, where the proxy must prove its name.
             host = call.has(SITE) ? "" : first(call.header(FORWARDED_HOST));
         }
         return isOurs(host)
@@ -94,8 +94,8 @@ public final class CrossSiteCheck {
     }
 
     /**
-     * All browsers say which language they want, and no page can have them leave it out. Clients and scripts do not say it,
-     * but for Node's, which adds a header that no page can set.
+     * Browsers always send Accept-Language, and a page cannot remove it. Among other clients only Node sends it,
+     * together with Sec-Fetch-Mode, which a page cannot set.
      */
     private static boolean isOfBrowser(HttpCall call) {
         return call.has(SITE)
@@ -115,7 +115,7 @@ public final class CrossSiteCheck {
         return dot < 0 || isNumber(name, dot + 1) || PRIVATE.stream().anyMatch(name::endsWith) || hosts.contains(name);
     }
 
-    /** No name ends in a number, so what does is an address. */
+    /** No top-level domain is numeric, so such a host is an IP address. */
     private static boolean isNumber(String name, int from) {
         return from < name.length() && name.chars().skip(from).allMatch(c -> c >= '0' && c <= '9');
     }

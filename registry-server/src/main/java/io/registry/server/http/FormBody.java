@@ -8,8 +8,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gathers the urlencoded body of one request as it arrives, and throws away one of another type. It holds no more than
- * has arrived, so that a caller who announces much and sends little costs little.
+ * Buffers a URL-encoded request body and discards a body of any other type. The buffer grows as bytes arrive, so a
+ * large {@code Content-Length} alone costs little.
  *
  * <p><b>Threading</b>: one thread at a time.
  */
@@ -18,13 +18,10 @@ final class FormBody {
     private static final String FORM = "application/x-www-form-urlencoded";
     private static final byte[] NOTHING = new byte[0];
 
-    /**
-     * How much of a body that is too large is read, in bytes, so that its sender sees the answer and not a broken
-     * connection.
-     */
+    /** How much of an oversized body is drained, so that the sender sees the response instead of a reset. */
     private static final int THROWN_AWAY_BYTES_MAX = 32 * 1024 * 1024;
 
-    /** What is made room for at first, in bytes: most bodies are shorter. */
+    /** The initial buffer size in bytes. Most bodies are smaller. */
     private static final int FIRST_ROOM = 2_048;
 
     private final BodyBudget budget;
@@ -35,7 +32,7 @@ final class FormBody {
     private int length;
     private int taken;
 
-    /** How many bytes have come, which is more than there are in the array where they are thrown away. */
+    /** Bytes received, including discarded ones. */
     private int count;
 
     private FormBody(BodyBudget budget, long announced, boolean kept) {
@@ -44,10 +41,7 @@ final class FormBody {
         this.kept = kept;
     }
 
-    /**
-     * Begins to gather the body of a request; null where there is none. One that announces more than is taken is thrown
-     * away.
-     */
+    /** Returns a reader for the request's body, or null if it has none. An oversized body is discarded. */
     static @Nullable FormBody of(HttpServletRequest request, BodyBudget budget) {
         long announced = request.getContentLengthLong();
         if (!isAnnounced(request)) {
@@ -66,17 +60,17 @@ final class FormBody {
         return length > 0 || (length < 0 && request.getHeader("Transfer-Encoding") != null);
     }
 
-    /** Returns whether everything that was announced has arrived, so that reading it does not wait. */
+    /** Returns whether the whole body can be read without blocking. */
     boolean hasArrived(ServletInputStream in) throws IOException {
         return announced > 0 && in.available() >= announced;
     }
 
     /**
-     * Reads on.
+     * Reads once.
      *
-     * @return whether this was the end of the body; where not, the stream has more or is at its end
-     * @throws TooLarge where even more came than is thrown away
-     * @throws BodyBudget.Exhausted where there is no room for more bodies
+     * @return whether the body is known to be complete
+     * @throws TooLarge if the body exceeds even the limit for draining
+     * @throws BodyBudget.Exhausted if the buffer cannot grow
      */
     boolean read(ServletInputStream in) throws IOException {
         if (count == announced) {
@@ -100,12 +94,12 @@ final class FormBody {
         return count == announced;
     }
 
-    /** Returns what was read; nothing of a body of another type. */
+    /** Returns the buffered bytes; empty for a discarded body. */
     byte[] bytes() {
         return length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
     }
 
-    /** Returns whether there is more than is taken, as far as is known. */
+    /** Returns whether the announced or received length exceeds the limit. */
     boolean isTooLarge() {
         return tooLarge;
     }
@@ -115,7 +109,7 @@ final class FormBody {
         kept = false;
     }
 
-    /** Gives back the room. To be called once, when nobody reads any more. */
+    /** Returns the memory to the budget. Call once, after the last read. */
     void release() {
         budget.release(taken);
         taken = 0;
@@ -123,14 +117,14 @@ final class FormBody {
 
     private void grow() throws IOException {
         long wanted = Math.max(FIRST_ROOM, 2L * length);
-        // One byte more than is taken shows that there is more, where no length was announced.
+        // Without a Content-Length, one extra byte detects an oversized body.
         int room = (int) Math.min(wanted, announced > 0 ? announced : budget.bodyBytesMax() + 1L);
         budget.take(room - taken);
         taken = room;
         bytes = Arrays.copyOf(bytes, room);
     }
 
-    /** Returns the type of a body whose parameters are not read; null where they are, or there is no body. */
+    /** Returns the content type of a body that is not a form, or null. */
     static @Nullable String typeNotRead(HttpServletRequest request) {
         String type = request.getContentType();
         return isForm(type) || !isAnnounced(request) ? null : type == null ? "not named" : type;
@@ -141,7 +135,7 @@ final class FormBody {
                 && contentType.trim().toLowerCase(Locale.ROOT).startsWith(FORM);
     }
 
-    /** The body has more bytes than are taken. */
+    /** The body exceeds the size limit. */
     static final class TooLarge extends IOException {
         private static final long serialVersionUID = 1L;
     }

@@ -6,21 +6,21 @@ import io.registry.server.core.command.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The check of parameter formats that every call passes before its handler sees it. Names, bounds and texts are those of
- * {@link Names}; which parameters are looked at, and in which order, is the protocol's.
+ * Validates parameter formats before any handler runs. {@link Names} defines the rules and messages; the choice and
+ * order of parameters follow Nacos.
  */
 final class FormatCheck {
 
-    /** The longest name of an application: as long as the longest name of a namespace. */
+    /** The same limit as for a namespace's display name. */
     private static final int APP_MAX = 256;
 
     private FormatCheck() {}
 
     /**
-     * Refuses the first malformed parameter; a blank value is not looked at.
+     * Rejects the first malformed parameter. Blank values are skipped.
      *
-     * @throws RejectedRequest in the words of the protocol
-     * @throws io.registry.api.error.RegistryException where a list is too long
+     * @throws RejectedRequest with Nacos's message
+     * @throws io.registry.api.error.RegistryException if a list is too long
      */
     static void check(HttpCall call, Dialect dialect) {
         HttpParams params = call.params();
@@ -33,7 +33,7 @@ final class FormatCheck {
         refuse(Names.formatNamespace(params.raw("namespaceId")));
         service(params);
         if (call.path().endsWith("/list")) {
-            // A list takes several clusters in clusterName, and has never checked them one by one.
+            // Here clusterName holds several clusters, and Nacos does not validate them individually.
             NodeLimits.checkText("clusterName", params.raw("clusterName"), Names.CLUSTERS_MAX);
             NodeLimits.checkText("app", params.raw("app"), APP_MAX);
         } else {
@@ -72,7 +72,7 @@ final class FormatCheck {
         }
     }
 
-    /** Checks the name of a namespace as people see it: at most 256 characters, none of {@code @ # $ % ^ & *}. */
+    /** Validates a namespace's display name: at most 256 characters, none of {@code @ # $ % ^ & *}. */
     private static @Nullable String displayName(@Nullable String value) {
         if (value == null || value.isBlank()) {
             return null;
@@ -88,7 +88,7 @@ final class FormatCheck {
         return null;
     }
 
-    /** Returns a name; or, where none is given, what a search word has of one: stars stand for any text. */
+    /** Returns the name, or else the search pattern without its wildcards. */
     private static @Nullable String nameOrWord(HttpParams params, String name, String wordName) {
         String value = params.raw(name);
         String word = value == null ? params.raw(wordName) : null;

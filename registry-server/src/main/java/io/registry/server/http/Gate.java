@@ -2,12 +2,12 @@ package io.registry.server.http;
 
 import org.jspecify.annotations.Nullable;
 
-/** Decides, before anything else is looked at, whether this node takes a request at the moment. */
+/** Decides whether this node currently accepts a request. Runs before authorization. */
 @FunctionalInterface
 public interface Gate {
 
     /**
-     * Returns the refusal, or null where the request may pass.
+     * Returns the refusal, or null if the request may pass.
      *
      * @param method the HTTP method, in capitals
      * @param uri the whole path, context path included, as it was sent

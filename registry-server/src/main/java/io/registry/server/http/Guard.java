@@ -4,26 +4,20 @@ import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Principal;
 import org.jspecify.annotations.Nullable;
 
-/** Decides, before any parameter is checked, whether a caller may have a call answered. */
+/** Authorizes a call before its parameters are validated. */
 public interface Guard {
 
     /**
-     * Decides.
+     * Authorizes a call.
      *
-     * @param access what the mapping of the call asks
-     * @throws io.registry.api.error.RegistryException where that cannot be decided now
+     * @throws io.registry.api.error.RegistryException if the password cannot be checked right now
      */
     AccessPolicy.Decision decide(Access access, HttpCall call);
 
-    /** Returns the refusal of a call for what is no matter of who makes it, counted with all others. */
+    /** Returns and counts a denial that does not depend on the caller's identity. */
     AccessPolicy.Decision refuse(Principal principal, String why);
 
-    /**
-     * Returns the name of a user that a call gives together with a password, right or wrong.
-     *
-     * @param access what the mapping of the call asks
-     * @return null where it gives none
-     */
+    /** Returns the unverified user name of the call, or null. */
     @Nullable
     String nameGiven(Access access, HttpCall call);
 }

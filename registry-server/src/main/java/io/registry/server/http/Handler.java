@@ -3,8 +3,7 @@ package io.registry.server.http;
 /**
  * Answers the requests of one route.
  *
- * <p><b>Threading</b>: called on a container thread, many at once; may wait for the registry's answer, within the bound
- * of {@link HttpCall#await}.
+ * <p><b>Threading</b>: called concurrently on Tomcat's threads. May block in {@link HttpCall#await}.
  */
 @FunctionalInterface
 public interface Handler {
@@ -12,7 +11,7 @@ public interface Handler {
     /**
      * Answers a request.
      *
-     * @throws io.registry.api.error.RegistryException to refuse it in the form of the route's dialect
+     * @throws io.registry.api.error.RegistryException to reject it in the route's dialect
      */
     Answer handle(HttpCall call);
 }

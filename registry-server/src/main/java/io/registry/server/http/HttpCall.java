@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HttpCall {
 
-    /** How long an answer of the registry is waited for: longer than the bounds of everything it may wait for itself. */
+    /** Longer than every timeout inside the core. */
     private static final Duration AWAIT_MAX = Duration.ofSeconds(10);
 
     private final String method;
@@ -28,7 +28,6 @@ public final class HttpCall {
     private final String remoteAddress;
     private final Principal caller;
 
-    /** Gives the header of a name, or null. */
     @FunctionalInterface
     public interface Headers {
         /** Returns the first header of this name, whatever its case, or null. */
@@ -36,15 +35,6 @@ public final class HttpCall {
         String header(String name);
     }
 
-    /**
-     * Makes a call.
-     *
-     * @param method the HTTP method, in capitals
-     * @param path the path below the context path, without a trailing slash
-     * @param params the parameters
-     * @param headers gives a header by name
-     * @param remoteAddress the address of the other end of the connection
-     */
     public HttpCall(String method, String path, HttpParams params, Headers headers, String remoteAddress) {
         this(method, path, params, headers, remoteAddress, Principal.ANONYMOUS);
     }
@@ -59,12 +49,11 @@ public final class HttpCall {
         this.caller = caller;
     }
 
-    /** Returns this as made by someone who is known now. */
+    /** Returns a copy with the authenticated caller. */
     HttpCall by(Principal principal) {
         return new HttpCall(method, path, params, headers, remoteAddress, principal);
     }
 
-    /** Returns who makes the call. */
     public Principal caller() {
         return caller;
     }
@@ -79,7 +68,6 @@ public final class HttpCall {
         return path;
     }
 
-    /** Returns the parameters. */
     public HttpParams params() {
         return params;
     }
@@ -90,23 +78,22 @@ public final class HttpCall {
         return value == null ? "" : value;
     }
 
-    /** Returns whether a header was sent, be it empty. */
+    /** Returns whether a header is present, even if empty. */
     boolean has(String name) {
         return headers.header(name) != null;
     }
 
-    /** Returns what kind of client calls: the agent, or the client's version where the agent is empty. */
+    /** Returns {@code User-Agent}, or {@code Client-Version} if that is empty. */
     public String agent() {
         String agent = header("User-Agent");
         return agent.isEmpty() ? header("Client-Version") : agent;
     }
 
-    /** Returns the address of the other end of the connection. */
     public String remoteAddress() {
         return remoteAddress;
     }
 
-    /** Returns who calls, for the record. */
+    /** Returns the caller as the audit log records it. */
     public Origin origin() {
         return Origin.of(Origin.Protocol.HTTP, remoteAddress).as(caller.isKnown() ? caller.name() : null);
     }
@@ -122,10 +109,9 @@ public final class HttpCall {
     }
 
     /**
-     * Waits for the registry's answer.
+     * Waits for a result from the core.
      *
-     * @throws RegistryException as the registry has refused, or where it gave no answer in time; in the latter case what
-     *     was asked may still happen
+     * @throws RegistryException on a rejection or a timeout; after a timeout the operation may still take effect
      */
     public <T> T await(CompletionStage<T> answer) {
         try {

@@ -2,20 +2,16 @@ package io.registry.server.http;
 
 import io.registry.api.error.ErrorCode;
 
-/**
- * The one place where a refusal becomes an HTTP status, a number and a body. Stable short texts: no class names, no
- * stack traces.
- */
+/** Maps error codes to HTTP statuses and bodies. Messages never contain class names or stack traces. */
 public final class HttpErrors {
 
     private HttpErrors() {}
 
-    /** Returns the answer to a refused call. */
     public static Answer answer(Dialect dialect, ErrorCode code, String message) {
         return answer(dialect, status(code), code, message);
     }
 
-    /** Returns the answer to a refused call, with a status that is not the code's own. */
+    /** Returns an error response with a status other than the code's default. */
     public static Answer answer(Dialect dialect, int status, ErrorCode code, String message) {
         return switch (dialect) {
             case NAMING_V1 -> Answer.text(status, namingText(code, message));
@@ -50,7 +46,7 @@ public final class HttpErrors {
         };
     }
 
-    /** Some refusals carry their number in the text, with a blank at the end that scripts have come to match. */
+    /** Some messages include their code and a trailing space, which existing scripts match. */
     private static String namingText(ErrorCode code, String message) {
         return switch (code) {
             case KIND_MISMATCH -> coded(400, message);

@@ -10,17 +10,17 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parameters of one request: the query string, then a form body, whatever the method. A name that is there twice
- * counts with its first value, so the query wins over the body.
+ * The parameters of a request's query string and form body, for any method. The first value of a name counts, so the
+ * query overrides the body.
  *
- * <p>Values are kept as sent, decoded from UTF-8 and otherwise untouched; trimming and defaults are the business of the
- * protocol that asks. Lookups walk the list: a request has about ten parameters, and hashing them would cost more.
+ * <p>Values are decoded as UTF-8 and otherwise stored unchanged. Lookups are linear: a request has about ten
+ * parameters, and hashing them would cost more.
  *
- * <p><b>Threading</b>: immutable once parsed.
+ * <p><b>Threading</b>: immutable.
  */
 public final class HttpParams {
 
-    /** The most parameters of one request: the richest call of the protocol has about twenty. */
+    /** The largest call of the protocol has about twenty parameters. */
     static final int COUNT_MAX = 256;
 
     private final List<String> namesAndValues;
@@ -34,7 +34,7 @@ public final class HttpParams {
      *
      * @param query the query string as it was sent, or null
      * @param form the urlencoded body, or an empty array
-     * @throws RegistryException where an escape is malformed or there are more than {@value #COUNT_MAX} parameters
+     * @throws RegistryException if an escape is malformed or there are more than {@value #COUNT_MAX} parameters
      */
     public static HttpParams parse(@Nullable String query, byte[] form) {
         List<String> pairs = new ArrayList<>(24);
@@ -48,7 +48,7 @@ public final class HttpParams {
         return new HttpParams(pairs);
     }
 
-    /** Returns the first value of a parameter as it was sent, or null where it is absent. */
+    /** Returns the first value of a parameter as it was sent, or null if it is absent. */
     public @Nullable String raw(String name) {
         for (int i = 0; i < namesAndValues.size(); i += 2) {
             if (namesAndValues.get(i).equals(name)) {
@@ -58,7 +58,7 @@ public final class HttpParams {
         return null;
     }
 
-    /** Returns the first value of a parameter, trimmed, or null where it is absent or blank. */
+    /** Returns the first value of a parameter, trimmed, or null if it is absent or blank. */
     public @Nullable String text(String name) {
         String value = raw(name);
         if (value == null || value.isEmpty()) {
@@ -68,7 +68,7 @@ public final class HttpParams {
         return trimmed.isBlank() ? null : trimmed;
     }
 
-    /** Returns the first value of a parameter, trimmed, or the given one where it is absent or blank. */
+    /** Returns the first value of a parameter, trimmed, or the given one if it is absent or blank. */
     public String text(String name, String otherwise) {
         String value = text(name);
         return value == null ? otherwise : value;
@@ -103,9 +103,9 @@ public final class HttpParams {
     }
 
     /**
-     * Decodes percent escapes, with {@code +} as a blank.
+     * Decodes percent escapes, and {@code +} as a space.
      *
-     * @param name what a refusal calls the text
+     * @param name the parameter's name, for the error message
      */
     private static String decode(String name, byte[] bytes, int from, int to) {
         int i = from;
@@ -136,19 +136,19 @@ public final class HttpParams {
             decoded[length++] = b;
         }
         String text = new String(decoded, first, length, StandardCharsets.UTF_8);
-        // Bytes that are no UTF-8 would become a text that nobody has sent.
+        // Reject invalid UTF-8 instead of storing replacement characters.
         if (text.indexOf('\ufffd') >= 0 && !isText(text.getBytes(StandardCharsets.UTF_8), decoded, first, length)) {
             throw malformed(name, bytes, from, to, "text in UTF-8");
         }
         return text;
     }
 
-    /** A replacement character may have been sent as such; then the text has the bytes that it came from. */
+    /** Distinguishes a U+FFFD that the caller sent from one that decoding inserted. */
     private static boolean isText(byte[] again, byte[] sent, int from, int length) {
         return Arrays.equals(again, 0, again.length, sent, from, from + length);
     }
 
-    /** Returns the byte that two hex digits spell, or less than 0 where they are none. */
+    /** Returns the value of two hex digits, or -1 if they are malformed. */
     private static int escape(byte[] bytes, int at, int to) {
         int high = at + 1 < to ? Character.digit(bytes[at], 16) : -1;
         int low = at + 1 < to ? Character.digit(bytes[at + 1], 16) : -1;
@@ -156,7 +156,7 @@ public final class HttpParams {
     }
 
     private static RegistryException malformed(String name, byte[] bytes, int from, int to, String expected) {
-        // Answers are kept by proxies and in logs.
+        // Proxies and logs may store the response.
         boolean secret =
                 name.equals("accessToken") || name.toLowerCase(Locale.ROOT).endsWith("password");
         String shown = secret ? "***" : new String(bytes, from, to - from, StandardCharsets.US_ASCII);

@@ -12,12 +12,12 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Reads the JSON that comes inside parameters. An object becomes a map in its own order, an array a list, null stays
- * null, and every scalar becomes its text as written: the protocol takes {@code 8080} for {@code "8080"} everywhere.
+ * Parses JSON inside parameters into ordered maps, lists, strings and nulls. Every scalar becomes its source text,
+ * because the protocol treats {@code 8080} and {@code "8080"} alike.
  */
 public final class JsonText {
 
-    /** How deep values may nest: the deepest that the protocol knows is a map in an object in an array. */
+    /** The protocol nests at most three levels. */
     private static final int DEPTH_MAX = 8;
 
     private static final JsonFactory FACTORY = new JsonFactory();
@@ -27,7 +27,7 @@ public final class JsonText {
     /**
      * Reads a text.
      *
-     * @return a map, a list, a string or null; {@link #UNREADABLE} where the text is not one JSON value
+     * @return a map, a list, a string or null; {@link #UNREADABLE} if the text is not one JSON value
      */
     public static @Nullable Object read(String text) {
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
@@ -45,16 +45,16 @@ public final class JsonText {
     /** What {@link #read} returns for a text that is not JSON. */
     public static final Object UNREADABLE = new Object();
 
-    /** Returns a text as an object, or null where it is none. */
+    /** Parses a JSON object; returns null for anything else. */
     @SuppressWarnings("unchecked")
     public static @Nullable Map<String, @Nullable Object> object(String text) {
         return read(text) instanceof Map<?, ?> map ? (Map<String, @Nullable Object>) map : null;
     }
 
     /**
-     * Returns a scalar member as text, or null where it is absent or null.
+     * Returns a scalar member as text, or null if it is absent or null.
      *
-     * @throws io.registry.api.error.RegistryException where it is an object or an array
+     * @throws io.registry.api.error.RegistryException if it is an object or an array
      */
     public static @Nullable String scalar(Map<String, @Nullable Object> object, String name) {
         Object value = object.get(name);

@@ -3,9 +3,9 @@ package io.registry.server.http;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Answers the requests of a route when there is something to say, which may take half a minute. No thread waits for that.
+ * Answers a long poll, typically within half a minute, without holding a thread.
  *
- * <p><b>Threading</b>: called on a container thread, and must not block; what it returns may complete on any.
+ * <p><b>Threading</b>: called on a Tomcat thread and must not block. The stage may complete on any thread.
  */
 public interface LongPollHandler {
 
@@ -17,10 +17,10 @@ public interface LongPollHandler {
      */
     CompletionStage<Answer> begin(HttpCall call);
 
-    /** Returns when a refusal is told: callers that poll come again as soon as they are answered. */
+    /** Delays an error response, because polling clients retry immediately. */
     CompletionStage<Answer> refused(Answer refusal);
 
-    /** Stands in the table of routes for a handler that answers later. */
+    /** Adapts a long poll to the route table. */
     record Holding(LongPollHandler handler) implements Handler {
         @Override
         public Answer handle(HttpCall call) {

@@ -8,21 +8,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the text of a {@code metadata} parameter: a JSON object of scalars, or {@code k=v,k=v}. A null value becomes the
- * empty string, for not every protocol can carry null.
+ * Parses a {@code metadata} parameter: a JSON object of scalars, or {@code k=v,k=v}. A null value becomes an empty
+ * string, because not every protocol can carry null.
  */
 public final class MetadataText {
 
-    /** How much of a malformed text its refusal shows. */
+    /** How many characters of the input an error message echoes. */
     private static final int ECHO_MAX = 256;
 
     private MetadataText() {}
 
     /**
-     * Reads a text; blank or absent means empty.
+     * Parses metadata; blank or absent means empty.
      *
-     * @throws RegistryException with {@link ErrorCode#METADATA} where it has neither form
-     * @throws RejectedRequest where keys and values together are too long
+     * @throws RegistryException with {@link ErrorCode#METADATA} if it has neither syntax
+     * @throws RejectedRequest if {@link Names#formatTexts} rejects a key or value
      */
     public static Map<String, String> parse(@Nullable String text) {
         if (text == null || text.isBlank()) {
@@ -35,7 +35,7 @@ public final class MetadataText {
         return checked(metadata);
     }
 
-    /** Returns what would be right in the place of a text that is not, as far as can be told. */
+    /** Returns the hint for the error message. */
     private static String expected(@Nullable Object read) {
         if (read instanceof Map<?, ?> object) {
             for (Map.Entry<?, ?> entry : object.entrySet()) {
@@ -51,7 +51,7 @@ public final class MetadataText {
     /**
      * Takes the metadata member of a JSON object that is already read; absent and null mean empty.
      *
-     * @throws RegistryException with {@link ErrorCode#METADATA} where the member is no object of scalars
+     * @throws RegistryException with {@link ErrorCode#METADATA} if the member is no object of scalars
      */
     static Map<String, String> member(@Nullable Object value) {
         if (value == null) {
@@ -85,7 +85,7 @@ public final class MetadataText {
         if (json instanceof Map<?, ?> object) {
             return scalars(object);
         }
-        // An object that is broken off, or has half a character in it, may look like an assignment.
+        // Truncated or malformed JSON could otherwise parse as k=v.
         return text.stripLeading().startsWith("{") && text.indexOf('"') >= 0 ? null : assignments(text);
     }
 
@@ -117,7 +117,7 @@ public final class MetadataText {
         return metadata;
     }
 
-    /** Returns a text as a refusal may show it. */
+    /** Truncates input for an error message. */
     public static String shown(String text) {
         return text.length() <= ECHO_MAX ? text : text.substring(0, ECHO_MAX) + "...";
     }

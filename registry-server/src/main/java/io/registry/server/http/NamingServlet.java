@@ -21,14 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one entry of all HTTP calls of the protocol. Brings each through the checks in their fixed order (path, gate,
- * service name, route, caller, parameter formats, handler), and turns every refusal into the form that the caller's dialect has
- * for it.
+ * The entry point of the HTTP API. Checks path, readiness, service name, route, access and parameter formats in that
+ * order, runs the handler, and renders errors in the route's dialect.
  *
- * <p>No thread waits for a caller: a body that has not arrived with its headers is gathered as it comes, and a long
- * answer is written as the caller takes it.
+ * <p>Slow callers hold no thread: late bodies are read, and long responses written, asynchronously.
  *
- * <p><b>Threading</b>: container threads, many at once; holds nothing that changes.
+ * <p><b>Threading</b>: stateless.
  */
 public final class NamingServlet extends HttpServlet {
 
@@ -47,9 +45,9 @@ public final class NamingServlet extends HttpServlet {
     private final transient BodyBudget bodies;
 
     /**
-     * Makes an entry to the given routes.
+     * Creates the servlet.
      *
-     * @param process tells this process from every other, and from the same node before and after
+     * @param process an id that differs between nodes and between starts of one node
      */
     public NamingServlet(Routes routes, Gate gate, AuthFilter admission, BodyBudget bodies, String process) {
         this.process = process;
@@ -84,7 +82,7 @@ public final class NamingServlet extends HttpServlet {
         }
     }
 
-    /** Answers when there is an answer; the container's own bound is longer than any that is held. */
+    /** Responds when the long poll completes. Tomcat's timeout is longer than any poll. */
     private void hold(Question question, CompletionStage<Answer> held, AsyncContext later) {
         later.setTimeout(HELD_MAX.toMillis());
         held.whenComplete((answer, failure) -> {
@@ -99,7 +97,7 @@ public final class NamingServlet extends HttpServlet {
         });
     }
 
-    /** Leaves body and answer to the handler; returns what is to be answered, or null where it has, or nobody is there. */
+    /** Runs a streaming handler. Returns null if the handler has already written a response. */
     private @Nullable Answer stream(Question question, Route route, StreamHandler handler) {
         String method = question.request.getMethod();
         try {
@@ -107,7 +105,7 @@ public final class NamingServlet extends HttpServlet {
             if (closed != null) {
                 return closed;
             }
-            // Of a body that is not read, nothing counts as said.
+            // The body belongs to the handler, so only the query supplies parameters.
             HttpCall call = admitted(question, route, question.call(NO_BODY));
             return stream(question, route, call, handler);
         } catch (RejectedRequest e) {
@@ -141,7 +139,7 @@ public final class NamingServlet extends HttpServlet {
         }
     }
 
-    /** Returns the answer; null where it is sent later, or the caller has gone. */
+    /** Returns the response, or null if it is sent later or the caller has disconnected. */
     private @Nullable Answer ask(Question question) {
         try {
             FormBody body = FormBody.of(question.request, bodies);
@@ -175,7 +173,7 @@ public final class NamingServlet extends HttpServlet {
         }
     }
 
-    /** Refuses a body that announces too much, and reads on for a while, so that its sender comes to see the answer. */
+    /** Rejects an oversized body, then drains it for a while so that the sender sees the response. */
     private void refuse(Question question, FormBody body, ServletInputStream in) throws IOException {
         question.response.setHeader("Connection", "close");
         AsyncContext later = question.request.startAsync(question.request, question.response);
@@ -209,7 +207,7 @@ public final class NamingServlet extends HttpServlet {
         });
     }
 
-    /** Returns the answer; null where there is none yet, and the question has the promise of one. */
+    /** Returns the response, or null after starting a long poll. */
     private @Nullable Answer answer(Question question, byte[] body) {
         Route route = question.route;
         if (route == null || !(route.handler() instanceof LongPollHandler.Holding holding)) {
@@ -269,7 +267,7 @@ public final class NamingServlet extends HttpServlet {
         }
     }
 
-    /** Whoever sends parameters in another form than ours has sent them, and is told why they are missing. */
+    /** Explains that a parameter may be missing because the body is not a form. */
     private static String explained(Question question, RegistryException refusal) {
         String text = String.valueOf(refusal.getMessage());
         String type = refusal.code() == ErrorCode.MISSING_PARAMETER ? FormBody.typeNotRead(question.request) : null;
@@ -293,10 +291,10 @@ public final class NamingServlet extends HttpServlet {
     }
 
     /**
-     * Returns the call together with who makes it.
+     * Returns the call with its authenticated caller.
      *
-     * @throws RejectedRequest where it may not be made: with 403 whatever the cause, on which clients log in again, and on v3 with
-     *     the number that other servers give it
+     * @throws RejectedRequest if access is denied. The status is always 403, which makes clients log in again; v3
+     *     messages also carry Nacos's code
      */
     private HttpCall admitted(Question question, Route route, HttpCall call) {
         AccessPolicy.Decision decision = admission.decide(route.access(), call);
@@ -312,7 +310,7 @@ public final class NamingServlet extends HttpServlet {
         return ErrorPage.of(403, text, question.uri);
     }
 
-    /** Returns the answer to a request whose body did not come whole; null where nobody is there to be answered. */
+    /** Returns the error for an incomplete body, or null if the caller has disconnected. */
     private @Nullable Answer broken(Question question, Throwable problem) {
         Dialect dialect = question.dialect();
         UnreadBodies.giveUp(question.request, question.response);
@@ -346,7 +344,7 @@ public final class NamingServlet extends HttpServlet {
                 && request.getHeader("Access-Control-Request-Method") != null;
     }
 
-    /** A request on its way through the checks. */
+    /** The state of one request. */
     private static final class Question {
 
         private final HttpServletRequest request;
@@ -356,7 +354,7 @@ public final class NamingServlet extends HttpServlet {
         private final boolean naming;
         private @Nullable Route route;
 
-        /** The answer to a call that is held; null where it is answered at once. */
+        /** The pending response of a long poll; null for other calls. */
         private @Nullable CompletionStage<Answer> held;
 
         Question(HttpServletRequest request, HttpServletResponse response, String uri, String path) {

@@ -4,24 +4,23 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.proto.json.Utf8Json;
 
-/** The object in which pages are shown by v3 and of accounts, and the words in which they are refused. */
+/** The JSON of paged lists in the v3 and account APIs, and the size limits of lists. */
 public final class PageBody {
 
-    /** What a page with all instances of its services may have, or a list that has no pages: a fraction of the smallest heap. */
+    /** The limit for a page or an unpaged list: a fraction of the smallest heap. */
     public static final int BYTES_MAX = 16 * 1024 * 1024;
 
     private PageBody() {}
 
-    /** Refuses to add another item to a page that is too long already. */
+    /** Rejects the call if the page already exceeds the limit. */
     public static void checkRoom(Utf8Json body) {
         checkRoom(body, BYTES_MAX, "page", "by a smaller pageSize");
     }
 
     /**
-     * Refuses to add another item to a list that has no pages and is too long already.
+     * Rejects the call if an unpaged list already exceeds the limit.
      *
-     * @param bytesMax how long it may be
-     * @param shorter what makes it shorter, as its callers are told
+     * @param shorter a hint on how to request a shorter list
      */
     public static void checkRoom(Utf8Json body, long bytesMax, String shorter) {
         checkRoom(body, bytesMax, "list", shorter);
@@ -36,7 +35,7 @@ public final class PageBody {
         }
     }
 
-    /** Adds a list of texts that has no pages, as far as there is room. */
+    /** Writes an unpaged list, and rejects the call if it exceeds the limit. */
     public static Utf8Json list(Utf8Json body, Iterable<String> texts, String shorter) {
         body.beginArray();
         for (String text : texts) {
@@ -46,7 +45,7 @@ public final class PageBody {
         return body.endArray();
     }
 
-    /** Returns a number that, if it is there, must be positive. */
+    /** Returns an optional parameter that must be positive. */
     public static int positive(FormParams params, String name, int otherwise) {
         int value = params.integer(name, otherwise);
         if (value < 1) {
@@ -68,12 +67,11 @@ public final class PageBody {
                 .beginArray();
     }
 
-    /** Ends a page. */
     public static Utf8Json end(Utf8Json body) {
         return body.endArray().endObject();
     }
 
-    /** Returns the refusal of a list of something that is not there: status 404, but the code of a failure. */
+    /** Returns status 404 with the code of a server error, as Nacos does. */
     public static RejectedRequest notFound(String text) {
         return new RejectedRequest(ResultBody.error(404, ResultBody.Code.SERVER_ERROR, text));
     }

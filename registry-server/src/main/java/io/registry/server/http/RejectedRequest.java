@@ -1,8 +1,8 @@
 package io.registry.server.http;
 
 /**
- * A request was answered before its handler could. For the few refusals whose form is their own; all others are a {@link
- * io.registry.api.error.RegistryException}. Carries no stack trace.
+ * Rejects a request with a ready response, for the few errors that follow no dialect. All others are a {@link
+ * io.registry.api.error.RegistryException}. Has no stack trace.
  */
 public final class RejectedRequest extends RuntimeException {
 
@@ -10,7 +10,6 @@ public final class RejectedRequest extends RuntimeException {
 
     private final transient Answer answer;
 
-    /** Makes a refusal with the answer that the caller gets. */
     public RejectedRequest(Answer answer) {
         super("refused", null, false, false);
         this.answer = answer;

@@ -2,10 +2,9 @@ package io.registry.server.http;
 
 import org.jspecify.annotations.Nullable;
 
-/** Brings the path of a request into its one form, before anything is looked up by it. */
+/** Normalizes a request's path before routing and authorization. */
 final class RequestPath {
 
-    /** What is said of a path that has no one form. */
     static final String MALFORMED = "malformed path (expected: no ';', empty or relative segment)";
 
     private RequestPath() {}
@@ -15,7 +14,7 @@ final class RequestPath {
      *
      * @param uri the path as it was sent, still escaped
      * @param contextLength the length of the context path
-     * @return null where the path has a form that a router and a filter could read differently: parameters, empty or
+     * @return null if the path has a form that a router and a filter could read differently: parameters, empty or
      *     relative segments, escaped slashes
      */
     static @Nullable String below(String uri, int contextLength) {

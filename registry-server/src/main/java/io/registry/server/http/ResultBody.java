@@ -11,41 +11,29 @@ public final class ResultBody {
 
     /** The codes that this server answers with. Numbers and messages are the wire protocol's. */
     public enum Code {
-        /** A required parameter is missing. */
         PARAMETER_MISSING(10000, "parameter missing"),
-        /** Access is denied. */
         ACCESS_DENIED(10001, "access denied"),
-        /** A parameter is malformed. */
         PARAMETER_INVALID(20002, "parameter validate error"),
-        /** What was asked for is not there. */
         NOT_FOUND(20004, "resource not found"),
-        /** What was to be replaced is another one by now. */
+        /** A compare-and-set failed. */
         CONFLICT(20005, "resource conflict"),
-        /** A weight outside its range. */
         WEIGHT(21001, "weight error"),
-        /** Metadata that cannot be read. */
         METADATA(21002, "instance metadata error"),
-        /** A beat of an instance that is not there. */
+        /** A heartbeat for an unknown instance. */
         INSTANCE_NOT_FOUND(21003, "instance not found"),
         /** An instance that contradicts itself or its service. */
         INSTANCE(21004, "instance error"),
-        /** A selector of no known type. */
         SELECTOR(21006, "selector error"),
-        /** The service is there already. */
         SERVICE_EXISTS(21007, "service already exist"),
-        /** The service is not there. */
         SERVICE_NOT_FOUND(21008, "service not exist"),
-        /** The service has instances. */
         SERVICE_NOT_EMPTY(21009, "service delete failure"),
-        /** A namespace with which the call cannot be: malformed, taken, as v2 says, or in use. */
+        /** The namespace is malformed or in use, or (v2) already exists. */
         NAMESPACE_ILLEGAL(22000, "illegal namespace"),
-        /** The namespace is not there. */
         NAMESPACE_NOT_FOUND(22001, "namespace not exist"),
-        /** The namespace is there already, as v3 says. */
+        /** Used by v3 only. */
         NAMESPACE_EXISTS(22002, "namespace already exist"),
-        /** A state that does not exist. */
+        /** An unknown state, or a call that the current state forbids. */
         ILLEGAL_STATE(23000, "illegal state"),
-        /** Anything else. */
         SERVER_ERROR(30000, "server error");
 
         private final int number;
@@ -62,21 +50,15 @@ public final class ResultBody {
     private static final byte[] UNREACHABLE = ",\"unreachable\":".getBytes(StandardCharsets.UTF_8);
     private static final byte[] NOTHING = new byte[0];
 
-    /** The answer to a write that went well. */
     public static final Answer OK = success(new Utf8Json(8).value("ok"));
 
     private ResultBody() {}
 
-    /** Returns the answer with the given data. */
     public static Answer success(Utf8Json data) {
         return Answer.json(HEAD, data.toBytes(), END);
     }
 
-    /**
-     * Returns the answer with data of all members.
-     *
-     * @param unreachable the members that could not be asked; they are named beside the data where there are some
-     */
+    /** Returns data collected from all members, and names the unreachable ones if there are any. */
     public static Answer success(Utf8Json data, List<String> unreachable) {
         if (unreachable.isEmpty()) {
             return success(data);
@@ -85,17 +67,16 @@ public final class ResultBody {
         return Answer.json(HEAD, data.toBytes(), joined(joined(UNREACHABLE, named), END));
     }
 
-    /** Returns the answer with the data of a bare answer. */
+    /** Wraps another response's body in the envelope, without copying its shared part. */
     public static Answer success(Answer bare) {
         return Answer.json(joined(HEAD, bare.head()), bare.shared(), joined(bare.tail(), END));
     }
 
-    /** Returns a refusal whose message is the code's own. */
+    /** Returns an error with the code's default message. */
     public static Answer error(int status, Code code, @Nullable String detail) {
         return error(status, code, code.message, detail);
     }
 
-    /** Returns a refusal with a message of its own. */
     public static Answer error(int status, Code code, String message, @Nullable String detail) {
         Utf8Json body = new Utf8Json(128)
                 .beginObject()

@@ -8,9 +8,9 @@ import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
 
 /**
- * Leads whoever asks for the bare address of a node to its page, which is below the path that all clients use.
+ * Redirects {@code /} to the product's page under the context path.
  *
- * <p><b>Threading</b>: container threads, many at once; holds nothing that changes.
+ * <p><b>Threading</b>: stateless.
  */
 public final class RootRedirect extends ValveBase {
 
@@ -18,11 +18,6 @@ public final class RootRedirect extends ValveBase {
 
     private final String page;
 
-    /**
-     * Makes the valve.
-     *
-     * @param page the path of the page
-     */
     public RootRedirect(String page) {
         super(true);
         this.page = page;
@@ -31,10 +26,10 @@ public final class RootRedirect extends ValveBase {
     @Override
     public void invoke(Request request, Response response) throws IOException, ServletException {
         if ("/".equals(request.getRequestURI()) && LOOKING.contains(request.getMethod())) {
-            // Without the host: a proxy may have another name than the node.
+            // A relative location also works behind a proxy.
             response.setStatus(Response.SC_FOUND);
             response.setHeader("Location", page);
-            // For those who do not follow, as curl does not.
+            // For clients that do not follow redirects, such as curl.
             response.setContentType("text/plain;charset=UTF-8");
             response.getWriter().write("The registry is at " + page + "\n");
             return;

@@ -1,26 +1,21 @@
 package io.registry.server.http;
 
 /**
- * One call that the server understands.
+ * One endpoint of the HTTP API.
  *
  * @param method the HTTP method, in capitals
- * @param path the path below the context path, without a trailing slash; a segment of {@code {}} stands for any text,
- *     which {@link HttpCall#segment} returns; {@code {**}} at the end for one or more
- * @param access what it asks of its callers
- * @param dialect how its refusals are worded
- * @param handler what answers it
+ * @param path the path below the context path, without a trailing slash. {@code {}} matches one segment, which {@link
+ *     HttpCall#segment} returns; a final {@code {**}} matches one or more
  */
 public record Route(String method, String path, Access access, Dialect dialect, Handler handler) {
 
     private static final String ANY = "{}";
     private static final String REST = "{**}";
 
-    /** Returns whether some segment of the path is free. */
     boolean isPattern() {
         return path.contains(ANY) || path.endsWith(REST);
     }
 
-    /** Returns whether a path fits the pattern of this route. */
     boolean fits(String candidate) {
         if (path.endsWith(REST)) {
             int start = path.length() - REST.length();

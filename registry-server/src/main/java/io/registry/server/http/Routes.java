@@ -9,15 +9,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The table of everything that can be called: exact paths, each with its methods, and the few paths with a free segment.
- * There is no mapping without its
- * {@link Access}. Every mapping can be listed, so that what must hold for all of them can be checked for all of them.
+ * The route table. Every route declares its {@link Access}, and tests can list all routes to check rules on each.
  *
- * <p><b>Threading</b>: filled at wiring by one thread, read-only afterwards.
+ * <p><b>Threading</b>: filled by one thread at startup, read-only afterwards.
  */
 public final class Routes {
 
-    /** Well below the time after which callers give up. */
+    /** Well below the timeouts of callers. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
     private final ConcurrencyLimit few = new ConcurrencyLimit(PATIENCE);
@@ -28,7 +26,7 @@ public final class Routes {
     /**
      * Adds a route.
      *
-     * @throws IllegalStateException where there is one with this method and path already
+     * @throws IllegalStateException if there is one with this method and path already
      */
     public Routes add(String method, String path, Access access, Dialect dialect, Handler handler) {
         Route route = new Route(method, path, access, dialect, handler);
@@ -49,15 +47,12 @@ public final class Routes {
         return add(method, path, access, dialect, new StreamHandler.Streaming(handler));
     }
 
-    /** Adds a route that answers when there is something to say; otherwise as {@link #add}. */
+    /** Adds a long-poll route; otherwise as {@link #add}. */
     public Routes holding(String method, String path, Access access, Dialect dialect, LongPollHandler handler) {
         return add(method, path, access, dialect, new LongPollHandler.Holding(handler));
     }
 
-    /**
-     * Returns a handler as one of those that look through all services, clients or subscriptions: of all such calls, two
-     * are answered at a time.
-     */
+    /** Wraps a handler that scans all services, clients or subscriptions in the shared {@link ConcurrencyLimit}. */
     public Handler fewAtATime(Handler handler) {
         return call -> few.answer(handler, call);
     }
@@ -67,7 +62,7 @@ public final class Routes {
         return Collections.unmodifiableList(all);
     }
 
-    /** Returns the routes of a path by method; empty where there is no such path. */
+    /** Returns the routes of a path by method; empty if there is no such path. */
     Map<String, Route> at(String path) {
         Map<String, Route> exact = byPath.get(path);
         if (exact != null) {

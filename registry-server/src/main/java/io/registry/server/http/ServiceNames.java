@@ -5,10 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Which service a request means: {@code serviceName}, with its group before {@code @@} or in {@code groupName}; the
- * prefix wins.
- */
+/** Resolves {@code serviceName} and {@code groupName} to a service. A {@code group@@} prefix takes precedence. */
 public final class ServiceNames {
 
     private static final String FORM =
@@ -21,7 +18,7 @@ public final class ServiceNames {
      * Returns the service of a request.
      *
      * @param serviceName the name as sent and trimmed, grouped or not
-     * @throws RegistryException where a grouped name lacks one of its halves
+     * @throws RegistryException if a grouped name lacks one of its halves
      */
     public static ServiceKey key(HttpParams params, String serviceName) {
         String namespace = params.text("namespaceId", ServiceKey.DEFAULT_NAMESPACE);
@@ -35,7 +32,7 @@ public final class ServiceNames {
     /**
      * Returns the service of a name that must be grouped.
      *
-     * @throws RegistryException where it is not
+     * @throws RegistryException if it is not
      */
     public static ServiceKey grouped(String namespace, String groupedName) {
         int separator = groupedName.indexOf(ServiceKey.SEPARATOR);
@@ -56,7 +53,7 @@ public final class ServiceNames {
                 groupedName.substring(separator + ServiceKey.SEPARATOR.length()));
     }
 
-    /** Refuses a grouped name that lacks one of its halves, in the way of the filter that runs before all else. */
+    /** Rejects a grouped name with an empty half, with the response of Nacos's service name filter. */
     static void checkGrouped(HttpParams params, String uri) {
         String name = params.text("serviceName");
         int separator = name == null ? -1 : name.indexOf(ServiceKey.SEPARATOR);

@@ -6,19 +6,18 @@ import io.registry.server.auth.Resource;
 import java.util.function.Function;
 
 /**
- * Says which services a call is about, before any of its parameters is checked. Where that cannot be read, or is not one
- * service, it is all that the call may turn out to be about, never less.
+ * Finds the resource that a call accesses, before its parameters are validated. If in doubt it returns a wider
+ * resource, never a narrower one.
  */
 @FunctionalInterface
 public interface Subject {
 
-    /** Whatever there is. */
     Subject ALL = call -> Resource.EVERYTHING;
 
     /** All services of the namespace. */
     Subject NAMESPACE = call -> Resource.namespace(namespace(call));
 
-    /** All services of the namespace that is named; whatever there is where none is. */
+    /** The named namespace, or else everything. */
     Subject NAMESPACE_OR_ALL = call -> {
         String namespace = call.params().text("namespaceId");
         return namespace == null ? Resource.EVERYTHING : Resource.namespace(namespace);
@@ -28,19 +27,18 @@ public interface Subject {
     Subject GROUP = call ->
             new Resource(namespace(call), call.params().text("groupName", ServiceKey.DEFAULT_GROUP), Resource.ALL);
 
-    /** The service that is named; all services of the namespace where none is. */
+    /** The named service, or else its whole namespace. */
     Subject SERVICE = call -> service(call, NAMESPACE);
 
-    /** The service that is named; all services of the namespace that is, and whatever there is where neither is. */
+    /** The named service, or else the named namespace, or else everything. */
     Subject SERVICE_OR_ALL = call -> service(call, NAMESPACE_OR_ALL);
 
-    /** Returns what a call is about. */
     Resource of(HttpCall call);
 
     /**
-     * Returns a subject that is one service.
+     * Returns the subject for one service.
      *
-     * @param reader reads which, as the handler does; where it refuses, the call counts as about everything
+     * @param reader parses the service as the handler does; if it throws, the subject is everything
      */
     static Subject service(Function<HttpCall, ServiceKey> reader) {
         return call -> {

@@ -11,16 +11,15 @@ import org.apache.catalina.valves.ValveBase;
 import org.apache.coyote.ActionCode;
 
 /**
- * Gives up connections whose request was answered before its body had come. The container would wait for the rest on
- * the thread that answered, so that some callers who announce a body and send none could hold all threads.
+ * Closes a connection whose request was answered before its body arrived. Tomcat would block the thread to drain the
+ * body, so a few callers that announce a body and never send it could hold all threads.
  *
- * <p><b>Threading</b>: container threads, many at once; holds nothing that changes.
+ * <p><b>Threading</b>: stateless.
  */
 public final class UnreadBodies extends ValveBase {
 
     private static final String REQUEST = UnreadBodies.class.getName();
 
-    /** Makes a valve that is to stand in front of all servlets. */
     public UnreadBodies() {
         super(true);
     }
@@ -38,19 +37,19 @@ public final class UnreadBodies extends ValveBase {
         }
     }
 
-    /** Does the same for a request that is answered later, and whose body nobody reads. */
+    /** Closes the connection after the response if part of the body is outstanding. Also for asynchronous requests. */
     public static void giveUpUnread(HttpServletRequest request, HttpServletResponse response) {
         if (request.getAttribute(REQUEST) instanceof Request inner && waitsForTheRest(inner)) {
             giveUp(request, response);
         }
     }
 
-    /** Has the connection closed behind the answer, whatever of the request's body is still to come. */
+    /** Closes the connection after the response, without draining the body. */
     public static void giveUp(HttpServletRequest request, HttpServletResponse response) {
         if (request.getAttribute(REQUEST) instanceof Request inner) {
             int status = response.getStatus();
             inner.getCoyoteRequest().action(ActionCode.DISABLE_SWALLOW_INPUT, null);
-            // The container takes it for a failure of ours.
+            // Tomcat treats the action as a server error and changes the status.
             response.setStatus(status);
             response.setHeader("Connection", "close");
         }

@@ -4,12 +4,11 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.proto.json.TruthWords;
 
-/** Reads numbers and truth words from the texts of parameters. A refusal has the parameter, the value and the rule. */
+/** Parses numbers and booleans in parameters. An error names the parameter, the value and the rule. */
 public final class Values {
 
     private Values() {}
 
-    /** Reads an integer. */
     public static int integer(String name, String text) {
         try {
             return Integer.parseInt(text);
@@ -18,7 +17,6 @@ public final class Values {
         }
     }
 
-    /** Reads an integer that may be long. */
     public static long wide(String name, String text) {
         try {
             return Long.parseLong(text);
@@ -27,7 +25,7 @@ public final class Values {
         }
     }
 
-    /** Reads a decimal number; NaN and infinities are read as such, for their range is checked by whoever asks. */
+    /** Accepts NaN and infinities; the caller checks the range. */
     public static double real(String name, String text) {
         try {
             return Double.parseDouble(text);
@@ -36,7 +34,7 @@ public final class Values {
         }
     }
 
-    /** Reads a yes or no, in all words that languages and people have for it. */
+    /** Accepts every spelling that {@link TruthWords} knows. */
     public static boolean bool(String name, String text) {
         Boolean value = TruthWords.read(text);
         if (value == null) {
@@ -45,12 +43,11 @@ public final class Values {
         return value;
     }
 
-    /** Returns the number that is written with as few digits as the given one, which widening would not keep. */
+    /** Widens a float without adding decimal digits, as a cast would. */
     public static double shown(float value) {
         return Double.parseDouble(Float.toString(value));
     }
 
-    /** Returns the refusal of a parameter. */
     public static RegistryException refusal(String name, String value, String expected) {
         return new RegistryException(
                 ErrorCode.INVALID_PARAMETER,

@@ -1,7 +1,6 @@
 /**
- * What the HTTP protocols have in common: parameters, the table of routes, answers, refusals and their forms. Parses and
- * answers only; knows no servlet but {@link io.registry.server.http.NamingServlet}, and nothing of the state of the
- * registry.
+ * The common parts of the HTTP API: servlet, route table, authorization, parameters, responses and errors. Knows
+ * nothing of the registry's state.
  */
 @NullMarked
 package io.registry.server.http;

@@ -10,22 +10,17 @@ import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import java.util.Locale;
 
-/**
- * {@code /v3/admin/core/access/report}: what this node would have refused, had clients to log in. The path is this
- * project's own.
- */
+/** {@code /v3/admin/core/access/report}: the calls that this node would deny if logins were required. Not in Nacos. */
 public final class AccessReportRoutes {
 
     private static final String PATH = "/v3/admin/core/access/report";
 
     private final DenialReport report;
 
-    /** Makes the handlers. */
     public AccessReportRoutes(DenialReport report) {
         this.report = report;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         routes.add("GET", PATH, Access.ADMINISTER, Dialect.ENVELOPE, call -> ResultBody.success(lines()))
                 .add("DELETE", PATH, Access.ADMINISTER, Dialect.ENVELOPE, call -> clear());

@@ -46,11 +46,6 @@ public final class AccountRoutes {
     private final Tokens tokens;
     private final LongSupplier wallMillis;
 
-    /**
-     * Makes the handlers.
-     *
-     * @param tokens what another key signs
-     */
     public AccountRoutes(
             AccountOperator accounts, AccessPolicy policy, Secrets secrets, Tokens tokens, LongSupplier wallMillis) {
         this.accounts = accounts;
@@ -60,7 +55,6 @@ public final class AccountRoutes {
         this.wallMillis = wallMillis;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         for (int version = 0; version < 2; version++) {
             boolean first = version == 0;
@@ -170,7 +164,7 @@ public final class AccountRoutes {
         return ResultBody.success(new Utf8Json(8).value(accounts.isGranted(permission(call))));
     }
 
-    /** The others stay valid for as long as a token of theirs may live, unless they shall end at once. */
+    /** Previous keys stay valid for one token lifetime, unless {@code keep=false}. */
     private Answer rotate(HttpCall call) {
         String keep = call.params().text("keep", "true");
         if (!keep.equals("true") && !keep.equals("false")) {
@@ -201,7 +195,7 @@ public final class AccountRoutes {
         return body.endArray();
     }
 
-    /** The administrator stands first, as the first who was made. */
+    /** The administrator comes first, as the oldest account. */
     private List<Account> usersInOrder() {
         List<Account> users = new ArrayList<>(accounts.accounts().users().values());
         users.sort(Comparator.comparing((Account user) -> !user.isAdministrator()));
@@ -269,7 +263,7 @@ public final class AccountRoutes {
         return first ? Answer.json(body.toBytes()) : ResultBody.success(body);
     }
 
-    /** Exactly what the parameter says, or, where the search is {@code blur}, with {@code *} for any text. */
+    /** Filters by exact name, or by wildcard pattern if {@code search=blur}. */
     private static <T> List<T> fitting(HttpCall call, String parameter, List<T> all, Function<T, String> name) {
         String wanted = call.params().text(parameter);
         if (wanted == null) {
@@ -310,7 +304,7 @@ public final class AccountRoutes {
         return present(name, call.params().text(name));
     }
 
-    /** As it was sent: a password may begin or end with a blank. */
+    /** Not trimmed: a password may begin or end with a space. */
     private static String password(HttpCall call, String name) {
         return present(name, call.params().raw(name));
     }

@@ -21,26 +21,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has every change that was made over HTTP recorded, and every backup that was given out, but for what clients do about
- * their own instances, which is told where it happens. Of what a call said, only parameters that are known to hold no
- * secret are kept; what a health check sends may hold one. And has every refusal recorded.
+ * Sends operator changes, backup downloads and denied calls to the audit log. Changes by clients are audited where they
+ * are applied. Only listed parameters are recorded, because others, such as health-check headers, may hold secrets.
  */
 public final class AuditFilter implements CallListener {
 
     private static final Set<String> CHANGES = Set.of("POST", "PUT", "PATCH", "DELETE");
 
-    /** What is asked for, and gives out what nobody but the administrator may have, or changes something all the same. */
+    /** GET routes that export secrets or change state. */
     private static final Set<String> QUESTIONS = Set.of(
             "GET /v3/admin/core/ops/backup",
             "GET /v2/core/loader/reloadCurrent",
             "GET /v2/core/loader/reloadClient",
             "GET /v2/core/loader/smartReloadCluster");
 
-    /** What may have been done, or may yet be, though the caller was not told so. */
+    /** After these errors the change may have been applied, or may still be. */
     private static final Set<ErrorCode> UNKNOWN = EnumSet.of(
             ErrorCode.NO_LEADER, ErrorCode.OVERLOADED, ErrorCode.STORAGE, ErrorCode.UNREACHABLE, ErrorCode.INTERNAL);
 
-    /** What is kept, in this order. */
+    /** The recorded parameters, in order. */
     private static final List<String> SHOWN = List.of(
             "namespaceId",
             "groupName",
@@ -87,9 +86,9 @@ public final class AuditFilter implements CallListener {
     private final Consumer<? super RegistryEvent> record;
 
     /**
-     * Makes the witness.
+     * Creates the filter.
      *
-     * @param record takes what is to be kept; from any thread, without blocking
+     * @param record receives the events; must be thread-safe and must not block
      */
     public AuditFilter(Consumer<? super RegistryEvent> record) {
         this.record = record;
@@ -120,7 +119,7 @@ public final class AuditFilter implements CallListener {
         record.accept(refusal(call.origin().as(call.params().raw("username")), call, why));
     }
 
-    /** Whether a call is an operator's act: what anybody and clients may do is none, or is told where it happens. */
+    /** Returns whether the call is an operator action. */
     private static boolean isOperated(Access access, HttpCall call) {
         Rule.Need need = access.rule().need();
         boolean counts = CHANGES.contains(call.method()) || QUESTIONS.contains(call.method() + " " + call.path());
@@ -153,7 +152,7 @@ public final class AuditFilter implements CallListener {
         try {
             return name == null ? null : ServiceNames.key(params, name);
         } catch (RegistryException e) {
-            // A call that takes a name of this form for something else.
+            // The name is malformed, so the entry has no service.
             return null;
         }
     }

@@ -18,7 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v3/admin/core/ops/flight}: what the flight recorder of this node has. The path is this project's own. */
+/** {@code /v3/admin/core/ops/flight}: searches this node's audit log. Not in Nacos. */
 public final class AuditRoutes {
 
     private static final String PATH = "/v3/admin/core/ops/flight";
@@ -27,12 +27,10 @@ public final class AuditRoutes {
 
     private final AuditLog recorder;
 
-    /** Makes the handlers. */
     public AuditRoutes(AuditLog recorder) {
         this.recorder = recorder;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         routes.add("GET", PATH, Access.ADMINISTER, Dialect.ENVELOPE, this::search);
     }

@@ -38,18 +38,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives out all persistent state as one file, and takes it back where there is none. One call at a time, so that it holds
- * one thread at most; what comes in goes to a file of its own first.
+ * Exports all persistent state as one file, and restores it into an empty registry. One call runs at a time, so
+ * transfers hold at most one thread. An upload goes to a temporary file first.
  */
 public final class BackupRoutes {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupRoutes.class);
     private static final String RESTORE = "/v3/admin/core/ops/restore";
 
-    /** How long a file may be on its way. */
+    /** The deadline for one upload or download. */
     private static final Duration TRANSFER_MAX = Duration.ofMinutes(10);
 
-    /** The caller may have read the end of an answer, and call again, before the thread that gave it has let go. */
+    /** A caller's next request can arrive before the previous thread has released the permit. */
     private static final Duration TURN_WITHIN = Duration.ofMillis(500);
 
     private static final int CHUNK = 1 << 16;
@@ -61,31 +61,23 @@ public final class BackupRoutes {
     private final LongSupplier nanos;
     private final Place place;
 
-    /** The one call that may be under way. */
     private final Semaphore turn = new Semaphore(1);
 
-    /**
-     * Says where a backup that is made now comes from.
-     *
-     * <p><b>Threading</b>: any.
-     */
+    /** Supplies the origin and time of a new backup. Must be thread-safe. */
     @FunctionalInterface
     public interface Source {
-        /** Returns the origin, with the present time. */
         BackupSource now();
     }
 
     /**
-     * Where a file stays while it is restored.
+     * Where an upload is stored during a restore.
      *
-     * @param directory the directory
-     * @param reserveBytes how much room its disk has to have left
-     * @param fileBytesMax the longest file that is taken
+     * @param reserveBytes the disk space that must stay free
      */
     public record Place(Path directory, long reserveBytes, long fileBytesMax) {}
 
     /**
-     * Makes the handlers.
+     * Creates the routes.
      *
      * @param nanos a monotonic clock
      */
@@ -104,7 +96,6 @@ public final class BackupRoutes {
         this.place = place;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         routes.stream("GET", "/v3/admin/core/ops/backup", Access.ADMINISTER, Dialect.ENVELOPE, (request, response) -> {
             return alone(() -> give(response));
@@ -251,7 +242,7 @@ public final class BackupRoutes {
                 .endObject();
     }
 
-    /** Gives up a caller that takes too long over its file. */
+    /** Aborts a download that misses its deadline. */
     private final class Timely extends FilterOutputStream {
 
         private final long deadline;

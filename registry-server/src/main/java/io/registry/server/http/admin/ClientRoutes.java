@@ -24,27 +24,25 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Who publishes and who subscribes, client by client, in v2 and v3. */
+/** Lists clients with their publications and subscriptions, in v2 and v3. */
 public final class ClientRoutes {
 
     private static final String V2 = "/v2/ns/client";
     private static final String V3 = "/v3/admin/ns/client";
 
-    /** What is shorter than a list that is too long. */
+    /** The hint in the error for an oversized list. */
     private static final String OF_A_SERVICE = "those of one service";
 
     private final ClientCatalog clients;
     private final SubscriberSearch subscribers;
     private final ReferenceTime time;
 
-    /** Makes the handlers. */
     public ClientRoutes(ClientCatalog clients, SubscriberSearch subscribers, ReferenceTime time) {
         this.clients = clients;
         this.subscribers = subscribers;
         this.time = time;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         for (String base : new String[] {V2, V3}) {
             boolean v3 = base.equals(V3);

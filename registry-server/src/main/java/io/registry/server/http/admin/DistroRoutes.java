@@ -18,7 +18,7 @@ import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
 import java.util.Locale;
 
-/** How the replication of ephemeral instances stands, and whether all members have the same of a service. */
+/** Reports the replication status of ephemeral instances, and compares a service's digest across members. */
 public final class DistroRoutes {
 
     private static final String PATH = "/v3/admin/core/cluster/distro";
@@ -29,7 +29,6 @@ public final class DistroRoutes {
     private final Membership membership;
     private final NodeInfo self;
 
-    /** Makes the handlers. */
     public DistroRoutes(
             DistroSampler sampler,
             ServiceDigests digests,
@@ -43,7 +42,6 @@ public final class DistroRoutes {
         this.self = self;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         routes.add(
                         "GET",

@@ -24,7 +24,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Where the connections are: those of this node, how many each member has, and that some of them are to go elsewhere. */
+/** Lists client connections and their count per member, and migrates connections to other members. */
 public final class LoaderRoutes {
 
     private static final String V2 = "/v2/core/loader";
@@ -35,14 +35,12 @@ public final class LoaderRoutes {
     private final MemberLoads loads;
     private final Rebalancer rebalancer;
 
-    /** Makes the handlers. */
     public LoaderRoutes(ClientManager clients, MemberLoads loads, Rebalancer rebalancer) {
         this.clients = clients;
         this.loads = loads;
         this.rebalancer = rebalancer;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         routes.add(
                         "GET",
@@ -82,7 +80,7 @@ public final class LoaderRoutes {
                         Access.ADMINISTER,
                         Dialect.ENVELOPE,
                         call -> ResultBody.success(new Utf8Json(8).value(even(call))));
-        // The version before has them as questions, and answers with a word.
+        // v2 uses GET for these changes and answers in plain text.
         routes.add("GET", V2 + "/reloadCurrent", Access.ADMINISTER, Dialect.CONSOLE_V1, call -> {
                     shed(call);
                     return Answer.text(200, "success");
@@ -172,7 +170,7 @@ public final class LoaderRoutes {
         return body.endObject();
     }
 
-    /** The figures are of the members that have answered. */
+    /** The statistics cover only the members that answered. */
     private Utf8Json members(HttpCall call) {
         List<MemberLoads.Known> members = call.await(loads.everywhere(PeerCalls.DEADLINE));
         int[] counts = members.stream()

@@ -21,15 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/**
- * How much is logged, by part of the server: under the names that scripts for this protocol use, as far as there is such a
- * part here, and {@code registry} for all of it. What was set is gone with the process.
- */
+/** Sets log levels until the next restart. Components have their Nacos names; {@code registry} means all of them. */
 public final class LogRoutes {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogRoutes.class);
 
-    /** The loggers of each part. A name beyond these is refused: a logger that was ever named stays in memory. */
+    /** The loggers of each component. Other names are rejected, because a logger is never freed. */
     private static final Map<String, List<String>> PARTS = new TreeMap<>(Map.of(
             "registry", List.of("io.registry"),
             "naming-main", List.of("io.registry.server"),
@@ -42,7 +39,7 @@ public final class LogRoutes {
     private final BiConsumer<String, Level> levels;
 
     /**
-     * Makes the handlers.
+     * Creates the routes.
      *
      * @param levels sets the level of a logger and of those below it; any thread
      */
@@ -50,7 +47,6 @@ public final class LogRoutes {
         this.levels = levels;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         for (String path : new String[] {"/v1/ns/operator/log", "/v1/ns/ops/log"}) {
             routes.add("PUT", path, Access.ADMINISTER, Dialect.NAMING_V1, call -> {

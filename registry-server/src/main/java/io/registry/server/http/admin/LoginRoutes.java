@@ -14,24 +14,21 @@ import io.registry.server.http.HttpCall;
 import io.registry.server.http.Routes;
 import java.util.List;
 
-/** Logging in: a name and a password for a token. Whoever is not known, for whatever reason, gets one answer. */
+/** Exchanges a name and password for a token. An unknown user and a wrong password get the same response. */
 public final class LoginRoutes {
 
-    /** Where one logs in. */
     static final List<String> PATHS = List.of("/v1/auth/login", "/v1/auth/users/login", "/v3/auth/user/login");
 
     private final Logins logins;
     private final Tokens tokens;
     private final Readiness readiness;
 
-    /** Makes the handlers. */
     public LoginRoutes(Logins logins, Tokens tokens, Readiness readiness) {
         this.logins = logins;
         this.tokens = tokens;
         this.readiness = readiness;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         PATHS.forEach(path -> routes.add("POST", path, Access.OPEN, Dialect.CONSOLE_V1, this::login));
     }
@@ -58,7 +55,7 @@ public final class LoginRoutes {
                 .withBearer(token);
     }
 
-    /** As it was sent: a password may begin or end with a blank. */
+    /** Not trimmed: a password may begin or end with a space. */
     private static String required(HttpCall call, String name) {
         String value = call.params().raw(name);
         if (value == null || value.isEmpty()) {

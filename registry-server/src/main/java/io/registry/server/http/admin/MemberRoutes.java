@@ -25,15 +25,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/**
- * The list of members, as scripts for this protocol ask for it. Another member is shown as up while this node hears it
- * over the port of replication, and this node always.
- */
+/** Lists the members in Nacos's format. Another member is up while this node receives its heartbeats. */
 public final class MemberRoutes {
 
     private static final Set<String> STATES = Set.of("STARTING", "UP", "SUSPICIOUS", "DOWN", "ISOLATION");
 
-    /** The parts into which the protocol divides persistent state; here one log carries them all. */
+    /** Nacos's Raft groups. Here one Raft log serves them all. */
     private static final String[] LOG_GROUPS = {
         "naming_instance_metadata",
         "naming_persistent_service",
@@ -45,7 +42,6 @@ public final class MemberRoutes {
     private final Membership membership;
     private final DistroSampler sampler;
 
-    /** Makes the handlers. */
     public MemberRoutes(NodeInfo self, Membership membership, DistroSampler sampler) {
         this.self = self;
         this.membership = membership;
@@ -53,12 +49,10 @@ public final class MemberRoutes {
     }
 
     /**
-     * A member as it is shown.
+     * A row of the list.
      *
-     * @param host its address
-     * @param port its HTTP port
-     * @param raft where its part of the persistent log is
-     * @param up whether it is heard
+     * @param port the HTTP port
+     * @param raft the Raft address
      */
     private record Shown(String host, int port, String raft, boolean up) {
 
@@ -80,7 +74,7 @@ public final class MemberRoutes {
         }
     }
 
-    /** Returns this node, under the address by which the others know it where there are others. */
+    /** Returns this node, with its advertised address if it is in a cluster. */
     private Shown shownSelf() {
         return membership.members().stream()
                 .filter(member -> member.id().equals(membership.self()) && inACluster(member))
@@ -104,7 +98,7 @@ public final class MemberRoutes {
                 .toList();
     }
 
-    /** Returns where the parts of the persistent log are. */
+    /** Returns the Raft addresses of all members. */
     private List<String> rafts() {
         List<String> rafts = membership.members().stream()
                 .filter(MemberRoutes::inACluster)
@@ -113,7 +107,7 @@ public final class MemberRoutes {
         return rafts.isEmpty() ? List.of(shownSelf().raft()) : rafts;
     }
 
-    /** A node that stands alone has no Raft port; a member that has not said its HTTP address yet cannot be shown. */
+    /** A standalone node has no Raft address, and a new member may not have announced its HTTP address yet. */
     private static boolean inACluster(ClusterMember member) {
         return !member.raft().isEmpty() && !member.http().isEmpty();
     }
@@ -126,7 +120,6 @@ public final class MemberRoutes {
                 .orElse(shownSelf().raft());
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         routes.add(
                         "GET",
@@ -274,7 +267,7 @@ public final class MemberRoutes {
         return ResultBody.success(body);
     }
 
-    /** Wraps data in the envelope of the first console. */
+    /** Wraps data in the v1 console's envelope. */
     private static Answer result(Consumer<Utf8Json> data) {
         Utf8Json body = new Utf8Json(1024)
                 .beginObject()

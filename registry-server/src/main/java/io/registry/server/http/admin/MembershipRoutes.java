@@ -16,7 +16,7 @@ import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
 import java.util.Optional;
 
-/** Who belongs to the cluster: shows it, adds a node that waits, and removes a member, also one that is lost. */
+/** Lists the members, adds a waiting node, and removes a member, even an unreachable one. */
 public final class MembershipRoutes {
 
     private static final String PATH = "/v3/admin/core/cluster/member";
@@ -24,13 +24,11 @@ public final class MembershipRoutes {
     private final Membership membership;
     private final ClusterChanges changes;
 
-    /** Makes the handlers. */
     public MembershipRoutes(Membership membership, ClusterChanges changes) {
         this.membership = membership;
         this.changes = changes;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         routes.add("GET", PATH, Access.inspect(Subject.ALL), Dialect.ENVELOPE, call -> ResultBody.success(members()))
                 .add(

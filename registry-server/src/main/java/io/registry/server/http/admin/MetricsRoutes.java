@@ -20,7 +20,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.OperatingSystemMXBean;
 import java.util.Collection;
 
-/** The status that clients probe, and the few figures of the protocol. The real figures are the actuator's. */
+/** Nacos's status probe and its few counters. The actuator serves the full metrics. */
 public final class MetricsRoutes {
 
     private final Readiness readiness;
@@ -30,7 +30,6 @@ public final class MetricsRoutes {
     private final PushService pushes;
     private final PushMetrics figures;
 
-    /** Makes the handlers. */
     public MetricsRoutes(
             Readiness readiness,
             ServiceManager services,
@@ -46,7 +45,6 @@ public final class MetricsRoutes {
         this.figures = figures;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         for (String base : new String[] {"/v1/ns/operator", "/v1/ns/ops"}) {
             routes.add(
@@ -76,7 +74,7 @@ public final class MetricsRoutes {
                 apart(routes, call -> ResultBody.success(metrics(call, false, false))));
     }
 
-    /** Who asks for the status only does not wait for those who have all clients counted. */
+    /** A status probe bypasses the concurrency limit. */
     private static Handler apart(Routes routes, Handler handler) {
         Handler counting = routes.fewAtATime(handler);
         return call -> (statusOnly(call) ? handler : counting).handle(call);
@@ -107,7 +105,7 @@ public final class MetricsRoutes {
         return body.endObject();
     }
 
-    /** Clients ask for it before they trust a server, without a login. */
+    /** Clients probe the status without a login. */
     private static boolean statusOnly(HttpCall call) {
         return new FormParams(call).text("onlyStatus", "true").equalsIgnoreCase("true");
     }

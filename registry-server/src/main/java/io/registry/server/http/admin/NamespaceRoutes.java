@@ -17,7 +17,7 @@ import io.registry.server.http.Routes;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The namespaces that operators have named, in three versions that differ in small things. */
+/** Manages namespaces, in three slightly different API versions. */
 public final class NamespaceRoutes {
 
     private static final String V1 = "/v1/console/namespaces";
@@ -32,12 +32,10 @@ public final class NamespaceRoutes {
     private static final Look OLD = new Look("", 2);
     private static final Look NEW = new Look(ServiceKey.DEFAULT_NAMESPACE, 1);
 
-    /** Makes the handlers. */
     public NamespaceRoutes(NamespaceOperator namespaces) {
         this.namespaces = namespaces;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         routes.add("GET", V1, Access.ANY_USER, Dialect.CONSOLE_V1, routes.fewAtATime(this::readV1))
                 .add("POST", V1, Access.ARRANGE, Dialect.CONSOLE_V1, this::createV1)
@@ -173,7 +171,7 @@ public final class NamespaceRoutes {
         return new Namespace(idOrNew(call.params()), name, params.text("namespaceDesc", ""));
     }
 
-    /** Each version calls the id otherwise, and callers mix them. */
+    /** The versions name this parameter differently, and callers mix the names up. */
     private static String idOrNew(HttpParams params) {
         String id = params.text("customNamespaceId");
         String other = id == null ? params.text("namespaceId") : id;

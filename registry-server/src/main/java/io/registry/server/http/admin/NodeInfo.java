@@ -1,16 +1,14 @@
 package io.registry.server.http.admin;
 
 /**
- * How this node appears among the members.
+ * This node's entry in the member list.
  *
- * @param ip its address
- * @param port its HTTP port
- * @param raftPort the port of its consistent log
- * @param startedMillis when it started, in milliseconds since 1970
+ * @param port the HTTP port
+ * @param startedMillis the start time, in epoch milliseconds
  */
 public record NodeInfo(String ip, int port, int raftPort, long startedMillis) {
 
-    /** The version of the protocol that is spoken, which is what those who ask for a version want to know. */
+    /** The Nacos version to report. Callers use it to choose protocol features. */
     static final String PROTOCOL_VERSION = "2.5.1";
 
     /** Returns {@code ip:port}. */

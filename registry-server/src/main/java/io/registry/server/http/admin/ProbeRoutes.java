@@ -10,7 +10,7 @@ import io.registry.server.http.HttpCall;
 import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 
-/** Whether the node lives, and whether clients may come, in the forms that four generations have asked for. */
+/** The liveness and readiness probes of all API versions. */
 public final class ProbeRoutes {
 
     private static final String NOT_READY = "naming not in readiness";
@@ -19,14 +19,12 @@ public final class ProbeRoutes {
     private final ServiceManager services;
     private final int port;
 
-    /** Makes the handlers. */
     public ProbeRoutes(Readiness readiness, ServiceManager services, int port) {
         this.readiness = readiness;
         this.services = services;
         this.port = port;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         Answer alive = Answer.text(200, "OK");
         routes.add("GET", "/v1/console/health/liveness", Access.OPEN, Dialect.CONSOLE_V1, call -> alive)
@@ -45,7 +43,7 @@ public final class ProbeRoutes {
                 .add("GET", "/v1/ns/health/server", Access.OPEN, Dialect.NAMING_V1, this::hello);
     }
 
-    /** Some generations say in the status that the node is not ready, others only in the body. */
+    /** Some versions report "not ready" in the status, others only in the body. */
     private Answer ready(int otherwise) {
         return readiness.isReady()
                 ? ResultBody.OK

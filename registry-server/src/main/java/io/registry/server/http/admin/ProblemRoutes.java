@@ -12,17 +12,15 @@ import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
 import java.util.List;
 
-/** {@code /v3/admin/core/state/problems}: what is wrong in the cluster now. The path is this project's own. */
+/** {@code /v3/admin/core/state/problems}: the cluster's current problems. Not in Nacos. */
 public final class ProblemRoutes {
 
     private final ClusterProblems problems;
 
-    /** Makes the handler. */
     public ProblemRoutes(ClusterProblems problems) {
         this.problems = problems;
     }
 
-    /** Adds the route to a table. */
     public void addTo(Routes routes) {
         routes.add(
                 "GET", "/v3/admin/core/state/problems", Access.inspect(Subject.ALL), Dialect.ENVELOPE, this::problems);

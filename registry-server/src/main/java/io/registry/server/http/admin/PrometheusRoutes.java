@@ -30,11 +30,11 @@ public final class PrometheusRoutes {
     private static final String PREFIX = "__meta_registry_";
     private static final Pattern ODD = Pattern.compile("[^a-zA-Z0-9_]");
 
-    /** Of keys that become one name, the one that is it already keeps it; the same keys have the same names everywhere. */
+    /** If keys collide, the key that needs no escaping keeps its name. The order is deterministic. */
     private static final Comparator<String> NAMES_FIRST =
             Comparator.comparing((String key) -> ODD.matcher(key).find()).thenComparing(Comparator.naturalOrder());
 
-    /** What says which scrape a series is of. */
+    /** Prometheus's own labels, which metadata must not override. */
     private static final Set<String> OF_PROMETHEUS = Set.of("job", "instance");
 
     private static final String NAMESPACE = "/prometheus/namespaceId/{}";
@@ -43,16 +43,15 @@ public final class PrometheusRoutes {
     private final long bytesMax;
 
     /**
-     * Makes the handlers.
+     * Creates the routes.
      *
-     * @param bytesMax how long a list may be: Prometheus takes no pages
+     * @param bytesMax the size limit of a response; Prometheus does not page
      */
     public PrometheusRoutes(ServiceManager services, long bytesMax) {
         this.services = services;
         this.bytesMax = bytesMax;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         routes.add(
                         "GET",
@@ -124,7 +123,7 @@ public final class PrometheusRoutes {
         labels.put(PREFIX + "enabled", String.valueOf(instance.enabled()));
         Map<String, String> metadata = new TreeMap<>(NAMES_FIRST);
         metadata.putAll(instance.metadata());
-        // How many keys have had a name: looking from the first on each time would take the square of their number.
+        // Count the collisions per name: searching for a free suffix from 2 each time would be quadratic.
         Map<String, Integer> counts = new HashMap<>();
         metadata.forEach((key, value) -> {
             String name = PREFIX + "metadata_" + letters(key);
@@ -135,7 +134,7 @@ public final class PrometheusRoutes {
             }
             labels.put(free, value);
         });
-        // Each without the prefix, too, where that is a label of its own: of two keys that become one, the later wins.
+        // Also add each key without the prefix, unless the name is reserved. On a collision the later key wins.
         instance.metadata().forEach((key, value) -> {
             String name = letters(key);
             if (!name.isEmpty() && !name.startsWith("__") && !OF_PROMETHEUS.contains(name)) {
@@ -145,7 +144,7 @@ public final class PrometheusRoutes {
         return labels;
     }
 
-    /** Returns a key with what all versions of Prometheus take in the name of a label. */
+    /** Replaces the characters that some Prometheus versions reject in a label name. */
     private static String letters(String key) {
         return ODD.matcher(key).replaceAll("_");
     }

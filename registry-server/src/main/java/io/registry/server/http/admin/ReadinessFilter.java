@@ -8,15 +8,14 @@ import io.registry.server.http.ResultBody;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets naming calls pass as the status of the node allows, and turns away the paths that an operator has limited. The call
- * that sets switches always passes, or a node that was switched off could not be switched on again.
+ * Rejects naming calls that the node's status forbids, and paths that an operator has blocked. Setting a switch is
+ * always allowed; otherwise a disabled node could not be enabled again.
  */
 public final class ReadinessFilter implements Gate {
 
     private final Readiness readiness;
     private final Switches switches;
 
-    /** Makes the gate. */
     public ReadinessFilter(Readiness readiness, Switches switches) {
         this.readiness = readiness;
         this.switches = switches;
@@ -27,7 +26,7 @@ public final class ReadinessFilter implements Gate {
         boolean envelope =
                 path.startsWith("/v2/ns/") || path.startsWith("/v3/client/") || path.startsWith("/v3/admin/ns/");
         if (path.startsWith("/prometheus") && (readiness.phase() == Readiness.Phase.STARTING || readiness.isBehind())) {
-            // Prometheus keeps the targets that it has.
+            // After an error Prometheus keeps its current targets.
             return Answer.bare(503, refusal("STARTING"));
         }
         if (!envelope && !path.startsWith("/v1/ns/")) {
@@ -61,7 +60,7 @@ public final class ReadinessFilter implements Gate {
         };
     }
 
-    /** Returns the status with which a path is turned away, or 0 where it is not. */
+    /** Returns the configured status for a blocked path, or 0. */
     private int limit(String uri) {
         String limits = switches.set(SwitchValidator.LIMITED_URLS);
         if (limits == null || limits.isEmpty()) {

@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What the server says of itself to consoles. Much of it is about configuration, which this server does not keep. */
+/** The server description that consoles request. Most values are constants that mirror Nacos's defaults. */
 public final class ServerStateRoutes {
 
     private static final String PAGE = "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\">"
@@ -20,7 +20,7 @@ public final class ServerStateRoutes {
     private final byte[] state;
 
     /**
-     * Makes the handlers.
+     * Creates the routes.
      *
      * @param access whether clients have to log in
      */
@@ -30,7 +30,6 @@ public final class ServerStateRoutes {
         this.state = body.endObject().toBytes();
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         Answer bare = Answer.json(state);
         Answer page = Answer.html(PAGE);

@@ -20,13 +20,11 @@ public final class SwitchRoutes {
     private final SwitchOperator operator;
     private final Switches switches;
 
-    /** Makes the handlers. */
     public SwitchRoutes(SwitchOperator operator, Switches switches) {
         this.operator = operator;
         this.switches = switches;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         for (String path : new String[] {"/v1/ns/operator/switches", "/v1/ns/ops/switches"}) {
             routes.add(
@@ -66,7 +64,7 @@ public final class SwitchRoutes {
     private Answer set(HttpCall call) {
         FormParams params = new FormParams(call);
         String entry = params.required("entry");
-        // Blank is a value here: it clears what can be cleared.
+        // A blank value is valid: it clears the switch.
         String value = call.params().has("value") ? params.text("value", "") : params.required("value");
         set(call, entry, value, params.bool("debug", false));
         return ResultBody.OK;

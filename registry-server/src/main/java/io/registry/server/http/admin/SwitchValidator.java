@@ -11,13 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The switches of the protocol: which values they take, in which words they refuse others, and how they are shown. Many
- * have no effect any more; they are kept because scripts set and read them.
- */
+/** Validates and renders Nacos's switches. Many have no effect and exist because scripts set and read them. */
 final class SwitchValidator {
 
-    /** Paths that are turned away: {@code url:status}, separated by commas. */
+    /** Blocked paths: {@code url:status}, separated by commas. */
     static final String LIMITED_URLS = "limitedUrlMap";
 
     private static final Set<String> PUSH_TYPES = Set.of("java", "go", "python", "c", "csharp");
@@ -25,16 +22,15 @@ final class SwitchValidator {
     /** The longest value of a switch that takes any text. */
     private static final int TEXT_MAX = 4096;
 
-    /** What is to be stored. */
     record Setting(String entry, String value) {}
 
     private SwitchValidator() {}
 
     /**
-     * Checks a value.
+     * Validates a value.
      *
-     * @return what to store; null where the entry is not known or cannot be set, which is no error
-     * @throws RegistryException where the value is not one of the entry's
+     * @return the setting to store; null for an unknown or read-only entry, which is not an error
+     * @throws RegistryException if the value is invalid
      */
     static @Nullable Setting check(String entry, String value) {
         return switch (entry) {
@@ -183,12 +179,12 @@ final class SwitchValidator {
         return new RegistryException(ErrorCode.INVALID_PARAMETER, text);
     }
 
-    /** Shows all switches, in the words of the first and second API. */
+    /** Renders all switches for v1 and v2. */
     static Utf8Json show(Switches switches) {
         return show(switches, false);
     }
 
-    /** Shows all switches; the third API has other names for the agents' versions. */
+    /** Renders all switches; v3 names the client versions differently. */
     static Utf8Json show(Switches switches, boolean third) {
         Utf8Json body = new Utf8Json(1536).beginObject();
         list("masters", switches.set("masters"), body);
@@ -224,7 +220,7 @@ final class SwitchValidator {
         version("pushCSharpVersion", third ? "pushVersionOfCsharp" : "pushCSharpVersion", "0.9.0", switches, body);
         body.field("enableAuthentication", false);
         String status = switches.overriddenServerStatus();
-        // Never set and set to nothing are told apart.
+        // A cleared switch is an empty string; one that was never set is null.
         boolean cleared = status == null && switches.set(Switches.OVERRIDDEN_SERVER_STATUS) != null;
         body.field("overriddenServerStatus", cleared ? "" : status);
         body.field("defaultInstanceEphemeral", switches.defaultInstanceEphemeral());

@@ -25,24 +25,22 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Whether all members have the same records of a service, and what they do about it. The paths are this project's own. */
+/** Compares a service's records across members and repairs differences. Not in Nacos. */
 public final class VerifyRoutes {
 
     private static final String PATH = "/v3/admin/core/cluster/distro/service";
 
-    /** So many of anything are listed in an answer; how many there are is said. */
+    /** Lists are truncated to this length; their counts are complete. */
     private static final int LISTED_MAX = 1_000;
 
     private final ServiceRepair repair;
     private final ServiceManager services;
 
-    /** Makes the handlers. */
     public VerifyRoutes(ServiceRepair repair, ServiceManager services) {
         this.repair = repair;
         this.services = services;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         routes.add("GET", PATH + "/verify", Access.inspect(Subject.SERVICE), Dialect.ENVELOPE, this::verify)
                 .add("POST", PATH + "/repair", Access.operate(Subject.SERVICE), Dialect.ENVELOPE, this::repair);

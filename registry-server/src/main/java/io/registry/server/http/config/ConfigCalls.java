@@ -18,13 +18,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the versions of the protocol have in common: the same parameters by two names each, and the same changes.
+ * The configuration operations that all API versions share. Parameters are accepted under both of their names.
  *
- * <p><b>Threading</b>: on container threads, which wait for the log.
+ * <p><b>Threading</b>: blocks a Tomcat thread until the Raft log commits.
  */
 final class ConfigCalls {
 
-    /** The entry that a call names; of what cannot be one, whatever there is. */
+    /** The named entry; a missing group or data id counts as all. */
     static final Subject ENTRY = call -> {
         HttpParams params = call.params();
         String group = either(params, "group", "groupName", Resource.ALL);
@@ -38,11 +38,7 @@ final class ConfigCalls {
     private final ConfigOperator configuration;
     private final Consumer<? super RegistryEvent> record;
 
-    /**
-     * Makes the calls.
-     *
-     * @param record takes who has changed what
-     */
+    /** Sends an audit event for each change to {@code record}. */
     ConfigCalls(ConfigOperator configuration, Consumer<? super RegistryEvent> record) {
         this.configuration = configuration;
         this.record = record;
@@ -67,14 +63,13 @@ final class ConfigCalls {
         return ConfigNames.key(tenant(params), group, params.text("dataId", ""));
     }
 
-    /** Returns the entry that a call names; null where there is none. */
+    /** Returns the entry that a call names; null if there is none. */
     @Nullable
     ConfigEntry get(HttpCall call) {
         ConfigKey key = key(call);
         return call.params().text("tag") == null ? configuration.get(key) : null;
     }
 
-    /** Publishes what a call says. */
     void publish(HttpCall call) {
         ConfigKey key = key(call);
         checkPlain(call);
@@ -92,7 +87,7 @@ final class ConfigCalls {
         changed(call, key);
     }
 
-    /** Returns what a conditional write is told that came too late: clients know it by its status. */
+    /** Returns the error for a failed compare-and-set. Clients recognize it by its status. */
     private static RejectedRequest outrun(HttpCall call) {
         String text = "caused: " + ConfigOperator.CAS_FAILED + ";";
         return new RejectedRequest(
@@ -101,7 +96,6 @@ final class ConfigCalls {
                         : ResultBody.error(500, ResultBody.Code.CONFLICT, ConfigOperator.CAS_FAILED));
     }
 
-    /** Removes the entry that a call names. */
     void remove(HttpCall call) {
         ConfigKey key = key(call);
         checkPlain(call);
@@ -109,7 +103,7 @@ final class ConfigCalls {
         changed(call, key);
     }
 
-    /** Whoever sends a variant must not replace what everybody has. */
+    /** Rejects tagged and beta writes, which would otherwise replace the entry for all clients. */
     private static void checkPlain(HttpCall call) {
         if (call.params().text("tag") != null
                 || call.params().text("betaIps") != null

@@ -30,10 +30,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients over HTTP that listen to entries: each asks, and is answered when one of them changes, or half a minute later. They ask
- * again as soon as they are answered; so what is wrong is said with a pause.
+ * Long polls for configuration changes. A poll ends when one of its entries changes or its timeout expires. Clients
+ * poll again immediately, so errors are sent after a delay.
  *
- * <p><b>Threading</b>: from any thread; changes come on the loop.
+ * <p><b>Threading</b>: thread-safe. Change events arrive on the loop.
  */
 public final class ConfigPolls implements LongPollHandler, Consumer<RegistryEvent> {
 
@@ -43,19 +43,19 @@ public final class ConfigPolls implements LongPollHandler, Consumer<RegistryEven
     private static final int ENTRIES_MAX = 10_000;
     private static final Duration REFUSED_AFTER = Duration.ofSeconds(2);
 
-    /** A client waits longer than it says for the answer to be sure: so much is left for the way. */
+    /** Subtracted from the client's timeout to allow for network latency. */
     private static final long ON_THE_WAY_MILLIS = 500;
 
     private static final long HELD_MILLIS_MIN = 10_000;
     private static final long HELD_MILLIS_MAX = 60_000;
 
-    /** What it takes to hold one entry of a poll, without its names. */
+    /** The memory for one entry of a poll, excluding its names. */
     private static final long ENTRY_BYTES = 600;
 
-    /** How many are answered in one turn of the loop, so that registrations do not wait for all. */
+    /** Limits the polls completed in one loop turn, so that registrations can run in between. */
     private static final int TOLD_PER_TURN = 64;
 
-    /** An entry as a client knows it; the namespace is told as the client writes it. */
+    /** The client's version of an entry. {@code tenant} is echoed as the client spelled it. */
     private record Known(ConfigKey key, String tenant, String md5) {
 
         long bytes() {
@@ -84,9 +84,9 @@ public final class ConfigPolls implements LongPollHandler, Consumer<RegistryEven
     private volatile boolean stopping;
 
     /**
-     * Makes it.
+     * Creates the handler.
      *
-     * @param heldMax what all polls that wait may take, in bytes
+     * @param heldMax the memory limit for all waiting polls, in bytes
      */
     public ConfigPolls(ConfigOperator configuration, AccessPolicy policy, DistroTimer timer, long heldMax) {
         this.policy = policy;
@@ -138,7 +138,7 @@ public final class ConfigPolls implements LongPollHandler, Consumer<RegistryEven
                 check(call, each);
                 known.add(each);
             } catch (RegistryException e) {
-                // The others are no worse for it.
+                // One bad entry does not fail the others.
                 refusal = e;
             }
         }
@@ -149,7 +149,7 @@ public final class ConfigPolls implements LongPollHandler, Consumer<RegistryEven
         boolean waits = call.header("Long-Pulling-Timeout-No-Hangup").isEmpty() && !stopping;
         if (waits) {
             hold(poll, known);
-            // Before the texts are compared, so that no change falls in between.
+            // Register before comparing the hashes, so that no change is missed.
             all.add(poll);
             poll.entries
                     .keySet()
@@ -170,7 +170,7 @@ public final class ConfigPolls implements LongPollHandler, Consumer<RegistryEven
         } else {
             poll.end = timer.after(held(call.header("Long-Pulling-Timeout")), () -> end(poll, ""));
             if (poll.answer.isDone()) {
-                // Ended by a change while it was entered.
+                // A change completed the poll while it was being registered.
                 poll.end.cancel();
                 forget(poll);
             }
@@ -202,7 +202,7 @@ public final class ConfigPolls implements LongPollHandler, Consumer<RegistryEven
         try {
             millis = Long.parseLong(asked.trim()) - ON_THE_WAY_MILLIS;
         } catch (NumberFormatException e) {
-            // Whoever does not say how long waits for a short while.
+            // A missing or malformed timeout means the minimum.
         }
         return Duration.ofMillis(Math.max(HELD_MILLIS_MIN, Math.min(HELD_MILLIS_MAX, millis)));
     }
@@ -260,7 +260,7 @@ public final class ConfigPolls implements LongPollHandler, Consumer<RegistryEven
         return Answer.jsonUtf8(text.getBytes(StandardCharsets.US_ASCII)).uncached();
     }
 
-    /** Answers all that is held, so that a stop does not wait for it. */
+    /** Completes all polls, so that shutdown does not wait for them. */
     public void release() {
         stopping = true;
         Set.copyOf(all).forEach(poll -> end(poll, ""));

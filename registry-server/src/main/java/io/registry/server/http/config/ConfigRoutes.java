@@ -42,7 +42,7 @@ public final class ConfigRoutes {
             "this call of the configuration is not offered here (expected: to read, publish,"
                     + " remove, list and listen to entries)";
 
-    /** As headers have dates. */
+    /** The HTTP date format. */
     private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern(
                     "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ENGLISH)
             .withZone(ZoneOffset.UTC);
@@ -53,17 +53,12 @@ public final class ConfigRoutes {
     private final ConfigCalls calls;
     private final ConfigPolls polls;
 
-    /**
-     * Makes the handlers.
-     *
-     * @param record takes who has changed what
-     */
+    /** Sends an audit event for each change to {@code record}. */
     public ConfigRoutes(ConfigOperator configuration, ConfigPolls polls, Consumer<? super RegistryEvent> record) {
         this.calls = new ConfigCalls(configuration, record);
         this.polls = polls;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         Access readOrList = Access.discover(call ->
                 call.params().text("search") == null ? ConfigCalls.ENTRY.of(call) : ConfigCalls.NAMESPACE.of(call));
@@ -174,7 +169,7 @@ public final class ConfigRoutes {
         return pattern.isEmpty() || (blur ? Glob.fits(pattern, text) : pattern.equals(text));
     }
 
-    /** Writes an entry under the names of all versions, so that each finds its own. */
+    /** Writes an entry with the field names of all API versions. */
     private static Utf8Json entry(ConfigKey key, ConfigEntry entry, boolean withText) {
         Utf8Json body = new Utf8Json(512)
                 .beginObject()

@@ -19,7 +19,7 @@ import io.registry.server.http.Subject;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v3/admin/ns/instance}, and the console's names for some of it. */
+/** {@code /v3/admin/ns/instance} and its console aliases. */
 public final class AdminInstanceRoutes {
 
     private static final String ADMIN = "/v3/admin/ns/instance";
@@ -32,7 +32,6 @@ public final class AdminInstanceRoutes {
     private final ServiceManager services;
     private final MetadataBatch batch;
 
-    /** Makes the handlers. */
     public AdminInstanceRoutes(FormInstances forms, InstanceOperator instances, ServiceManager services) {
         this.forms = forms;
         this.instances = instances;
@@ -40,7 +39,6 @@ public final class AdminInstanceRoutes {
         this.batch = new MetadataBatch(instances);
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         routes.add("POST", ADMIN, Access.operate(Subject.SERVICE), Dialect.ENVELOPE, forms::register)
                 .add("DELETE", ADMIN, Access.operate(Subject.SERVICE), Dialect.ENVELOPE, forms::deregister)
@@ -102,7 +100,7 @@ public final class AdminInstanceRoutes {
         return ResultBody.success(PageBody.end(body));
     }
 
-    /** Returns the instances of a cluster, or of all; what is not there is refused in the words of a failure. */
+    /** Returns the instances of one cluster, or of all if it is null. An unknown service or cluster is a 404. */
     private List<Instance> hosts(ServiceKey service, @Nullable String cluster) {
         ServiceView view = services.view(service);
         if (view != null && cluster == null) {

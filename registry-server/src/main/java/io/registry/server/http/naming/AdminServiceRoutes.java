@@ -27,14 +27,12 @@ public final class AdminServiceRoutes {
     private final ServiceCatalog catalog;
     private final SubscriberList subscribers;
 
-    /** Makes the handlers. */
     public AdminServiceRoutes(FormServices forms, ServiceCatalog catalog, SubscriberList subscribers) {
         this.forms = forms;
         this.catalog = catalog;
         this.subscribers = subscribers;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         for (String base : new String[] {"/v3/admin/ns", "/v3/console/ns"}) {
             String path = base + "/service";

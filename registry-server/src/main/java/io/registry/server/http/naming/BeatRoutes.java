@@ -13,12 +13,10 @@ public final class BeatRoutes {
 
     private final HeartbeatApi beating;
 
-    /** Makes the handler. */
     public BeatRoutes(HeartbeatApi beating) {
         this.beating = beating;
     }
 
-    /** Adds the route to a table. */
     public void addTo(Routes routes) {
         routes.add("PUT", "/v1/ns/instance/beat", Access.register(Subject.SERVICE), Dialect.NAMING_V1, this::beat);
     }

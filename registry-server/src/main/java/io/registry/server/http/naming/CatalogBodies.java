@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** How operators see services: the items of lists, and the details. */
+/** Renders services for the operator's lists and detail views. */
 public final class CatalogBodies {
 
     private CatalogBodies() {}
 
-    /** Shows a service in numbers. */
+    /** Writes a service's name and counts. */
     public static void summary(ServiceView view, Utf8Json body) {
         List<Instance> instances = view.instances();
         long healthy = instances.stream().filter(Instance::healthy).count();
@@ -62,13 +62,13 @@ public final class CatalogBodies {
         return all.subList(from, (int) Math.min(all.size(), (long) from + size));
     }
 
-    /** Returns the threshold of a service; 0 where nobody has set one. */
+    /** Returns the protection threshold; 0 by default. */
     public static float threshold(ServiceView view) {
         ServiceMetadata metadata = view.metadata();
         return metadata == null ? 0 : metadata.protectThreshold();
     }
 
-    /** Shows what an operator says about a service: threshold, metadata, selector; in the order of the names given. */
+    /** Writes the named service settings in the given order. */
     public static void settings(ServiceView view, Utf8Json body, String... names) {
         ServiceMetadata metadata = view.metadata();
         ServiceMetadata shown = metadata == null ? ServiceMetadata.plain(view.ephemeral()) : metadata;
@@ -83,7 +83,7 @@ public final class CatalogBodies {
         }
     }
 
-    /** Shows an instance as the first version of the list with instances does. */
+    /** Writes an instance in the format of the v1 catalog. */
     public static void host(Instance instance, Utf8Json body) {
         body.beginObject()
                 .field("valid", instance.healthy())

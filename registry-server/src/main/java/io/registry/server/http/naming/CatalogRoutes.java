@@ -28,13 +28,11 @@ public final class CatalogRoutes {
     private final ServiceManager services;
     private final ServiceCatalog catalog;
 
-    /** Makes the handlers. */
     public CatalogRoutes(ServiceManager services, ServiceCatalog catalog) {
         this.services = services;
         this.catalog = catalog;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         routes.add(
                         "GET",

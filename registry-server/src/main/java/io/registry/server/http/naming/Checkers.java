@@ -9,15 +9,15 @@ import io.registry.server.http.Values;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the {@code healthChecker} parameter and shows checkers. */
+/** Parses and renders the {@code healthChecker} parameter. */
 public final class Checkers {
 
     private Checkers() {}
 
     /**
-     * Reads a checker; one of no known type checks nothing.
+     * Parses a checker. An unknown type disables checks.
      *
-     * @throws RegistryException where the text is no JSON object
+     * @throws RegistryException if the text is not a JSON object
      */
     public static HealthCheck parse(String text) {
         Map<String, @Nullable Object> json = JsonText.object(text);
@@ -47,7 +47,6 @@ public final class Checkers {
         return value == null ? "" : value;
     }
 
-    /** Shows a checker. */
     public static void write(HealthCheck check, Utf8Json body) {
         body.beginObject().field("type", check.type().name());
         if (check.type() == HealthCheck.Type.HTTP) {
@@ -55,7 +54,7 @@ public final class Checkers {
                     .field("headers", check.headers())
                     .field("expectedResponseCode", check.expectedCode());
         } else if (check.type() == HealthCheck.Type.MYSQL) {
-            // What a database check would need is neither kept nor shown: it is never run.
+            // MySQL checks never run, so their credentials are not stored.
             body.field("user", (String) null).field("pwd", (String) null).field("cmd", (String) null);
         }
         body.endObject();

@@ -13,7 +13,7 @@ import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
 
-/** {@code /v3/client/ns/instance}: what applications call that have no SDK. */
+/** {@code /v3/client/ns/instance}: the API for applications without an SDK. */
 public final class ClientInstanceRoutes {
 
     private static final String PATH = "/v3/client/ns/instance";
@@ -24,14 +24,12 @@ public final class ClientInstanceRoutes {
     private final InstanceOperator beats;
     private final ServiceManager services;
 
-    /** Makes the handlers. */
     public ClientInstanceRoutes(FormInstances forms, InstanceOperator beats, ServiceManager services) {
         this.forms = forms;
         this.beats = beats;
         this.services = services;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         routes.add("POST", PATH, Access.register(Subject.SERVICE), Dialect.ENVELOPE, this::register)
                 .add("DELETE", PATH, Access.register(Subject.SERVICE), Dialect.ENVELOPE, forms::deregister)

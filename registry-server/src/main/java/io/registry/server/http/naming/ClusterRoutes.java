@@ -12,17 +12,15 @@ import io.registry.server.http.MetadataText;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
 
-/** {@code /v1/ns/cluster} and {@code /v1/ns/health}: how health is judged, and setting it by hand. */
+/** {@code /v1/ns/cluster} and {@code /v1/ns/health}: configures health checks and sets health manually. */
 public final class ClusterRoutes {
 
     private final ServiceOperator services;
 
-    /** Makes the handlers. */
     public ClusterRoutes(ServiceOperator services) {
         this.services = services;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         routes.add("PUT", "/v1/ns/cluster", Access.check(Subject.SERVICE), Dialect.NAMING_V1, this::update)
                 .add("PUT", "/v1/ns/health", Access.operate(Subject.SERVICE), Dialect.NAMING_V1, this::setHealth)

@@ -24,13 +24,11 @@ public final class FormInstances {
     private final InstanceOperator instances;
     private final Switches switches;
 
-    /** Makes the calls. */
     public FormInstances(InstanceOperator instances, Switches switches) {
         this.instances = instances;
         this.switches = switches;
     }
 
-    /** Registers an instance. */
     public Answer register(HttpCall call) {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
@@ -38,7 +36,6 @@ public final class FormInstances {
         return ResultBody.OK;
     }
 
-    /** Deregisters an instance. */
     public Answer deregister(HttpCall call) {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
@@ -46,7 +43,7 @@ public final class FormInstances {
         return ResultBody.OK;
     }
 
-    /** Sets everything that operators may set about an instance. */
+    /** Sets weight, enabled and metadata; absent parameters take their defaults. */
     public Answer update(HttpCall call) {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
@@ -63,7 +60,7 @@ public final class FormInstances {
         return ResultBody.OK;
     }
 
-    /** Sets what the form names, and leaves the rest as it is. */
+    /** Sets only the given parameters. */
     public Answer patch(HttpCall call) {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
@@ -74,9 +71,9 @@ public final class FormInstances {
     }
 
     /**
-     * Reads what is to be set, in all versions; null for what stays as it is.
+     * Parses a patch for any API version; null leaves a field unchanged.
      *
-     * @throws RegistryException where the weight or the metadata cannot be
+     * @throws RegistryException if the weight or metadata is invalid
      */
     public static InstancePatch patch(@Nullable String weight, @Nullable Boolean enabled, @Nullable String metadata) {
         Double wanted = weight == null ? null : Values.real("weight", weight);

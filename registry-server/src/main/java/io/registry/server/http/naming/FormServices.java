@@ -19,12 +19,11 @@ public final class FormServices {
 
     private final ServiceOperator services;
 
-    /** Makes the calls. */
     public FormServices(ServiceOperator services) {
         this.services = services;
     }
 
-    /** Creates a service; a persistent one, unless the form says otherwise. */
+    /** Creates a service, persistent by default. */
     public Answer create(HttpCall call) {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
@@ -32,7 +31,7 @@ public final class FormServices {
         return ResultBody.OK;
     }
 
-    /** Replaces what is said about a service. */
+    /** Replaces a service's settings. */
     public Answer update(HttpCall call) {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
@@ -55,9 +54,9 @@ public final class FormServices {
     }
 
     /**
-     * Shows a service.
+     * Renders a service.
      *
-     * @param namespaceName what this version calls the namespace
+     * @param namespaceName the name of the namespace field in this API version
      */
     public Answer detail(HttpCall call, String namespaceName) {
         ServiceView view = services.detail(new FormParams(call).argumentService());
@@ -81,7 +80,7 @@ public final class FormServices {
         return ResultBody.success(body.field("ephemeral", view.ephemeral()).endObject());
     }
 
-    /** Sets how the health of a cluster's instances is judged. */
+    /** Configures a cluster's health check. */
     public Answer updateCluster(HttpCall call) {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
@@ -96,7 +95,6 @@ public final class FormServices {
         return ResultBody.OK;
     }
 
-    /** Sets the health of an instance by hand. */
     public Answer setHealth(HttpCall call) {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();

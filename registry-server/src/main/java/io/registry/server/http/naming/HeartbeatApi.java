@@ -13,21 +13,19 @@ import io.registry.server.http.BeatText;
 import io.registry.server.http.HttpCall;
 import org.jspecify.annotations.Nullable;
 
-/** Takes in instances, with content or without. */
+/** Handles the full and light heartbeats of v1 and v2. */
 public final class HeartbeatApi {
 
     private final InstanceOperator instances;
 
-    /** Makes the call. */
     public HeartbeatApi(InstanceOperator instances) {
         this.instances = instances;
     }
 
     /**
-     * Takes in a beat and answers it. What the content says of address and cluster wins over the parameters; the service
-     * is that of the request.
+     * Handles a heartbeat. Address and cluster in the content override the parameters; the service does not.
      *
-     * @param content the JSON of a full beat, or null for a light one
+     * @param content the JSON of a full heartbeat, or null for a light one
      */
     public Answer answer(
             HttpCall call, ServiceKey service, String ip, int port, String cluster, @Nullable String content) {

@@ -8,10 +8,9 @@ import io.registry.server.http.HttpCall;
 import io.registry.server.http.ServiceNames;
 import io.registry.server.http.Subject;
 
-/** Instances in the few forms that are not those of lists. */
+/** Renders instance details and health statuses. */
 public final class InstanceBodies {
 
-    /** What separates a namespace from a grouped name in the key of a status. */
     private static final String NAMESPACE_SEPARATOR = "##";
 
     /** The service of the status key that a parameter holds. */
@@ -24,9 +23,9 @@ public final class InstanceBodies {
     private InstanceBodies() {}
 
     /**
-     * Shows an instance; the object is to be ended.
+     * Writes an instance and leaves the object open.
      *
-     * @param serviceName what this version calls the service
+     * @param serviceName the name of the service field in this API version
      */
     public static void detail(String serviceName, ServiceKey service, Instance instance, Utf8Json body) {
         body.beginObject()
@@ -52,7 +51,7 @@ public final class InstanceBodies {
     /** Returns the service of a status key: {@code group@@name}, or {@code namespace##group@@name}. */
     public static ServiceKey statusKey(HttpCall call, String key) {
         int separator = key.indexOf(NAMESPACE_SEPARATOR);
-        // Behind the group it belongs to the name.
+        // A ## after the group is part of the service name.
         int group = key.indexOf(ServiceKey.SEPARATOR);
         return separator < 0 || group >= 0 && group < separator
                 ? ServiceNames.grouped(call.params().text("namespaceId", ServiceKey.DEFAULT_NAMESPACE), key)

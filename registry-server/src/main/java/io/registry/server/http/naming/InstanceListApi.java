@@ -11,12 +11,12 @@ import io.registry.server.http.Answer;
 import io.registry.server.http.HttpCall;
 
 /**
- * The query of a service over HTTP, which is also how 1.x clients subscribe: the answer's hosts are the bytes that all
- * answers and pushes of this revision share.
+ * Lists a service's instances, which also subscribes 1.x clients. All responses and pushes of one revision share the
+ * encoded hosts.
  */
 public final class InstanceListApi {
 
-    /** How much of an agent is kept, to be shown to operators: a name and a version fit. */
+    /** The stored length of an agent: enough for a name and a version. */
     private static final int AGENT_MAX = 256;
 
     private final ServiceManager services;
@@ -25,7 +25,6 @@ public final class InstanceListApi {
     private final ReferenceTime time;
     private final PushAgents agents;
 
-    /** Makes the query. */
     public InstanceListApi(
             ServiceManager services, HttpSubscriptions subscriptions, Switches switches, ReferenceTime time) {
         this.services = services;
@@ -39,11 +38,11 @@ public final class InstanceListApi {
      * Answers with the service object.
      *
      * @param clusters names separated by commas, echoed in the answer; empty for all
-     * @param udpPort where the caller listens for pushes, or 0 where it does not
+     * @param udpPort where the caller listens for pushes, or 0 if it does not
      */
     public Answer answer(
             HttpCall call, ServiceKey service, String clusters, boolean healthyOnly, int udpPort, String app) {
-        // Pushes go to the address that the request came from, whatever it names: a caller cannot aim them at others.
+        // Push only to the request's source address, so that a caller cannot direct datagrams at other hosts.
         String agent = call.agent();
         if (udpPort > 0 && udpPort <= 65_535 && switches.pushEnabled() && agents.listens(agent)) {
             ServiceAnswer subscribed = call.await(subscriptions.renew(

@@ -17,25 +17,21 @@ import io.registry.server.http.Subject;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * {@code /v3/admin/ns/hold}: the losses that the node which is asked holds back. The paths are this project's own.
- */
+/** {@code /v3/admin/ns/hold}: the instances that mass-loss protection retains on this node. Not in Nacos. */
 public final class MassLossRoutes {
 
     private static final String PATH = "/v3/admin/ns/hold";
     private static final int PAGE_SIZE_MAX = 500;
 
-    /** So many instances of one hold are shown; their number is, too. */
+    /** The list of instances is truncated to this length; the count is complete. */
     private static final int INSTANCES_MAX = 1_000;
 
     private final MassLossOperator holds;
 
-    /** Makes the handlers. */
     public MassLossRoutes(MassLossOperator holds) {
         this.holds = holds;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         routes.add("GET", PATH + "/list", Access.inspect(Subject.SERVICE_OR_ALL), Dialect.ENVELOPE, this::list)
                 .add("DELETE", PATH, Access.operate(Subject.SERVICE), Dialect.ENVELOPE, this::release);

@@ -21,17 +21,16 @@ import org.jspecify.annotations.Nullable;
 /** Sets or removes metadata keys of several instances at once. */
 public final class MetadataBatch {
 
-    /** How many instances one call may name; further ones are passed over. */
+    /** Instances beyond this count are ignored. */
     private static final int INSTANCES_MAX = 1000;
 
     private final InstanceOperator instances;
 
-    /** Makes the call. */
     public MetadataBatch(InstanceOperator instances) {
         this.instances = instances;
     }
 
-    /** Changes the metadata and returns which instances were concerned; {@code DELETE} removes keys. */
+    /** Changes the metadata and returns the affected instances. {@code DELETE} removes keys. */
     public Utf8Json change(HttpCall call, ServiceKey service, String metadata) {
         List<InstanceKey> wanted = parse(call.params().text("instances"));
         Map<String, String> keys = MetadataText.parse(metadata);

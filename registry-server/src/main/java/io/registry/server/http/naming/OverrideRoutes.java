@@ -24,10 +24,7 @@ import io.registry.server.http.Subject;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * {@code /v3/admin/ns/override}: what operators set about instances, for a scope and a time. The paths are this
- * project's own.
- */
+/** {@code /v3/admin/ns/override}: operator settings for instances, with a scope and an expiry. Not in Nacos. */
 public final class OverrideRoutes {
 
     private static final String PATH = "/v3/admin/ns/override";
@@ -36,12 +33,10 @@ public final class OverrideRoutes {
 
     private final OverrideOperator overrides;
 
-    /** Makes the handlers. */
     public OverrideRoutes(OverrideOperator overrides) {
         this.overrides = overrides;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         routes.add("PUT", PATH, Access.operate(Subject.SERVICE), Dialect.ENVELOPE, this::set)
                 .add("DELETE", PATH, Access.operate(Subject.SERVICE), Dialect.ENVELOPE, this::remove)
@@ -132,7 +127,7 @@ public final class OverrideRoutes {
         };
     }
 
-    /** What a scope does not look at is refused: who sends it means something else. */
+    /** Rejects a parameter that the scope would ignore: the caller probably meant another scope. */
     private static void refuse(FormParams params, String scope, String name) {
         String value = params.text(name);
         if (value != null) {
@@ -163,7 +158,7 @@ public final class OverrideRoutes {
                 return value;
             }
         } catch (NumberFormatException e) {
-            // Said below, as of any other number that cannot be.
+            // Rejected below, like a number out of range.
         }
         throw invalid(name, text, "a whole number from " + least + " to " + most);
     }

@@ -5,17 +5,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Search words as callers send them: the text may stand anywhere, and {@code *} in it stands for any text. Never a regular
- * expression, which a caller could make arbitrarily expensive. Capital and small letters are the same.
+ * Case-insensitive substring search with {@code *} as a wildcard. Regular expressions are not supported, because a
+ * caller could make them arbitrarily expensive.
  */
 public final class Patterns {
 
-    /** The longest search word: as long as the longest grouped name. */
+    /** The length of the longest grouped name. */
     private static final int LENGTH_MAX = 642;
 
     private Patterns() {}
 
-    /** Returns what texts a search word finds; absent finds all, too long finds none. */
+    /** An absent pattern matches everything, an oversized one nothing. */
     public static Predicate<String> containing(@Nullable String word) {
         if (word == null || word.isEmpty()) {
             return text -> true;

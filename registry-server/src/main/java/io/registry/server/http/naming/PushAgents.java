@@ -4,10 +4,7 @@ import io.registry.server.core.persistent.Switches;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Which clients can be pushed to over UDP: those whose agent names a client that listens, of a version from which on it
- * does. The versions are switches.
- */
+/** Decides from the user agent whether a client accepts UDP pushes. Switches set the minimum versions. */
 final class PushAgents {
 
     private record Kind(String prefix, String switchEntry, String leastVersion) {}
@@ -26,7 +23,6 @@ final class PushAgents {
         this.switches = switches;
     }
 
-    /** Returns whether a client with this agent listens for pushes. */
     boolean listens(String agent) {
         for (Kind kind : KINDS) {
             if (agent.startsWith(kind.prefix())) {
@@ -60,7 +56,7 @@ final class PushAgents {
         return true;
     }
 
-    /** Reads the digits from a position on; none mean 0, and more than an int holds are cut. */
+    /** Parses up to nine digits; returns 0 if there are none. */
     private static int number(String text, int from) {
         int number = 0;
         for (int i = from; i < text.length() && i < from + 9 && Character.isDigit(text.charAt(i)); i++) {

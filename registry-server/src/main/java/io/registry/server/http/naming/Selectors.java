@@ -22,7 +22,7 @@ public final class Selectors {
     /**
      * Reads a selector; blank or absent means none.
      *
-     * @throws RegistryException with {@link ErrorCode#SELECTOR} where it is of no known type
+     * @throws RegistryException with {@link ErrorCode#SELECTOR} if it is of no known type
      */
     public static Selector parse(@Nullable String text) {
         if (text == null || text.isBlank()) {
@@ -37,7 +37,6 @@ public final class Selectors {
         return type.equals(LABEL) ? new Selector(type, expression == null ? "" : expression) : Selector.NONE;
     }
 
-    /** Shows a selector. */
     public static void write(Selector selector, Utf8Json body) {
         body.beginObject().field("type", selector.type());
         if (selector.type().equals(LABEL)) {

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Who subscribes to services, page by page: one row for each application at an address, however often it is connected. */
+/** Pages through subscribers: one row per application and address, however many connections it has. */
 public final class SubscriberList {
 
     /** The largest page, which is also the default. */
@@ -21,12 +21,9 @@ public final class SubscriberList {
     /**
      * A subscriber of a service.
      *
-     * @param service the service
-     * @param clusters the filter; the first one where it has several
-     * @param ip its address
-     * @param port where it takes datagrams; 0 where it is connected
-     * @param agent its name and version
-     * @param app its application, or empty
+     * @param clusters the cluster filter; the first if there are several
+     * @param port the UDP port; 0 for a gRPC client
+     * @param app the application, or empty
      */
     public record Row(ServiceKey service, String clusters, String ip, int port, String agent, String app) {
 
@@ -34,7 +31,7 @@ public final class SubscriberList {
             return new Row(from.service(), from.clusters(), from.ip(), from.ownPort(), from.agent(), from.app());
         }
 
-        /** Returns {@code ip:port}, or the IP alone where it is connected. */
+        /** Returns {@code ip:port}, or only the IP for a gRPC client. */
         public String address() {
             return port == 0 ? ip : ip + ":" + port;
         }
@@ -49,15 +46,13 @@ public final class SubscriberList {
     }
 
     /**
-     * A page.
+     * One page of rows.
      *
-     * @param total how many there are in all
-     * @param rows those of the page
-     * @param unreachable the members that could not be asked
+     * @param total the number of rows on all pages
+     * @param unreachable the members that did not answer
      */
     public record Page(int total, List<Row> rows, List<String> unreachable) {}
 
-    /** Makes the list. */
     public SubscriberList(SubscriberSearch search) {
         this.search = search;
     }

@@ -3,7 +3,7 @@ package io.registry.server.http.naming;
 import io.registry.server.http.Values;
 import org.jspecify.annotations.Nullable;
 
-/** Reads thresholds of protection, at float precision: a share, or less than 0 for a service that is never protected. */
+/** Parses protection thresholds as floats: 0 to 1, or negative to disable protection. */
 public final class Thresholds {
 
     private static final String NAME = "protectThreshold";

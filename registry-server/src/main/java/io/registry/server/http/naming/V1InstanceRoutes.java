@@ -15,7 +15,7 @@ import io.registry.server.http.HttpCall;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
 
-/** {@code /v1/ns/instance} and what is below it, but for beats. */
+/** {@code /v1/ns/instance} and its subpaths, except heartbeats. */
 public final class V1InstanceRoutes {
 
     private static final String PATH = "/v1/ns/instance";
@@ -26,7 +26,6 @@ public final class V1InstanceRoutes {
     private final MetadataBatch batch;
     private final InstanceReader reader;
 
-    /** Makes the handlers. */
     public V1InstanceRoutes(
             InstanceOperator instances, ServiceManager services, InstanceListApi listing, Switches switches) {
         this.instances = instances;
@@ -36,7 +35,6 @@ public final class V1InstanceRoutes {
         this.reader = new InstanceReader(switches);
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         routes.add("POST", PATH, Access.register(Subject.SERVICE), Dialect.NAMING_V1, this::register)
                 .add("DELETE", PATH, Access.register(Subject.SERVICE), Dialect.NAMING_V1, this::deregister)

@@ -11,10 +11,9 @@ import io.registry.server.http.ServiceNames;
 import io.registry.server.http.Values;
 import org.jspecify.annotations.Nullable;
 
-/** The parameters of a v1 call: trimmed, with the words that v1 has for what is missing or malformed. */
+/** Typed, trimmed parameters of a v1 call, with v1's error messages. */
 final class V1Params {
 
-    /** The largest page of a list, whatever is asked for. */
     private static final int PAGE_SIZE_MAX = 500;
 
     private final HttpParams params;
@@ -32,7 +31,6 @@ final class V1Params {
         return params.text(name, otherwise);
     }
 
-    /** Returns a text that its handler requires. */
     String required(String name) {
         String value = params.text(name);
         if (value == null) {
@@ -41,7 +39,9 @@ final class V1Params {
         return value;
     }
 
-    /** Returns a text that is required before the handler is asked, which has words of its own; blank is a value. */
+    /**
+     * Returns a parameter that Nacos binds to a controller argument: it may be blank, and has its own error message.
+     */
     String bound(String name) {
         String value = params.raw(name);
         if (value == null) {
@@ -59,12 +59,10 @@ final class V1Params {
         return Values.integer(name, required(name));
     }
 
-    /** Returns an integer that is required before the handler is asked. */
     int boundInteger(String name) {
         return Values.integer(name, bound(name));
     }
 
-    /** Returns how many a page may hold of those asked for. */
     static int pageSize(int wanted) {
         return Math.min(wanted, PAGE_SIZE_MAX);
     }
@@ -79,7 +77,6 @@ final class V1Params {
         return value == null ? otherwise : Values.bool(name, value);
     }
 
-    /** Returns a yes or no; null where it is absent or blank. */
     @Nullable
     Boolean bool(String name) {
         String value = params.text(name);
@@ -90,12 +87,10 @@ final class V1Params {
         return Values.bool(name, required(name));
     }
 
-    /** Returns the service that the call names. */
     ServiceKey service() {
         return ServiceNames.key(params, required("serviceName"));
     }
 
-    /** Returns the service that the call names, where it is required before the handler is asked. */
     ServiceKey boundService() {
         return ServiceNames.key(params, bound("serviceName"));
     }
@@ -104,7 +99,6 @@ final class V1Params {
         return params.text("namespaceId", ServiceKey.DEFAULT_NAMESPACE);
     }
 
-    /** Returns the instance that the call names. */
     InstanceRef instance() {
         return new InstanceRef(required("ip"), requiredInteger("port"), namedCluster(), bool("ephemeral"));
     }

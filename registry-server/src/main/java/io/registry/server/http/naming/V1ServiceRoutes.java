@@ -34,14 +34,12 @@ public final class V1ServiceRoutes {
     private final ServiceCatalog catalog;
     private final SubscriberList subscribers;
 
-    /** Makes the handlers. */
     public V1ServiceRoutes(ServiceOperator services, ServiceCatalog catalog, SubscriberList subscribers) {
         this.services = services;
         this.catalog = catalog;
         this.subscribers = subscribers;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         routes.add("POST", PATH, Access.operate(Subject.SERVICE), Dialect.NAMING_V1, this::create)
                 .add("DELETE", PATH, Access.operate(Subject.SERVICE), Dialect.NAMING_V1, this::delete)
@@ -138,7 +136,7 @@ public final class V1ServiceRoutes {
                 count++;
             }
         }
-        // Two generations of servers have used two keys for the same; clients of either find theirs.
+        // Nacos versions differ in this key, so write both.
         Utf8Json body = new Utf8Json(1024).beginObject();
         writeNames("META-INF/services", byNamespace, body);
         writeNames("services", byNamespace, body);
@@ -193,7 +191,7 @@ public final class V1ServiceRoutes {
                 .toBytes());
     }
 
-    /** Refuses a service without a name: one may be looked for, but not made. */
+    /** Rejects an empty name, which is allowed only in queries. */
     private static ServiceKey named(ServiceKey service) {
         if (service.name().isEmpty()) {
             throw new RegistryException(ErrorCode.MISSING_PARAMETER, "Param 'serviceName' is required.");

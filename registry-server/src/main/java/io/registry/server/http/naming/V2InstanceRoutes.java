@@ -30,7 +30,6 @@ public final class V2InstanceRoutes {
     private final FormInstances forms;
     private final MetadataBatch batch;
 
-    /** Makes the handlers. */
     public V2InstanceRoutes(
             InstanceOperator instances,
             ServiceManager services,
@@ -45,7 +44,6 @@ public final class V2InstanceRoutes {
         this.batch = new MetadataBatch(instances);
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         routes.add("POST", PATH, Access.register(Subject.SERVICE), Dialect.ENVELOPE, forms::register)
                 .add("DELETE", PATH, Access.register(Subject.SERVICE), Dialect.ENVELOPE, forms::deregister)
@@ -74,7 +72,7 @@ public final class V2InstanceRoutes {
                         this::statuses);
     }
 
-    /** All of it is required here, and the answer is the bare word. */
+    /** Unlike other v2 calls, this requires all fields and returns a plain {@code ok}. */
     private Answer patch(HttpCall call) {
         FormParams params = new FormParams(call);
         String serviceName = params.argument("serviceName");

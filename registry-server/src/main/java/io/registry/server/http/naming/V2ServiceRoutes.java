@@ -31,14 +31,12 @@ public final class V2ServiceRoutes {
     private final ServiceManager services;
     private final ServiceCatalog catalog;
 
-    /** Makes the handlers. */
     public V2ServiceRoutes(FormServices forms, ServiceManager services, ServiceCatalog catalog) {
         this.forms = forms;
         this.services = services;
         this.catalog = catalog;
     }
 
-    /** Adds the routes to a table. */
     public void addTo(Routes routes) {
         routes.add("POST", PATH, Access.operate(Subject.SERVICE), Dialect.ENVELOPE, forms::create)
                 .add("PUT", PATH, Access.operate(Subject.SERVICE), Dialect.ENVELOPE, forms::update)
