@@ -25,9 +25,9 @@ public final class AccessPolicy {
     private final LongAdder refused = new LongAdder();
 
     /** Replaced as a whole when the accounts change. */
-    private volatile Gathered gathered = new Gathered(Accounts.NONE, new ConcurrentHashMap<>());
+    private volatile RightsCache rightsCache = new RightsCache(Accounts.NONE, new ConcurrentHashMap<>());
 
-    private record Gathered(Accounts accounts, Map<String, Rights> byUser) {}
+    private record RightsCache(Accounts accounts, Map<String, Rights> byUser) {}
 
     /**
      * The caller of a call, and whether the call is allowed.
@@ -55,7 +55,7 @@ public final class AccessPolicy {
      * @throws RegistryException as {@link Authenticator#identify} does
      */
     public Decision decide(Rule rule, Credentials credentials, Resource resource) {
-        Decision decision = judge(rule, credentials, resource);
+        Decision decision = evaluate(rule, credentials, resource);
         if (!decision.allowed()) {
             refused.increment();
         }
@@ -73,22 +73,22 @@ public final class AccessPolicy {
         return refused.sum();
     }
 
-    private Decision judge(Rule rule, Credentials credentials, Resource resource) {
+    private Decision evaluate(Rule rule, Credentials credentials, Resource resource) {
         return switch (rule.need()) {
             case NOTHING -> new Decision(Principal.ANONYMOUS, null);
-            case CLIENT -> judge(config.clients(), rule, credentials, resource);
-            case OPERATOR, USER, CARETAKER -> judge(config.operators(), rule, credentials, resource);
-            case METRICS -> judge(config.metrics(), rule, credentials, resource);
-            case CHECKER, ACCOUNT, ADMINISTRATOR -> ask(rule, credentials, resource);
+            case CLIENT -> evaluate(config.clients(), rule, credentials, resource);
+            case OPERATOR, USER, NAMESPACE_ADMIN -> evaluate(config.operators(), rule, credentials, resource);
+            case METRICS -> evaluate(config.metrics(), rule, credentials, resource);
+            case CHECKER, ACCOUNT, ADMINISTRATOR -> authorize(rule, credentials, resource);
         };
     }
 
-    private Decision judge(AccessConfig.Login login, Rule rule, Credentials credentials, Resource resource) {
+    private Decision evaluate(AccessConfig.Login login, Rule rule, Credentials credentials, Resource resource) {
         return switch (login) {
             case OPEN -> new Decision(open(credentials), null);
-            case REQUIRED -> ask(rule, credentials, resource);
+            case REQUIRED -> authorize(rule, credentials, resource);
             case REPORT -> {
-                Decision decision = askOrSay(rule, credentials, resource);
+                Decision decision = authorizeForReport(rule, credentials, resource);
                 if (decision.refusal() != null) {
                     report.add(decision.principal(), credentials.address(), rule, resource, decision.refusal());
                 }
@@ -98,9 +98,9 @@ public final class AccessPolicy {
     }
 
     /** Report mode also admits a call whose password cannot be checked right now. */
-    private Decision askOrSay(Rule rule, Credentials credentials, Resource resource) {
+    private Decision authorizeForReport(Rule rule, Credentials credentials, Resource resource) {
         try {
-            return ask(rule, credentials, resource);
+            return authorize(rule, credentials, resource);
         } catch (RegistryException e) {
             return new Decision(Principal.ANONYMOUS, String.valueOf(e.getMessage()));
         }
@@ -116,7 +116,7 @@ public final class AccessPolicy {
                         .principal();
     }
 
-    private Decision ask(Rule rule, Credentials credentials, Resource resource) {
+    private Decision authorize(Rule rule, Credentials credentials, Resource resource) {
         Authenticator.Identity identity = authenticator.identify(credentials);
         Principal principal = identity.principal();
         if (identity.problem() != null) {
@@ -131,7 +131,7 @@ public final class AccessPolicy {
         if (verb != null) {
             return rights.allow(verb, resource);
         }
-        boolean forAll = rule.need() != Rule.Need.ADMINISTRATOR && rule.need() != Rule.Need.CARETAKER;
+        boolean forAll = rule.need() != Rule.Need.ADMINISTRATOR && rule.need() != Rule.Need.NAMESPACE_ADMIN;
         return forAll || rights.administrator();
     }
 
@@ -159,10 +159,10 @@ public final class AccessPolicy {
     @SuppressWarnings("ReferenceEquality")
     private Rights rights(String user) {
         Accounts accounts = store.state().accounts();
-        Gathered now = gathered;
+        RightsCache now = rightsCache;
         if (now.accounts() != accounts) {
-            now = new Gathered(accounts, new ConcurrentHashMap<>());
-            gathered = now;
+            now = new RightsCache(accounts, new ConcurrentHashMap<>());
+            rightsCache = now;
         }
         // Bounded by the limit on users.
         return now.byUser().computeIfAbsent(user, name -> Rights.of(accounts, name));

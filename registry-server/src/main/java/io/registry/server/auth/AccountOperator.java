@@ -28,7 +28,7 @@ public final class AccountOperator {
     private static final int PERMISSIONS_MAX = 10_000;
 
     /** Retries of a reset that lost a race. Few suffice, because each competing change must compute a hash first. */
-    private static final int RESET_AGAIN_MAX = 10;
+    private static final int RESET_RETRIES_MAX = 10;
 
     private final PersistentLog log;
     private final PersistentStore store;
@@ -70,26 +70,26 @@ public final class AccountOperator {
 
     /** Sets a user's password despite concurrent changes, and invalidates the user's tokens. */
     public CompletionStage<@Nullable Void> resetPassword(String name, String password) {
-        return replace(name, password, RESET_AGAIN_MAX);
+        return replace(name, password, RESET_RETRIES_MAX);
     }
 
-    private CompletionStage<@Nullable Void> replace(String name, String password, int again) {
+    private CompletionStage<@Nullable Void> replace(String name, String password, int retries) {
         String before = presentHash(name);
         checkPassword(password);
-        return replace(name, passwords.hash(password), before, again);
+        return replace(name, passwords.hash(password), before, retries);
     }
 
-    private CompletionStage<@Nullable Void> replace(String name, String hash, String before, int again) {
+    private CompletionStage<@Nullable Void> replace(String name, String hash, String before, int retries) {
         return log.propose(new PersistentCommand.PutUser(name, hash, before)).thenCompose(done -> {
             String now = presentHash(name);
             if (now.equals(hash)) {
                 return CompletableFuture.completedFuture(null);
             }
-            if (again == 0) {
+            if (retries == 0) {
                 throw new RegistryException(
                         ErrorCode.FORBIDDEN, "password of user " + name + " was changed at the same time");
             }
-            return replace(name, hash, now, again - 1);
+            return replace(name, hash, now, retries - 1);
         });
     }
 
@@ -144,7 +144,7 @@ public final class AccountOperator {
     /** Grants a permission. Its action is stored in canonical spelling. */
     public CompletionStage<@Nullable Void> grant(Permission asked) {
         PermissionPattern.of(asked.resource(), asked.action());
-        Permission permission = plain(asked);
+        Permission permission = canonical(asked);
         checkRole(permission.role());
         checkBelow("permissions", accounts().permissions().size(), PERMISSIONS_MAX);
         return log.propose(new PersistentCommand.Grant(permission)).thenRun(() -> checkRole(permission.role()));
@@ -158,17 +158,17 @@ public final class AccountOperator {
 
     /** Revokes a permission. Idempotent. */
     public CompletionStage<@Nullable Void> revoke(Permission permission) {
-        return log.propose(new PersistentCommand.Revoke(plain(permission)));
+        return log.propose(new PersistentCommand.Revoke(canonical(permission)));
     }
 
     /** Returns whether a role has exactly this permission; broader ones do not count. */
     public boolean isGranted(Permission permission) {
-        return accounts().permissions().contains(plain(permission));
+        return accounts().permissions().contains(canonical(permission));
     }
 
-    private static Permission plain(Permission permission) {
+    private static Permission canonical(Permission permission) {
         return new Permission(
-                permission.role(), permission.resource(), PermissionPattern.plainAction(permission.action()));
+                permission.role(), permission.resource(), PermissionPattern.canonicalAction(permission.action()));
     }
 
     /**

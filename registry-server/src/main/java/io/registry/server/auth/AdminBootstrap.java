@@ -48,11 +48,11 @@ public final class AdminBootstrap {
     private final @Nullable Path file;
 
     /** Created on first use. */
-    private @Nullable Made made;
+    private @Nullable Candidate candidate;
 
     private boolean shown;
 
-    private record Made(String password, String hash) {}
+    private record Candidate(String password, String hash) {}
 
     /**
      * Creates the bootstrap step.
@@ -88,7 +88,7 @@ public final class AdminBootstrap {
         try {
             if (store.state().accounts().keys().isEmpty()) {
                 propose(new PersistentCommand.FoundAccess(
-                        Account.ADMINISTRATOR, made().hash(), secrets.signingKey(wallMillis.getAsLong())));
+                        Account.ADMINISTRATOR, candidate().hash(), secrets.signingKey(wallMillis.getAsLong())));
             } else if (resetAsked) {
                 reset();
             }
@@ -112,8 +112,8 @@ public final class AdminBootstrap {
             return;
         }
         propose(new PersistentCommand.PutUser(
-                Account.ADMINISTRATOR, made().hash(), before == null ? "" : before.passwordHash()));
-        if (!isKept(made())) {
+                Account.ADMINISTRATOR, candidate().hash(), before == null ? "" : before.passwordHash()));
+        if (!isStored(candidate())) {
             throw new RegistryException(ErrorCode.ILLEGAL_STATE, "another change of the password came first");
         }
         propose(new PersistentCommand.BindRole(Account.ADMIN_ROLE, Account.ADMINISTRATOR));
@@ -121,23 +121,23 @@ public final class AdminBootstrap {
     }
 
     private boolean isRight(String hash) {
-        Made ours = made;
+        Candidate ours = candidate;
         return ours != null && ours.hash().equals(hash) || !given.isEmpty() && passwords.matches(given, hash);
     }
 
-    private Made made() {
-        Made ours = made;
+    private Candidate candidate() {
+        Candidate ours = candidate;
         if (ours == null) {
             String password = given.isEmpty() ? secrets.password() : given;
-            ours = new Made(password, passwords.hash(password));
-            made = ours;
+            ours = new Candidate(password, passwords.hash(password));
+            candidate = ours;
         }
         return ours;
     }
 
     private void showOnce() throws IOException {
-        Made ours = made;
-        if (ours == null || shown || !isKept(ours)) {
+        Candidate ours = candidate;
+        if (ours == null || shown || !isStored(ours)) {
             return;
         }
         if (given.isEmpty()) {
@@ -154,7 +154,7 @@ public final class AdminBootstrap {
         shown = true;
     }
 
-    private boolean isKept(Made ours) {
+    private boolean isStored(Candidate ours) {
         return store.state().accounts().passwordHash(Account.ADMINISTRATOR).equals(ours.hash());
     }
 

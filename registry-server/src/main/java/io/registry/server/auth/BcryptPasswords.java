@@ -24,11 +24,11 @@ public final class BcryptPasswords implements Passwords {
     private static final Duration WAIT_MAX = Duration.ofSeconds(3);
 
     /** Compared instead of an empty or oversized password. The encoder would skip hashing an empty one. */
-    private static final String SOMETHING = "something";
+    private static final String PLACEHOLDER = "something";
 
     private final PasswordEncoder encoder;
     private final Semaphore running;
-    private final Semaphore seats;
+    private final Semaphore admitted;
 
     /** Uses at most half of the processors. */
     public BcryptPasswords(int processors) {
@@ -39,12 +39,12 @@ public final class BcryptPasswords implements Passwords {
         this.encoder = encoder;
         int parallel = Math.max(1, processors / 2);
         this.running = new Semaphore(parallel);
-        this.seats = new Semaphore(parallel + WAITING_MAX);
+        this.admitted = new Semaphore(parallel + WAITING_MAX);
     }
 
     @Override
     public String hash(String password) {
-        return inTurn(() -> {
+        return withPermit(() -> {
             String hash = encoder.encode(password);
             if (hash == null) {
                 throw new IllegalStateException("hash: null (expected: one)");
@@ -58,11 +58,11 @@ public final class BcryptPasswords implements Passwords {
         // bcrypt would truncate an oversized password. Reject it, and an empty one, in the usual time.
         int bytes = password.getBytes(StandardCharsets.UTF_8).length;
         boolean fits = bytes > 0 && bytes <= BYTES_MAX;
-        return inTurn(() -> encoder.matches(fits ? password : SOMETHING, hash) && fits);
+        return withPermit(() -> encoder.matches(fits ? password : PLACEHOLDER, hash) && fits);
     }
 
-    private <T> T inTurn(Supplier<T> work) {
-        if (!seats.tryAcquire()) {
+    private <T> T withPermit(Supplier<T> work) {
+        if (!admitted.tryAcquire()) {
             throw overloaded();
         }
         try {
@@ -78,7 +78,7 @@ public final class BcryptPasswords implements Passwords {
             Thread.currentThread().interrupt();
             throw new RegistryException(ErrorCode.NOT_READY, "server is stopping, please try again later!");
         } finally {
-            seats.release();
+            admitted.release();
         }
     }
 

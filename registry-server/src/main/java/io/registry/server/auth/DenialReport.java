@@ -26,13 +26,13 @@ public final class DenialReport {
     private static final Pattern WAIT = Pattern.compile("\\d+ s\\b");
 
     private final LongSupplier wallMillis;
-    private final Map<Refused, Tally> entries = new ConcurrentHashMap<>();
+    private final Map<Denial, Counter> entries = new ConcurrentHashMap<>();
     private final LongAdder all = new LongAdder();
     private final LongAdder unlisted = new LongAdder();
 
-    private record Refused(String user, String address, Rule rule, Resource resource, String why) {}
+    private record Denial(String user, String address, Rule rule, Resource resource, String why) {}
 
-    private static final class Tally {
+    private static final class Counter {
         private final LongAdder count = new LongAdder();
         private volatile long lastMillis;
     }
@@ -50,44 +50,44 @@ public final class DenialReport {
         this.wallMillis = wallMillis;
     }
 
-    public void add(Principal who, String address, Rule rule, Resource resource, String why) {
+    public void add(Principal caller, String address, Rule rule, Resource resource, String why) {
         all.increment();
-        Refused refused = new Refused(who.name(), address, rule, brief(resource), alike(why));
-        Tally tally = entries.get(refused);
-        if (tally == null) {
+        Denial denial = new Denial(caller.name(), address, rule, truncate(resource), withoutWaitTime(why));
+        Counter counter = entries.get(denial);
+        if (counter == null) {
             if (entries.size() >= ENTRIES_MAX) {
                 unlisted.increment();
                 return;
             }
-            tally = entries.computeIfAbsent(refused, key -> new Tally());
+            counter = entries.computeIfAbsent(denial, key -> new Counter());
         }
-        tally.count.increment();
-        tally.lastMillis = wallMillis.getAsLong();
+        counter.count.increment();
+        counter.lastMillis = wallMillis.getAsLong();
     }
 
-    private static String alike(String why) {
+    private static String withoutWaitTime(String why) {
         return WAIT.matcher(why).replaceAll("some s");
     }
 
-    private static Resource brief(Resource resource) {
-        return new Resource(brief(resource.namespace()), brief(resource.group()), brief(resource.service()));
+    private static Resource truncate(Resource resource) {
+        return new Resource(truncate(resource.namespace()), truncate(resource.group()), truncate(resource.service()));
     }
 
-    private static String brief(String name) {
+    private static String truncate(String name) {
         return name.length() <= NAME_MAX ? name : name.substring(0, NAME_MAX);
     }
 
     /** Returns the lines, the most frequent first. */
     public List<Line> lines() {
         List<Line> lines = new ArrayList<>();
-        entries.forEach((key, tally) -> lines.add(new Line(
+        entries.forEach((key, counter) -> lines.add(new Line(
                 key.user(),
                 key.address(),
                 key.rule(),
                 key.resource(),
                 key.why(),
-                tally.count.sum(),
-                tally.lastMillis)));
+                counter.count.sum(),
+                counter.lastMillis)));
         lines.sort(Comparator.comparingLong(Line::count).reversed());
         return lines;
     }

@@ -31,17 +31,17 @@ final class LoginRateLimiter {
     }
 
     /** Takes an attempt and returns 0, or returns the nanoseconds until one is available. */
-    long take(String who) {
+    long take(String bucket) {
         lock.lock();
         try {
             long now = nanos.getAsLong();
-            Long full = fullAt.get(who);
+            Long full = fullAt.get(bucket);
             long debt = full == null ? 0 : Math.max(0, full - now);
             long wait = debt + pauseNanos - burst * pauseNanos;
             if (wait > 0) {
                 return wait;
             }
-            fullAt.put(who, now + debt + pauseNanos);
+            fullAt.put(bucket, now + debt + pauseNanos);
             if (fullAt.size() > entriesMax) {
                 fullAt.remove(fullAt.keySet().iterator().next());
             }
@@ -51,10 +51,10 @@ final class LoginRateLimiter {
         }
     }
 
-    void giveBack(String who) {
+    void giveBack(String bucket) {
         lock.lock();
         try {
-            fullAt.computeIfPresent(who, (key, full) -> full - pauseNanos);
+            fullAt.computeIfPresent(bucket, (key, full) -> full - pauseNanos);
         } finally {
             lock.unlock();
         }

@@ -45,7 +45,7 @@ public final class Logins implements Authenticator {
     public static final String WRONG_LOGIN = UNKNOWN + " No user of this registry has this name and password"
             + " (expected: one that its administrator has made; a client needs none where no login is asked for)";
 
-    private static final int REMEMBERED_MAX = 8_192;
+    private static final int CACHED_MAX = 8_192;
     private static final int NAME_MAX = 256;
     private static final int SALT_BYTES = 16;
 
@@ -53,7 +53,7 @@ public final class Logins implements Authenticator {
     private static final int WAITING_MAX = 64;
 
     /** A well-formed hash of no password, so that checking an unknown user costs the usual time. */
-    private static final String NOBODY = "$2a$10$" + ".".repeat(53);
+    private static final String DUMMY_HASH = "$2a$10$" + ".".repeat(53);
 
     private final PersistentStore store;
     private final Passwords passwords;
@@ -70,19 +70,19 @@ public final class Logins implements Authenticator {
     private final LoginRateLimiter byKnown;
 
     /** Maps the salted digest of a name and password to the stored hash that they matched. */
-    private final VerifiedCache<String, String> proved = new VerifiedCache<>(REMEMBERED_MAX);
+    private final VerifiedCache<String, String> verified = new VerifiedCache<>(CACHED_MAX);
 
     /** Maps the same digest to the stored hash that they did not match. */
-    private final VerifiedCache<String, String> refuted = new VerifiedCache<>(REMEMBERED_MAX);
+    private final VerifiedCache<String, String> rejected = new VerifiedCache<>(CACHED_MAX);
 
     /** The pairs of network and user with a successful login. */
-    private final VerifiedCache<String, Boolean> known = new VerifiedCache<>(REMEMBERED_MAX);
+    private final VerifiedCache<String, Boolean> known = new VerifiedCache<>(CACHED_MAX);
 
     /** The pairs of network and user whose failure has been logged. */
-    private final VerifiedCache<String, Boolean> complained = new VerifiedCache<>(REMEMBERED_MAX);
+    private final VerifiedCache<String, Boolean> loggedFailures = new VerifiedCache<>(CACHED_MAX);
 
     /** Running password checks, by digest. */
-    private final ConcurrentMap<String, CompletableFuture<@Nullable Void>> underWay = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, CompletableFuture<@Nullable Void>> inProgress = new ConcurrentHashMap<>();
 
     private final Semaphore waiting = new Semaphore(WAITING_MAX);
 
@@ -121,16 +121,16 @@ public final class Logins implements Authenticator {
     public @Nullable Account account(String user, String password, String address) {
         Account account = find(user, password, address);
         if (account == null) {
-            complain(user, address);
+            logFailure(user, address);
         }
         return account;
     }
 
     /** Logs once per user and network, because a misconfigured application retries forever. */
-    private void complain(String user, String address) {
-        String both = CallerNetworks.of(address) + " " + brief(user);
-        if (complained.get(both) == null) {
-            complained.put(both, true);
+    private void logFailure(String user, String address) {
+        String both = CallerNetworks.of(address) + " " + truncate(user);
+        if (loggedFailures.get(both) == null) {
+            loggedFailures.put(both, true);
             LOG.warn(
                     "login refused, unknown user or wrong password: user={} address={}",
                     LogSanitizer.shown(user),
@@ -138,40 +138,40 @@ public final class Logins implements Authenticator {
         }
     }
 
-    private static String brief(String user) {
+    private static String truncate(String user) {
         return user.length() > NAME_MAX ? user.substring(0, NAME_MAX) : user;
     }
 
     private @Nullable Account find(String user, String password, String address) {
-        String proof = HexFormat.of().formatHex(Digests.sha256(salt, user, password));
-        Account before = proved(user, proof);
-        if (before != null || hash(present(user)).equals(refuted.get(proof))) {
+        String digest = HexFormat.of().formatHex(Digests.sha256(salt, user, password));
+        Account before = verified(user, digest);
+        if (before != null || hash(present(user)).equals(rejected.get(digest))) {
             return before;
         }
         CompletableFuture<@Nullable Void> mine = new CompletableFuture<>();
-        CompletableFuture<@Nullable Void> others = underWay.putIfAbsent(proof, mine);
+        CompletableFuture<@Nullable Void> others = inProgress.putIfAbsent(digest, mine);
         if (others != null) {
             // The processes of an application send the same credentials at once; they share one check.
             await(others);
-            return proved(user, proof);
+            return verified(user, digest);
         }
         try {
             // Another thread may have just finished the same check.
-            if (proved(user, proof) == null) {
-                compare(user, password, address, proof);
+            if (verified(user, digest) == null) {
+                compare(user, password, address, digest);
             }
             mine.complete(null);
-            return proved(user, proof);
+            return verified(user, digest);
         } catch (RuntimeException | Error e) {
             mine.completeExceptionally(e);
             throw e;
         } finally {
-            underWay.remove(proof);
+            inProgress.remove(digest);
         }
     }
 
     private static String hash(@Nullable Account account) {
-        return account == null ? NOBODY : account.passwordHash();
+        return account == null ? DUMMY_HASH : account.passwordHash();
     }
 
     private @Nullable Account present(String user) {
@@ -179,9 +179,9 @@ public final class Logins implements Authenticator {
     }
 
     /** Returns the account if the digest was verified against its current password. */
-    private @Nullable Account proved(String user, String proof) {
+    private @Nullable Account verified(String user, String digest) {
         Account now = present(user);
-        return now != null && now.passwordHash().equals(proved.get(proof)) ? now : null;
+        return now != null && now.passwordHash().equals(verified.get(digest)) ? now : null;
     }
 
     private void await(CompletableFuture<@Nullable Void> others) {
@@ -198,12 +198,12 @@ public final class Logins implements Authenticator {
     }
 
     /** Checks a password and caches the result. Only a wrong password uses up attempts. */
-    private void compare(String user, String password, String address, String proof) {
+    private void compare(String user, String password, String address, String digest) {
         Account account = present(user);
         String hash = hash(account);
-        String name = brief(user);
-        String place = CallerNetworks.of(address);
-        String both = place + " " + name;
+        String name = truncate(user);
+        String network = CallerNetworks.of(address);
+        String both = network + " " + name;
         List<Runnable> taken = new ArrayList<>();
         boolean wrong = false;
         try {
@@ -211,16 +211,16 @@ public final class Logins implements Authenticator {
                 taken.add(take(byKnown, both));
             } else {
                 // The address comes first, so a blocked network cannot use up a user's attempts.
-                taken.add(take(byAddress, place));
+                taken.add(take(byAddress, network));
                 taken.add(take(byBoth, both));
                 taken.add(take(byName, name));
             }
             boolean right = passwords.matches(password, hash);
             if (right && account != null) {
-                proved.put(proof, hash);
+                verified.put(digest, hash);
                 known.put(both, true);
             } else {
-                refuted.put(proof, hash);
+                rejected.put(digest, hash);
                 wrong = true;
             }
         } finally {
@@ -231,13 +231,13 @@ public final class Logins implements Authenticator {
     }
 
     /** Takes an attempt and returns the action that refunds it. */
-    private static Runnable take(LoginRateLimiter attempts, String who) {
-        long wait = attempts.take(who);
+    private static Runnable take(LoginRateLimiter attempts, String key) {
+        long wait = attempts.take(key);
         if (wait > 0) {
             throw new RegistryException(
                     ErrorCode.OVER_LIMIT,
                     "too many failed logins, try again in " + (TimeUnit.NANOSECONDS.toSeconds(wait) + 1) + " s");
         }
-        return () -> attempts.giveBack(who);
+        return () -> attempts.giveBack(key);
     }
 }

@@ -18,7 +18,7 @@ final class PermissionPattern {
 
     private static final String NAMING = "naming/";
     private static final String CONFIG = "config/";
-    private static final String FORM =
+    private static final String SYNTAX =
             " (expected: namespace:group:naming/service or namespace:group:config/dataId, where * stands for any text,"
                     + " at most 512 characters)";
     private static final int LENGTH_MAX = 512;
@@ -59,7 +59,7 @@ final class PermissionPattern {
             throw new RegistryException(
                     ErrorCode.INVALID_PARAMETER,
                     "resource: " + (resource.length() > LENGTH_MAX ? resource.length() + " characters" : resource)
-                            + FORM);
+                            + SYNTAX);
         }
         if (first < 0) {
             return new PermissionPattern(Resource.ALL, Resource.ALL, Resource.ALL, true, true, verbs);
@@ -73,7 +73,7 @@ final class PermissionPattern {
         int slash = rest.indexOf('/');
         int colon = slash < 0 ? rest.lastIndexOf(':') : rest.lastIndexOf(':', slash);
         if (colon < 0) {
-            throw new RegistryException(ErrorCode.INVALID_PARAMETER, "resource: " + resource + FORM);
+            throw new RegistryException(ErrorCode.INVALID_PARAMETER, "resource: " + resource + SYNTAX);
         }
         String group = rest.substring(0, colon);
         String service = rest.substring(colon + 1);
@@ -90,7 +90,7 @@ final class PermissionPattern {
      *
      * @throws RegistryException {@code INVALID_PARAMETER} if it is malformed
      */
-    static String plainAction(String action) {
+    static String canonicalAction(String action) {
         Set<Verb> verbs = verbs(action);
         if (verbs.equals(READ)) {
             return "r";
@@ -110,8 +110,8 @@ final class PermissionPattern {
         if (action.length() > ACTION_MAX) {
             throw malformed(action.length() + " characters");
         }
-        for (String word : action.split(",", -1)) {
-            switch (word.trim()) {
+        for (String name : action.split(",", -1)) {
+            switch (name.trim()) {
                 case "r" -> verbs.addAll(READ);
                 case "w" -> verbs.addAll(WRITE);
                 case "rw" -> verbs.addAll(ALL);

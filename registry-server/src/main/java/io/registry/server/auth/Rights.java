@@ -21,14 +21,14 @@ record Rights(boolean administrator, List<PermissionPattern> permissions) {
         List<PermissionPattern> patterns = new ArrayList<>();
         for (Permission permission : accounts.permissions()) {
             if (account.roles().contains(permission.role())) {
-                understood(permission).ifPresent(patterns::add);
+                parse(permission).ifPresent(patterns::add);
             }
         }
         return new Rights(account.isAdministrator(), patterns);
     }
 
     /** A permission from a newer server or an older backup may not parse. It then grants nothing. */
-    private static Optional<PermissionPattern> understood(Permission permission) {
+    private static Optional<PermissionPattern> parse(Permission permission) {
         try {
             return Optional.of(PermissionPattern.of(permission.resource(), permission.action()));
         } catch (RegistryException e) {

@@ -21,7 +21,7 @@ public record Rule(Need need, @Nullable Verb verb) {
         /** Any user, if operators must log in. */
         USER,
         /** The administrator, if operators must log in. */
-        CARETAKER,
+        NAMESPACE_ADMIN,
         /** Any user, always. */
         ACCOUNT,
         /** The administrator, always. */
@@ -58,7 +58,7 @@ public record Rule(Need need, @Nullable Verb verb) {
     public static final Rule ANY_USER = new Rule(Need.USER, null);
 
     /** Creating, changing and deleting namespaces. */
-    public static final Rule ARRANGE = new Rule(Need.CARETAKER, null);
+    public static final Rule MANAGE_NAMESPACES = new Rule(Need.NAMESPACE_ADMIN, null);
 
     /** A user's own account. */
     public static final Rule OWN_ACCOUNT = new Rule(Need.ACCOUNT, null);

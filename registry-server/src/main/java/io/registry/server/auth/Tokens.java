@@ -33,7 +33,7 @@ public final class Tokens {
 
     private static final String ALGORITHM = "HmacSHA256";
     private static final int LENGTH_MAX = 2_048;
-    private static final int REMEMBERED_MAX = 8_192;
+    private static final int CACHED_MAX = 8_192;
     private static final int VERSION_BYTES = 8;
 
     private static final Pattern HEADER = Pattern.compile("\\{\"alg\":\"HS256\",\"kid\":\"([\\w-]{1,64})\"}");
@@ -48,9 +48,9 @@ public final class Tokens {
     private final Duration life;
     private final LongSupplier wallMillis;
     private final long startedAtMillis;
-    private final VerifiedCache<String, Proved> proved = new VerifiedCache<>(REMEMBERED_MAX);
+    private final VerifiedCache<String, Verified> verified = new VerifiedCache<>(CACHED_MAX);
 
-    private record Proved(Account account, SigningKey key, long endMillis, Identity identity) {}
+    private record Verified(Account account, SigningKey key, long endMillis, Identity identity) {}
 
     /**
      * Creates the issuer.
@@ -72,12 +72,12 @@ public final class Tokens {
     }
 
     /** Returns how long a token is accepted: the reported lifetime plus a grace period. */
-    public Duration takenFor() {
+    public Duration acceptedFor() {
         return life.plus(GRACE);
     }
 
     /** Returns whether the keys come from the settings, in which case the server cannot rotate them. */
-    public boolean areKeysGiven() {
+    public boolean hasConfiguredKeys() {
         return !given.isEmpty();
     }
 
@@ -94,7 +94,7 @@ public final class Tokens {
         Utf8Json payload = new Utf8Json(128)
                 .beginObject()
                 .field("sub", account.name())
-                .field("exp", wallMillis.getAsLong() / 1000 + takenFor().toSeconds())
+                .field("exp", wallMillis.getAsLong() / 1000 + acceptedFor().toSeconds())
                 .field("ver", version(account))
                 .endObject();
         String signed = text(header.toBytes()) + "." + text(payload.toBytes());
@@ -102,14 +102,14 @@ public final class Tokens {
     }
 
     public Identity check(String token) {
-        Proved before = proved.get(token);
-        if (before != null && stillHolds(before)) {
+        Verified before = verified.get(token);
+        if (before != null && isStillValid(before)) {
             return before.identity();
         }
-        return look(token);
+        return verify(token);
     }
 
-    private boolean stillHolds(Proved before) {
+    private boolean isStillValid(Verified before) {
         long now = wallMillis.getAsLong();
         Account account = store.state().accounts().user(before.account().name());
         return now < before.endMillis()
@@ -118,7 +118,7 @@ public final class Tokens {
                 && before.key().equals(key(before.key().id(), now));
     }
 
-    private Identity look(String token) {
+    private Identity verify(String token) {
         int first = token.indexOf('.');
         int second = token.indexOf('.', first + 1);
         if (token.length() > LENGTH_MAX || first < 0 || second < 0 || token.indexOf('.', second + 1) >= 0) {
@@ -141,27 +141,27 @@ public final class Tokens {
         if (key == null || !MessageDigest.isEqual(signature(key, token.substring(0, second)), signature)) {
             return Identity.unknown("Invalid signature");
         }
-        Matcher said = PAYLOAD.matcher(new String(payload, StandardCharsets.UTF_8));
-        if (!said.matches()) {
+        Matcher claims = PAYLOAD.matcher(new String(payload, StandardCharsets.UTF_8));
+        if (!claims.matches()) {
             return Identity.unknown("token invalid!");
         }
-        return hold(token, key, said, now);
+        return checkClaims(token, key, claims, now);
     }
 
-    private Identity hold(String token, SigningKey key, Matcher said, long now) {
-        long end = Long.parseLong(said.group(2)) * 1000;
+    private Identity checkClaims(String token, SigningKey key, Matcher claims, long now) {
+        long end = Long.parseLong(claims.group(2)) * 1000;
         if (now >= end) {
             return Identity.unknown("token expired!");
         }
-        Account account = store.state().accounts().user(said.group(1));
+        Account account = store.state().accounts().user(claims.group(1));
         if (account == null) {
             return Identity.unknown(Logins.UNKNOWN);
         }
-        if (!version(account).equals(said.group(3))) {
+        if (!version(account).equals(claims.group(3))) {
             return Identity.unknown("token invalid!");
         }
         Identity identity = Identity.of(Principal.user(account.name()));
-        proved.put(token, new Proved(account, key, end, identity));
+        verified.put(token, new Verified(account, key, end, identity));
         return identity;
     }
 
@@ -172,7 +172,8 @@ public final class Tokens {
             }
         }
         // With configured keys, stored keys only serve tokens that were issued before this start.
-        boolean over = !given.isEmpty() && now >= startedAtMillis + takenFor().toMillis();
+        boolean over =
+                !given.isEmpty() && now >= startedAtMillis + acceptedFor().toMillis();
         SigningKey key = over ? null : store.state().accounts().keys().get(id);
         return key != null && key.isValidAt(now) ? key : null;
     }

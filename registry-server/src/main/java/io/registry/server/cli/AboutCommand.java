@@ -24,15 +24,15 @@ public final class AboutCommand {
 
             """;
 
-    private static final Set<String> HELP_WORDS = Set.of("--help", "-h", "-?");
-    private static final Set<String> VERSION_WORDS = Set.of("--version", "-V");
+    private static final Set<String> HELP_FLAGS = Set.of("--help", "-h", "-?");
+    private static final Set<String> VERSION_FLAGS = Set.of("--version", "-V");
     private static final String BUILD = "/META-INF/maven/io.registry/registry-server/pom.properties";
 
     private AboutCommand() {}
 
     /** Returns whether any argument asks for the help or the version. */
     public static boolean isMeant(String[] args) {
-        return asksFor(HELP_WORDS, args) || asksFor(VERSION_WORDS, args);
+        return asksFor(HELP_FLAGS, args) || asksFor(VERSION_FLAGS, args);
     }
 
     public static void run(String[] args) {
@@ -40,13 +40,13 @@ public final class AboutCommand {
     }
 
     public static String answer(String[] args) {
-        return asksFor(HELP_WORDS, args)
+        return asksFor(HELP_FLAGS, args)
                 ? HELP + BackupCommand.USAGE + "\n\n" + StatusCommand.USAGE
                 : "registry-server " + version();
     }
 
-    private static boolean asksFor(Set<String> words, String[] args) {
-        return Arrays.stream(args).anyMatch(words::contains);
+    private static boolean asksFor(Set<String> flags, String[] args) {
+        return Arrays.stream(args).anyMatch(flags::contains);
     }
 
     /** Returns the version that the build has written into the jar. */

@@ -40,7 +40,7 @@ public final class BackupCommand {
             The password of the user, nacos unless named, is in the environment variable REGISTRY_ACCESS_ADMIN_PASSWORD,
             or asked for.""";
 
-    private static final List<String> WORDS = List.of("backup", "restore", "verify-backup");
+    private static final List<String> COMMANDS = List.of("backup", "restore", "verify-backup");
     private static final String OPS = "/nacos/v3/admin/core/ops/";
     private static final Pattern PROGRESS = Pattern.compile("\"done\":(\\d+),\"total\":(\\d+)");
     private static final Duration ANSWER_MAX = Duration.ofMinutes(30);
@@ -57,7 +57,7 @@ public final class BackupCommand {
 
     /** Returns whether the arguments begin with one of these commands. */
     public static boolean isMeant(String[] args) {
-        return args.length > 0 && WORDS.contains(args[0]);
+        return args.length > 0 && COMMANDS.contains(args[0]);
     }
 
     /** Runs the command, prints to standard output, and returns the exit status. */
@@ -99,24 +99,24 @@ public final class BackupCommand {
         return 1;
     }
 
-    private void backup(AdminClient target, Path file) throws IOException, InterruptedException {
+    private void backup(AdminClient client, Path file) throws IOException, InterruptedException {
         if (Files.exists(file)) {
             throw new CommandFailure(file + ": is there already (expected: the name of a new file)");
         }
-        HttpRequest request = target.request("backup").timeout(ANSWER_MAX).build();
+        HttpRequest request = client.request("backup").timeout(ANSWER_MAX).build();
         HttpResponse<InputStream> response = AdminClient.send(request, HttpResponse.BodyHandlers.ofInputStream());
-        Path beside = file.resolveSibling(file.getFileName() + ".tmp");
+        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
         try (InputStream in = response.body()) {
             if (response.statusCode() != 200) {
                 throw AdminClient.refused(
                         response.statusCode(), new String(in.readNBytes(REFUSAL_BYTES_MAX), StandardCharsets.UTF_8));
             }
-            save(in, response.headers().firstValueAsLong("Content-Length").orElse(0), beside);
-            BackupFile backup = BackupFile.check(beside, file.toString());
-            AtomicFile.replace(beside, file);
+            save(in, response.headers().firstValueAsLong("Content-Length").orElse(0), temporary);
+            BackupFile backup = BackupFile.check(temporary, file.toString());
+            AtomicFile.replace(temporary, file);
             show(backup);
         } finally {
-            Files.deleteIfExists(beside);
+            Files.deleteIfExists(temporary);
         }
     }
 
@@ -139,10 +139,10 @@ public final class BackupCommand {
         }
     }
 
-    private void restore(AdminClient target, Path file) throws IOException, InterruptedException {
+    private void restore(AdminClient client, Path file) throws IOException, InterruptedException {
         BackupFile backup = BackupFile.check(file, file.toString());
         show(backup);
-        HttpRequest request = target.request("restore")
+        HttpRequest request = client.request("restore")
                 .timeout(ANSWER_MAX)
                 .header("Content-Type", "application/octet-stream")
                 .POST(HttpRequest.BodyPublishers.ofFile(file))
@@ -161,7 +161,7 @@ public final class BackupCommand {
                 out.println("restored: " + file);
                 return;
             } catch (TimeoutException e) {
-                String now = progress(http, target);
+                String now = progress(http, client);
                 if (!now.equals(shown)) {
                     out.println("restore: " + now);
                 }
@@ -172,9 +172,9 @@ public final class BackupCommand {
         }
     }
 
-    private static String progress(HttpClient http, AdminClient target) throws InterruptedException {
+    private static String progress(HttpClient http, AdminClient client) throws InterruptedException {
         HttpRequest request =
-                target.request("restore").timeout(AdminClient.CONNECT_MAX).build();
+                client.request("restore").timeout(AdminClient.CONNECT_MAX).build();
         try {
             Matcher progress = PROGRESS.matcher(
                     http.send(request, HttpResponse.BodyHandlers.ofString()).body());
@@ -188,13 +188,13 @@ public final class BackupCommand {
     }
 
     private void show(BackupFile backup) {
-        BackupCounts tally = backup.tally();
+        BackupCounts counts = backup.tally();
         out.println("backup of cluster " + backup.origin().cluster() + " by node "
                 + backup.origin().node() + " at "
                 + Instant.ofEpochMilli(backup.origin().madeMillis()) + ": "
-                + tally.services() + " services, " + tally.instances() + " instances, " + tally.overrides()
-                + " overrides, " + tally.namespaces() + " namespaces, " + tally.switches() + " switches, "
-                + tally.users() + " users, " + tally.configuration() + " configuration entries");
+                + counts.services() + " services, " + counts.instances() + " instances, " + counts.overrides()
+                + " overrides, " + counts.namespaces() + " namespaces, " + counts.switches() + " switches, "
+                + counts.users() + " users, " + counts.configuration() + " configuration entries");
         out.println("sha-256 " + backup.checksum() + ", whole");
     }
 }

@@ -83,8 +83,8 @@ public final class StatusCommand {
         return JsonMapper.shared().readTree(response.body()).path("data");
     }
 
-    private static HttpResponse<String> ask(AdminClient target) throws IOException, InterruptedException {
-        HttpRequest request = target.request("problems").timeout(ANSWER_MAX).build();
+    private static HttpResponse<String> ask(AdminClient client) throws IOException, InterruptedException {
+        HttpRequest request = client.request("problems").timeout(ANSWER_MAX).build();
         return AdminClient.send(request, HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
     }
 

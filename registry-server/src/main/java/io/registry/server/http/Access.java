@@ -17,7 +17,7 @@ public record Access(Rule rule, Subject subject, Predicate<HttpCall> exempt) {
 
     public static final Access ANY_CLIENT = of(Rule.ANY_CLIENT, Subject.ALL);
 
-    public static final Access ARRANGE = of(Rule.ARRANGE, Subject.ALL);
+    public static final Access MANAGE_NAMESPACES = of(Rule.MANAGE_NAMESPACES, Subject.ALL);
 
     public static final Access OWN_ACCOUNT = of(Rule.OWN_ACCOUNT, Subject.ALL);
 

@@ -39,7 +39,7 @@ public final class AccessGuard implements Guard {
     }
 
     @Override
-    public @Nullable String nameGiven(Access access, HttpCall call) {
+    public @Nullable String claimedUser(Access access, HttpCall call) {
         return credentials(access.rule(call), call).user();
     }
 
@@ -56,7 +56,8 @@ public final class AccessGuard implements Guard {
         boolean aboutUsers = call.path().startsWith("/v1/auth/") || call.path().startsWith("/v3/auth/");
         return aboutUsers
                 ? Credentials.of(null, address)
-                : new Credentials(null, said(call, "username"), said(call, "password"), address);
+                : new Credentials(
+                        null, parameterOrHeader(call, "username"), parameterOrHeader(call, "password"), address);
     }
 
     private static @Nullable String token(HttpCall call) {
@@ -72,7 +73,7 @@ public final class AccessGuard implements Guard {
         return named.isEmpty() ? null : named;
     }
 
-    private static @Nullable String said(HttpCall call, String name) {
+    private static @Nullable String parameterOrHeader(HttpCall call, String name) {
         String parameter = call.params().raw(name);
         if (parameter != null) {
             return parameter;

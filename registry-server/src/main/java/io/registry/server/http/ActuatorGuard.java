@@ -23,17 +23,17 @@ public final class ActuatorGuard implements Filter {
     private static final Set<String> OPEN =
             Set.of("/actuator/health", "/actuator/health/liveness", "/actuator/health/readiness");
 
-    private final AuthFilter admission;
+    private final AuthFilter auth;
 
-    public ActuatorGuard(AuthFilter admission) {
-        this.admission = admission;
+    public ActuatorGuard(AuthFilter auth) {
+        this.auth = auth;
     }
 
     @Override
-    public void doFilter(ServletRequest asked, ServletResponse answered, FilterChain chain)
+    public void doFilter(ServletRequest servletRequest, ServletResponse servletResponse, FilterChain chain)
             throws IOException, ServletException {
-        HttpServletRequest request = (HttpServletRequest) asked;
-        HttpServletResponse response = (HttpServletResponse) answered;
+        HttpServletRequest request = (HttpServletRequest) servletRequest;
+        HttpServletResponse response = (HttpServletResponse) servletResponse;
         Answer refusal = refusal(request);
         if (refusal == null) {
             chain.doFilter(request, response);
@@ -58,7 +58,7 @@ public final class ActuatorGuard implements Filter {
                     HttpParams.parse(request.getQueryString(), new byte[0]),
                     request::getHeader,
                     request.getRemoteAddr());
-            String why = admission.decide(Access.METRICS, call).refusal();
+            String why = auth.decide(Access.METRICS, call).refusal();
             return why == null ? null : ErrorPage.of(403, why, uri);
         } catch (RegistryException e) {
             return HttpErrors.answer(Dialect.CONSOLE_V1, e.code(), e.getMessage());

@@ -26,7 +26,7 @@ final class AnswerWriter implements WriteListener {
     /** The size of one write. Tomcat copies the part that the socket does not accept. */
     static final int STEP_BYTES = 64 * 1024;
 
-    private final AsyncContext later;
+    private final AsyncContext async;
     private final ServletOutputStream out;
     private final Answer answer;
     private final AnswerBudget budget;
@@ -35,8 +35,8 @@ final class AnswerWriter implements WriteListener {
     private int offset;
     private boolean ended;
 
-    private AnswerWriter(AsyncContext later, ServletOutputStream out, Answer answer, AnswerBudget budget) {
-        this.later = later;
+    private AnswerWriter(AsyncContext async, ServletOutputStream out, Answer answer, AnswerBudget budget) {
+        this.async = async;
         this.out = out;
         this.answer = answer;
         this.budget = budget;
@@ -77,38 +77,38 @@ final class AnswerWriter implements WriteListener {
     }
 
     /** Answers an asynchronous request and completes it; otherwise as {@link #write}. */
-    static void writeLater(Answer answer, AnswerBudget budget, Dialect dialect, AsyncContext later) {
+    static void writeLater(Answer answer, AnswerBudget budget, Dialect dialect, AsyncContext async) {
         if (answer.length() <= SHORT_BYTES_MAX) {
-            writeNow(answer, later);
+            writeNow(answer, async);
         } else if (budget.take(answer)) {
-            writeLong(answer, budget, later);
+            writeLong(answer, budget, async);
         } else {
             String text = "answers under way: " + budget.bytesMax() + " bytes (expected: fewer, try again later)";
-            writeNow(HttpErrors.answer(dialect, ErrorCode.OVER_LIMIT, text), later);
+            writeNow(HttpErrors.answer(dialect, ErrorCode.OVER_LIMIT, text), async);
         }
     }
 
-    private static void writeNow(Answer answer, AsyncContext later) {
+    private static void writeNow(Answer answer, AsyncContext async) {
         try {
-            write(answer, (HttpServletResponse) later.getResponse());
+            write(answer, (HttpServletResponse) async.getResponse());
         } catch (IOException e) {
             log.debug("answer not taken", e);
         }
-        later.complete();
+        async.complete();
     }
 
-    private static void writeLong(Answer answer, AnswerBudget budget, AsyncContext later) {
-        HttpServletResponse response = (HttpServletResponse) later.getResponse();
+    private static void writeLong(Answer answer, AnswerBudget budget, AsyncContext async) {
+        HttpServletResponse response = (HttpServletResponse) async.getResponse();
         try {
             start(answer, response);
             ServletOutputStream out = response.getOutputStream();
             // Only the connection's write timeout ends a stalled response.
-            later.setTimeout(0);
-            out.setWriteListener(new AnswerWriter(later, out, answer, budget));
+            async.setTimeout(0);
+            out.setWriteListener(new AnswerWriter(async, out, answer, budget));
         } catch (IOException e) {
             log.debug("answer not taken", e);
             budget.release(answer);
-            later.complete();
+            async.complete();
         }
     }
 
@@ -140,7 +140,7 @@ final class AnswerWriter implements WriteListener {
             ended = true;
             budget.release(answer);
         }
-        later.complete();
+        async.complete();
     }
 
     private static void start(Answer answer, HttpServletResponse response) {

@@ -23,21 +23,21 @@ final class AsyncBodyReader implements ReadListener, AsyncListener {
 
     private final ServletInputStream in;
     private final FormBody body;
-    private final End end;
+    private final Callback end;
     private boolean ended;
 
-    private AsyncBodyReader(ServletInputStream in, FormBody body, End end) {
+    private AsyncBodyReader(ServletInputStream in, FormBody body, Callback end) {
         this.in = in;
         this.body = body;
         this.end = end;
     }
 
     /** Starts reading. Calls {@code end} exactly once. */
-    static void begin(AsyncContext later, ServletInputStream in, FormBody body, End end) {
-        AsyncBodyReader gathering = new AsyncBodyReader(in, body, end);
-        later.setTimeout(TIME_MAX.toMillis());
-        later.addListener(gathering);
-        in.setReadListener(gathering);
+    static void begin(AsyncContext async, ServletInputStream in, FormBody body, Callback end) {
+        AsyncBodyReader reader = new AsyncBodyReader(in, body, end);
+        async.setTimeout(TIME_MAX.toMillis());
+        async.addListener(reader);
+        in.setReadListener(reader);
     }
 
     @Override
@@ -94,7 +94,7 @@ final class AsyncBodyReader implements ReadListener, AsyncListener {
         end.ended(bytes, reason);
     }
 
-    interface End {
+    interface Callback {
 
         /** Receives the whole body, or an empty array and the failure. */
         void ended(byte[] body, @Nullable Throwable problem);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading</b>: stateless.
  */
-public record AuthFilter(Guard guard, CallListener witness, CrossSiteCheck pages) {
+public record AuthFilter(Guard guard, CallListener listener, CrossSiteCheck crossSite) {
 
     /**
      * Authorizes a call.
@@ -21,24 +21,24 @@ public record AuthFilter(Guard guard, CallListener witness, CrossSiteCheck pages
      */
     AccessPolicy.Decision decide(Access access, HttpCall call) {
         try {
-            AccessPolicy.Decision decision = judge(access, call);
+            AccessPolicy.Decision decision = evaluate(access, call);
             String why = decision.refusal();
             if (why != null) {
-                witness.refused(call.by(decision.principal()), guard.nameGiven(access, call), why);
+                listener.refused(call.by(decision.principal()), guard.claimedUser(access, call), why);
             }
             return decision;
         } catch (RegistryException e) {
             String why = undecided(e.code());
             if (why != null) {
-                witness.refused(call, guard.nameGiven(access, call), why);
+                listener.refused(call, guard.claimedUser(access, call), why);
             }
             throw e;
         }
     }
 
-    private AccessPolicy.Decision judge(Access access, HttpCall call) {
+    private AccessPolicy.Decision evaluate(Access access, HttpCall call) {
         Rule rule = access.rule(call);
-        String foreign = pages.refusalOfSite(rule, call);
+        String foreign = crossSite.refusalOfSite(rule, call);
         if (foreign != null) {
             return guard.refuse(Principal.ANONYMOUS, foreign);
         }
@@ -46,7 +46,7 @@ public record AuthFilter(Guard guard, CallListener witness, CrossSiteCheck pages
         if (!decision.allowed() || decision.principal().isKnown()) {
             return decision;
         }
-        String unsafe = pages.refusalOfHost(rule, call);
+        String unsafe = crossSite.refusalOfHost(rule, call);
         return unsafe == null ? decision : guard.refuse(decision.principal(), unsafe);
     }
 

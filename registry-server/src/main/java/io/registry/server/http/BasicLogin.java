@@ -20,11 +20,11 @@ final class BasicLogin {
         try {
             byte[] bytes =
                     Base64.getDecoder().decode(header.substring(BASIC.length()).trim());
-            String said = new String(bytes, StandardCharsets.UTF_8);
-            int colon = said.indexOf(':');
+            String decoded = new String(bytes, StandardCharsets.UTF_8);
+            int colon = decoded.indexOf(':');
             return colon < 0
                     ? null
-                    : new Credentials(null, said.substring(0, colon), said.substring(colon + 1), address);
+                    : new Credentials(null, decoded.substring(0, colon), decoded.substring(colon + 1), address);
         } catch (IllegalArgumentException e) {
             return null;
         }

@@ -45,7 +45,7 @@ public record BeatText(
                 ip,
                 port == null ? null : Integer.valueOf(port),
                 cluster,
-                weight == null ? 1 : Values.real("weight", weight),
+                weight == null ? 1 : Values.decimal("weight", weight),
                 ephemeral == null || Values.bool("ephemeral", ephemeral),
                 MetadataText.member(beat.get("metadata")));
     }

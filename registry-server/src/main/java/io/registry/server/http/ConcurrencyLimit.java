@@ -17,14 +17,14 @@ final class ConcurrencyLimit {
     private static final int AT_A_TIME = 2;
 
     /** Running plus waiting calls. Each holds one of Tomcat's threads. */
-    private static final int PRESENT_MAX = 16;
+    private static final int ADMITTED_MAX = 16;
 
-    private final Duration patience;
-    private final Semaphore present = new Semaphore(PRESENT_MAX);
-    private final Semaphore turns = new Semaphore(AT_A_TIME, true);
+    private final Duration maxWait;
+    private final Semaphore admitted = new Semaphore(ADMITTED_MAX);
+    private final Semaphore running = new Semaphore(AT_A_TIME, true);
 
-    ConcurrencyLimit(Duration patience) {
-        this.patience = patience;
+    ConcurrencyLimit(Duration maxWait) {
+        this.maxWait = maxWait;
     }
 
     /**
@@ -33,23 +33,23 @@ final class ConcurrencyLimit {
      * @throws RegistryException {@code OVER_LIMIT} if the queue is full or the wait times out
      */
     Answer answer(Handler handler, HttpCall call) {
-        if (!present.tryAcquire()) {
+        if (!admitted.tryAcquire()) {
             throw busy();
         }
         try {
-            if (!turns.tryAcquire(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!running.tryAcquire(maxWait.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw busy();
             }
             try {
                 return handler.handle(call);
             } finally {
-                turns.release();
+                running.release();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new RegistryException(ErrorCode.NOT_READY, "server is stopping, please try again later!");
         } finally {
-            present.release();
+            admitted.release();
         }
     }
 

@@ -22,7 +22,7 @@ public final class CrossSiteCheck {
 
     private static final String SITE = "Sec-Fetch-Site";
     private static final String FORWARDED_HOST = "X-Forwarded-Host";
-    private static final Set<String> LOOKING = Set.of("GET", "HEAD", "OPTIONS");
+    private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
 
     /** These suffixes, like names without a dot, cannot be registered on the Internet. */
     private static final List<String> PRIVATE = List.of(".localhost", ".local", ".internal");
@@ -63,10 +63,10 @@ public final class CrossSiteCheck {
     }
 
     private static boolean changes(Rule rule, String method) {
-        return !LOOKING.contains(method)
+        return !SAFE_METHODS.contains(method)
                 || rule.verb() == Verb.REGISTER
                 || rule.verb() == Verb.OPERATE
-                || rule.need() == Rule.Need.CARETAKER
+                || rule.need() == Rule.Need.NAMESPACE_ADMIN
                 || rule.need() == Rule.Need.ADMINISTRATOR;
     }
 
@@ -83,11 +83,11 @@ public final class CrossSiteCheck {
             return null;
         }
         String host = call.header("Host");
-        if (isOurs(host)) {
+        if (isTrusted(host)) {
             // Browsers send Sec-Fetch-Site only to loopback or over TLS, where the proxy must prove its name.
             host = call.has(SITE) ? "" : first(call.header(FORWARDED_HOST));
         }
-        return isOurs(host)
+        return isTrusted(host)
                 ? null
                 : "Host: " + MetadataText.shown(host) + " (expected of a browser that has not logged in: an IP address,"
                         + " localhost, or a name in registry.access.hosts)";
@@ -104,7 +104,7 @@ public final class CrossSiteCheck {
                 || call.has("Accept-Language") && !call.has("Sec-Fetch-Mode");
     }
 
-    private boolean isOurs(String hostAndPort) {
+    private boolean isTrusted(String hostAndPort) {
         String host = hostAndPort.toLowerCase(Locale.ROOT);
         if (host.startsWith("[")) {
             return true;

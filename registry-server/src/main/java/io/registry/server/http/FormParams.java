@@ -73,7 +73,7 @@ public final class FormParams {
 
     public double decimal(String name, double otherwise) {
         String value = params.text(name);
-        return value == null ? otherwise : Values.real(name, value);
+        return value == null ? otherwise : Values.decimal(name, value);
     }
 
     public @Nullable Boolean bool(String name) {

@@ -45,8 +45,8 @@ final class FormatCheck {
     }
 
     private static void service(HttpParams params) {
-        String service = nameOrWord(params, "serviceName", "serviceNameParam");
-        String group = nameOrWord(params, "groupName", "groupNameParam");
+        String service = nameOrPattern(params, "serviceName", "serviceNameParam");
+        String group = nameOrPattern(params, "groupName", "groupNameParam");
         if (service != null) {
             int separator = service.indexOf(ServiceKey.SEPARATOR);
             if (separator >= 0) {
@@ -89,10 +89,10 @@ final class FormatCheck {
     }
 
     /** Returns the name, or else the search pattern without its wildcards. */
-    private static @Nullable String nameOrWord(HttpParams params, String name, String wordName) {
+    private static @Nullable String nameOrPattern(HttpParams params, String name, String patternName) {
         String value = params.raw(name);
-        String word = value == null ? params.raw(wordName) : null;
-        return word == null ? value : word.replace("*", "");
+        String pattern = value == null ? params.raw(patternName) : null;
+        return pattern == null ? value : pattern.replace("*", "");
     }
 
     private static @Nullable String first(HttpParams params, String name, String otherName) {

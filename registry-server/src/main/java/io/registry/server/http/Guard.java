@@ -19,5 +19,5 @@ public interface Guard {
 
     /** Returns the unverified user name of the call, or null. */
     @Nullable
-    String nameGiven(Access access, HttpCall call);
+    String claimedUser(Access access, HttpCall call);
 }

@@ -21,7 +21,7 @@ public interface LongPollHandler {
     CompletionStage<Answer> refused(Answer refusal);
 
     /** Adapts a long poll to the route table. */
-    record Holding(LongPollHandler handler) implements Handler {
+    record Adapter(LongPollHandler handler) implements Handler {
         @Override
         public Answer handle(HttpCall call) {
             throw new IllegalStateException("call: " + call.path() + " (expected: one that may be answered later)");

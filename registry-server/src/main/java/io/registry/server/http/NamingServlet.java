@@ -34,14 +34,14 @@ public final class NamingServlet extends HttpServlet {
     private static final Logger log = LoggerFactory.getLogger(NamingServlet.class);
     private static final String NAMING_V1 = "/v1/ns/";
     private static final byte[] NO_BODY = new byte[0];
-    private static final Duration HELD_MAX = Duration.ofMinutes(2);
+    private static final Duration POLL_MAX = Duration.ofMinutes(2);
 
     private final String process;
 
     private final transient Routes routes;
     private final transient Gate gate;
-    private final transient AuthFilter admission;
-    private final transient CallListener witness;
+    private final transient AuthFilter auth;
+    private final transient CallListener listener;
     private final transient BodyBudget bodies;
 
     /**
@@ -49,12 +49,12 @@ public final class NamingServlet extends HttpServlet {
      *
      * @param process an id that differs between nodes and between starts of one node
      */
-    public NamingServlet(Routes routes, Gate gate, AuthFilter admission, BodyBudget bodies, String process) {
+    public NamingServlet(Routes routes, Gate gate, AuthFilter auth, BodyBudget bodies, String process) {
         this.process = process;
         this.routes = routes;
         this.gate = gate;
-        this.admission = admission;
-        this.witness = admission.witness();
+        this.auth = auth;
+        this.listener = auth.listener();
         this.bodies = bodies;
     }
 
@@ -68,29 +68,29 @@ public final class NamingServlet extends HttpServlet {
             return;
         }
         response.setHeader(HttpHeaders.PROCESS, process);
-        Question question = new Question(request, response, uri, path == null ? "" : path);
-        question.route = routes.at(question.path).get(request.getMethod());
-        Route route = question.route;
+        Exchange exchange = new Exchange(request, response, uri, path == null ? "" : path);
+        exchange.route = routes.at(exchange.path).get(request.getMethod());
+        Route route = exchange.route;
         Answer answer = route != null && route.handler() instanceof StreamHandler.Streaming streaming
-                ? stream(question, route, streaming.handler())
-                : ask(question);
-        CompletionStage<Answer> held = question.held;
-        if (held != null) {
-            hold(question, held, request.startAsync(request, response));
+                ? stream(exchange, route, streaming.handler())
+                : readAndAnswer(exchange);
+        CompletionStage<Answer> poll = exchange.poll;
+        if (poll != null) {
+            awaitPoll(exchange, poll, request.startAsync(request, response));
         } else if (answer != null) {
-            AnswerWriter.write(answer, bodies.answers(), question.dialect(), request, response);
+            AnswerWriter.write(answer, bodies.answers(), exchange.dialect(), request, response);
         }
     }
 
     /** Responds when the long poll completes. Tomcat's timeout is longer than any poll. */
-    private void hold(Question question, CompletionStage<Answer> held, AsyncContext later) {
-        later.setTimeout(HELD_MAX.toMillis());
-        held.whenComplete((answer, failure) -> {
-            Answer told = failure == null
+    private void awaitPoll(Exchange exchange, CompletionStage<Answer> poll, AsyncContext async) {
+        async.setTimeout(POLL_MAX.toMillis());
+        poll.whenComplete((answer, failure) -> {
+            Answer result = failure == null
                     ? answer
-                    : HttpErrors.answer(question.dialect(), ErrorCode.INTERNAL, "server error");
+                    : HttpErrors.answer(exchange.dialect(), ErrorCode.INTERNAL, "server error");
             try {
-                later.start(() -> AnswerWriter.writeLater(told, bodies.answers(), question.dialect(), later));
+                async.start(() -> AnswerWriter.writeLater(result, bodies.answers(), exchange.dialect(), async));
             } catch (IllegalStateException e) {
                 log.debug("held call not answered, the caller has gone", e);
             }
@@ -98,66 +98,66 @@ public final class NamingServlet extends HttpServlet {
     }
 
     /** Runs a streaming handler. Returns null if the handler has already written a response. */
-    private @Nullable Answer stream(Question question, Route route, StreamHandler handler) {
-        String method = question.request.getMethod();
+    private @Nullable Answer stream(Exchange exchange, Route route, StreamHandler handler) {
+        String method = exchange.request.getMethod();
         try {
-            Answer closed = gate.refusal(method, question.uri, question.path);
+            Answer closed = gate.refusal(method, exchange.uri, exchange.path);
             if (closed != null) {
                 return closed;
             }
             // The body belongs to the handler, so only the query supplies parameters.
-            HttpCall call = admitted(question, route, question.call(NO_BODY));
-            return stream(question, route, call, handler);
+            HttpCall call = admitted(exchange, route, exchange.call(NO_BODY));
+            return stream(exchange, route, call, handler);
         } catch (RejectedRequest e) {
             return e.answer();
         } catch (RegistryException e) {
-            return HttpErrors.answer(question.dialect(), e.code(), e.getMessage());
+            return HttpErrors.answer(exchange.dialect(), e.code(), e.getMessage());
         } catch (IOException e) {
-            UnreadBodies.giveUp(question.request, question.response);
-            log.warn("request broken off: {} {} cause={}", method, question.path, e.toString());
-            return question.response.isCommitted()
+            UnreadBodies.giveUp(exchange.request, exchange.response);
+            log.warn("request broken off: {} {} cause={}", method, exchange.path, e.toString());
+            return exchange.response.isCommitted()
                     ? null
-                    : HttpErrors.answer(question.dialect(), ErrorCode.INTERNAL, "server error");
+                    : HttpErrors.answer(exchange.dialect(), ErrorCode.INTERNAL, "server error");
         } catch (RuntimeException e) {
-            log.error("request failed, answered with 500: {} {}", method, question.path, e);
-            return HttpErrors.answer(question.dialect(), ErrorCode.INTERNAL, "server error");
+            log.error("request failed, answered with 500: {} {}", method, exchange.path, e);
+            return HttpErrors.answer(exchange.dialect(), ErrorCode.INTERNAL, "server error");
         }
     }
 
-    private @Nullable Answer stream(Question question, Route route, HttpCall call, StreamHandler handler)
+    private @Nullable Answer stream(Exchange exchange, Route route, HttpCall call, StreamHandler handler)
             throws IOException {
         try {
-            Answer answer = handler.stream(question.request, question.response);
-            witness.answered(route.access(), call, answer == null ? Answer.OK : answer);
+            Answer answer = handler.stream(exchange.request, exchange.response);
+            listener.answered(route.access(), call, answer == null ? Answer.OK : answer);
             return answer;
         } catch (RegistryException e) {
-            witness.failed(route.access(), call, e.code());
+            listener.failed(route.access(), call, e.code());
             throw e;
         } catch (IOException | RuntimeException e) {
-            witness.failed(route.access(), call, ErrorCode.INTERNAL);
+            listener.failed(route.access(), call, ErrorCode.INTERNAL);
             throw e;
         }
     }
 
     /** Returns the response, or null if it is sent later or the caller has disconnected. */
-    private @Nullable Answer ask(Question question) {
+    private @Nullable Answer readAndAnswer(Exchange exchange) {
         try {
-            FormBody body = FormBody.of(question.request, bodies);
+            FormBody body = FormBody.of(exchange.request, bodies);
             if (body == null) {
-                return answer(question, NO_BODY);
+                return answer(exchange, NO_BODY);
             }
-            ServletInputStream in = question.request.getInputStream();
+            ServletInputStream in = exchange.request.getInputStream();
             if (body.isTooLarge()) {
-                refuse(question, body, in);
+                refuse(exchange, body, in);
                 return null;
             }
             if (body.hasArrived(in)) {
-                return answer(question, readAll(body, in));
+                return answer(exchange, readAll(body, in));
             }
-            gather(question, body, in);
+            readAsync(exchange, body, in);
             return null;
         } catch (IOException e) {
-            return broken(question, e);
+            return broken(exchange, e);
         }
     }
 
@@ -174,13 +174,13 @@ public final class NamingServlet extends HttpServlet {
     }
 
     /** Rejects an oversized body, then drains it for a while so that the sender sees the response. */
-    private void refuse(Question question, FormBody body, ServletInputStream in) throws IOException {
-        question.response.setHeader("Connection", "close");
-        AsyncContext later = question.request.startAsync(question.request, question.response);
-        AnswerWriter.writeAhead(tooLarge(question.dialect()), question.response);
-        AsyncBodyReader.begin(later, in, body, (bytes, problem) -> {
-            UnreadBodies.giveUp(question.request, question.response);
-            later.complete();
+    private void refuse(Exchange exchange, FormBody body, ServletInputStream in) throws IOException {
+        exchange.response.setHeader("Connection", "close");
+        AsyncContext async = exchange.request.startAsync(exchange.request, exchange.response);
+        AnswerWriter.writeAhead(tooLarge(exchange.dialect()), exchange.response);
+        AsyncBodyReader.begin(async, in, body, (bytes, problem) -> {
+            UnreadBodies.giveUp(exchange.request, exchange.response);
+            async.complete();
         });
     }
 
@@ -192,85 +192,85 @@ public final class NamingServlet extends HttpServlet {
                 "body too large (expected: at most " + bodies.bodyBytesMax() + " bytes)");
     }
 
-    private void gather(Question question, FormBody body, ServletInputStream in) {
-        AsyncContext later = question.request.startAsync(question.request, question.response);
-        AsyncBodyReader.begin(later, in, body, (bytes, problem) -> {
-            Answer answer = problem == null ? answer(question, bytes) : broken(question, problem);
-            CompletionStage<Answer> held = question.held;
-            if (held != null) {
-                hold(question, held, later);
+    private void readAsync(Exchange exchange, FormBody body, ServletInputStream in) {
+        AsyncContext async = exchange.request.startAsync(exchange.request, exchange.response);
+        AsyncBodyReader.begin(async, in, body, (bytes, problem) -> {
+            Answer answer = problem == null ? answer(exchange, bytes) : broken(exchange, problem);
+            CompletionStage<Answer> poll = exchange.poll;
+            if (poll != null) {
+                awaitPoll(exchange, poll, async);
             } else if (answer == null) {
-                later.complete();
+                async.complete();
             } else {
-                AnswerWriter.writeLater(answer, bodies.answers(), question.dialect(), later);
+                AnswerWriter.writeLater(answer, bodies.answers(), exchange.dialect(), async);
             }
         });
     }
 
     /** Returns the response, or null after starting a long poll. */
-    private @Nullable Answer answer(Question question, byte[] body) {
-        Route route = question.route;
-        if (route == null || !(route.handler() instanceof LongPollHandler.Holding holding)) {
-            return answerNow(question, body, Route::handler);
+    private @Nullable Answer answer(Exchange exchange, byte[] body) {
+        Route route = exchange.route;
+        if (route == null || !(route.handler() instanceof LongPollHandler.Adapter longPoll)) {
+            return answerNow(exchange, body, Route::handler);
         }
-        Answer refusal = answerNow(question, body, served -> call -> {
-            question.held = holding.handler().begin(call);
+        Answer refusal = answerNow(exchange, body, served -> call -> {
+            exchange.poll = longPoll.handler().begin(call);
             return Answer.OK;
         });
-        if (question.held == null) {
-            question.held = holding.handler().refused(refusal);
+        if (exchange.poll == null) {
+            exchange.poll = longPoll.handler().refused(refusal);
         }
         return null;
     }
 
-    private Answer answerNow(Question question, byte[] body, Function<Route, Handler> handler) {
-        Dialect dialect = question.dialect();
-        Route route = question.route;
-        String method = question.request.getMethod();
-        if (question.path.isEmpty()) {
-            return ErrorPage.of(400, RequestPath.MALFORMED, question.uri);
+    private Answer answerNow(Exchange exchange, byte[] body, Function<Route, Handler> handler) {
+        Dialect dialect = exchange.dialect();
+        Route route = exchange.route;
+        String method = exchange.request.getMethod();
+        if (exchange.path.isEmpty()) {
+            return ErrorPage.of(400, RequestPath.MALFORMED, exchange.uri);
         }
-        if (isForeignPreflight(question.request, method)) {
+        if (isForeignPreflight(exchange.request, method)) {
             String why = "Invalid CORS request";
-            admission.guard().refuse(Principal.ANONYMOUS, why);
+            auth.guard().refuse(Principal.ANONYMOUS, why);
             return Answer.bare(403, why);
         }
         try {
-            Answer closed = gate.refusal(method, question.uri, question.path);
+            Answer closed = gate.refusal(method, exchange.uri, exchange.path);
             if (closed != null) {
                 return closed;
             }
-            if (route == null && !question.naming) {
-                return unknown(question, method);
+            if (route == null && !exchange.naming) {
+                return unknown(exchange, method);
             }
-            HttpCall call = question.call(body);
-            if (question.naming) {
-                ServiceNames.checkGrouped(call.params(), question.uri);
+            HttpCall call = exchange.call(body);
+            if (exchange.naming) {
+                ServiceNames.checkGrouped(call.params(), exchange.uri);
             }
             if (route == null) {
-                return ErrorPage.of(501, "no such api:" + method + ":" + question.uri, question.uri);
+                return ErrorPage.of(501, "no such api:" + method + ":" + exchange.uri, exchange.uri);
             }
-            call = admitted(question, route, call);
+            call = admitted(exchange, route, call);
             FormatCheck.check(call, dialect);
             Answer answer = handle(route, handler.apply(route), call);
-            witness.answered(route.access(), call, answer);
+            listener.answered(route.access(), call, answer);
             return answer;
         } catch (RejectedRequest e) {
             return e.answer();
         } catch (RegistryException e) {
             return e.code() == ErrorCode.FORBIDDEN
-                    ? forbidden(question, 403, String.valueOf(e.getMessage()))
-                    : HttpErrors.answer(dialect, e.code(), explained(question, e));
+                    ? forbidden(exchange, 403, String.valueOf(e.getMessage()))
+                    : HttpErrors.answer(dialect, e.code(), explained(exchange, e));
         } catch (RuntimeException e) {
-            log.error("request failed, answered with 500: {} {}", method, question.path, e);
+            log.error("request failed, answered with 500: {} {}", method, exchange.path, e);
             return HttpErrors.answer(dialect, ErrorCode.INTERNAL, "server error");
         }
     }
 
     /** Explains that a parameter may be missing because the body is not a form. */
-    private static String explained(Question question, RegistryException refusal) {
+    private static String explained(Exchange exchange, RegistryException refusal) {
         String text = String.valueOf(refusal.getMessage());
-        String type = refusal.code() == ErrorCode.MISSING_PARAMETER ? FormBody.typeNotRead(question.request) : null;
+        String type = refusal.code() == ErrorCode.MISSING_PARAMETER ? FormBody.typeNotRead(exchange.request) : null;
         return type == null
                 ? text
                 : text + " The body was not read, its type is " + MetadataText.shown(type)
@@ -282,9 +282,9 @@ public final class NamingServlet extends HttpServlet {
             return handler.handle(call);
         } catch (RegistryException e) {
             if (e.code() == ErrorCode.FORBIDDEN) {
-                witness.refused(call, null, String.valueOf(e.getMessage()));
+                listener.refused(call, null, String.valueOf(e.getMessage()));
             } else {
-                witness.failed(route.access(), call, e.code());
+                listener.failed(route.access(), call, e.code());
             }
             throw e;
         }
@@ -296,24 +296,24 @@ public final class NamingServlet extends HttpServlet {
      * @throws RejectedRequest if access is denied. The status is always 403, which makes clients log in again; v3
      *     messages also carry Nacos's code
      */
-    private HttpCall admitted(Question question, Route route, HttpCall call) {
-        AccessPolicy.Decision decision = admission.decide(route.access(), call);
+    private HttpCall admitted(Exchange exchange, Route route, HttpCall call) {
+        AccessPolicy.Decision decision = auth.decide(route.access(), call);
         String why = decision.refusal();
         if (why != null) {
-            throw new RejectedRequest(forbidden(question, decision.principal().isKnown() ? 403 : 401, why));
+            throw new RejectedRequest(forbidden(exchange, decision.principal().isKnown() ? 403 : 401, why));
         }
         return call.by(decision.principal());
     }
 
-    private static Answer forbidden(Question question, int number, String why) {
-        String text = question.path.startsWith("/v3/") ? "Code: " + number + ", Message: " + why + "." : why;
-        return ErrorPage.of(403, text, question.uri);
+    private static Answer forbidden(Exchange exchange, int number, String why) {
+        String text = exchange.path.startsWith("/v3/") ? "Code: " + number + ", Message: " + why + "." : why;
+        return ErrorPage.of(403, text, exchange.uri);
     }
 
     /** Returns the error for an incomplete body, or null if the caller has disconnected. */
-    private @Nullable Answer broken(Question question, Throwable problem) {
-        Dialect dialect = question.dialect();
-        UnreadBodies.giveUp(question.request, question.response);
+    private @Nullable Answer broken(Exchange exchange, Throwable problem) {
+        Dialect dialect = exchange.dialect();
+        UnreadBodies.giveUp(exchange.request, exchange.response);
         if (problem instanceof FormBody.TooLarge) {
             return tooLarge(dialect);
         }
@@ -323,18 +323,18 @@ public final class NamingServlet extends HttpServlet {
         if (problem instanceof BodyBudget.Exhausted) {
             return HttpErrors.answer(dialect, ErrorCode.OVERLOADED, "too many bodies are under way, try again later");
         }
-        log.debug("request broken off: {} {}", question.request.getMethod(), question.path, problem);
+        log.debug("request broken off: {} {}", exchange.request.getMethod(), exchange.path, problem);
         return null;
     }
 
-    private Answer unknown(Question question, String method) {
-        String uri = question.uri;
-        Map<String, Route> methods = routes.at(question.path);
+    private Answer unknown(Exchange exchange, String method) {
+        String uri = exchange.uri;
+        Map<String, Route> methods = routes.at(exchange.path);
         if (methods.isEmpty()) {
             boolean third = uri.contains("/v3/");
             return ErrorPage.of(404, third ? "No endpoint " + method + " " + uri + "." : "No message available", uri);
         }
-        question.response.setHeader("Allow", String.join(", ", methods.keySet()));
+        exchange.response.setHeader("Allow", String.join(", ", methods.keySet()));
         return ErrorPage.of(405, "Method '" + method + "' is not supported.", uri);
     }
 
@@ -345,7 +345,7 @@ public final class NamingServlet extends HttpServlet {
     }
 
     /** The state of one request. */
-    private static final class Question {
+    private static final class Exchange {
 
         private final HttpServletRequest request;
         private final HttpServletResponse response;
@@ -355,9 +355,9 @@ public final class NamingServlet extends HttpServlet {
         private @Nullable Route route;
 
         /** The pending response of a long poll; null for other calls. */
-        private @Nullable CompletionStage<Answer> held;
+        private @Nullable CompletionStage<Answer> poll;
 
-        Question(HttpServletRequest request, HttpServletResponse response, String uri, String path) {
+        Exchange(HttpServletRequest request, HttpServletResponse response, String uri, String path) {
             this.request = request;
             this.response = response;
             this.uri = uri;

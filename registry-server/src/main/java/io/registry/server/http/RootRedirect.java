@@ -14,7 +14,7 @@ import org.apache.catalina.valves.ValveBase;
  */
 public final class RootRedirect extends ValveBase {
 
-    private static final Set<String> LOOKING = Set.of("GET", "HEAD");
+    private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD");
 
     private final String page;
 
@@ -25,7 +25,7 @@ public final class RootRedirect extends ValveBase {
 
     @Override
     public void invoke(Request request, Response response) throws IOException, ServletException {
-        if ("/".equals(request.getRequestURI()) && LOOKING.contains(request.getMethod())) {
+        if ("/".equals(request.getRequestURI()) && SAFE_METHODS.contains(request.getMethod())) {
             // A relative location also works behind a proxy.
             response.setStatus(Response.SC_FOUND);
             response.setHeader("Location", page);

@@ -16,9 +16,9 @@ import java.util.Map;
 public final class Routes {
 
     /** Well below the timeouts of callers. */
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(3);
 
-    private final ConcurrencyLimit few = new ConcurrencyLimit(PATIENCE);
+    private final ConcurrencyLimit scans = new ConcurrencyLimit(MAX_WAIT);
     private final Map<String, Map<String, Route>> byPath = new HashMap<>();
     private final List<Route> patterns = new ArrayList<>();
     private final List<Route> all = new ArrayList<>();
@@ -48,13 +48,13 @@ public final class Routes {
     }
 
     /** Adds a long-poll route; otherwise as {@link #add}. */
-    public Routes holding(String method, String path, Access access, Dialect dialect, LongPollHandler handler) {
-        return add(method, path, access, dialect, new LongPollHandler.Holding(handler));
+    public Routes longPoll(String method, String path, Access access, Dialect dialect, LongPollHandler handler) {
+        return add(method, path, access, dialect, new LongPollHandler.Adapter(handler));
     }
 
     /** Wraps a handler that scans all services, clients or subscriptions in the shared {@link ConcurrencyLimit}. */
-    public Handler fewAtATime(Handler handler) {
-        return call -> few.answer(handler, call);
+    public Handler limited(Handler handler) {
+        return call -> scans.answer(handler, call);
     }
 
     /** Returns all routes, in the order in which they were added. */

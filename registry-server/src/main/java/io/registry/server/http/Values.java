@@ -17,7 +17,7 @@ public final class Values {
         }
     }
 
-    public static long wide(String name, String text) {
+    public static long longInteger(String name, String text) {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
@@ -26,7 +26,7 @@ public final class Values {
     }
 
     /** Accepts NaN and infinities; the caller checks the range. */
-    public static double real(String name, String text) {
+    public static double decimal(String name, String text) {
         try {
             return Double.parseDouble(text);
         } catch (NumberFormatException e) {

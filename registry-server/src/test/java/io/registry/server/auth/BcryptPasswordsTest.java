@@ -43,18 +43,18 @@ class BcryptPasswordsTest {
 
     private static final class Counting implements PasswordEncoder {
 
-        private final PasswordEncoder real = new BCryptPasswordEncoder(4);
+        private final PasswordEncoder decimal = new BCryptPasswordEncoder(4);
         private final List<String> compared = new ArrayList<>();
 
         @Override
         public String encode(@Nullable CharSequence password) {
-            return String.valueOf(real.encode(password));
+            return String.valueOf(decimal.encode(password));
         }
 
         @Override
         public boolean matches(@Nullable CharSequence password, @Nullable String hash) {
             compared.add(String.valueOf(password));
-            return real.matches(password, hash);
+            return decimal.matches(password, hash);
         }
     }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Who is compared with what, and who has to wait; with a clock and a hash that stand still until they are told to go on. */
 class LoginsTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(20);
     private static final String RIGHT = "right";
 
     private final PersistentStore store = new PersistentStore();
@@ -91,7 +91,7 @@ class LoginsTest {
                     },
                     threads));
         }
-        Await.until("all have asked", PATIENCE, () -> begun.get() == 40 && passwords.compared.get() == 1);
+        Await.until("all have asked", MAX_WAIT, () -> begun.get() == 40 && passwords.compared.get() == 1);
         passwords.gate.countDown();
 
         assertThat(all).allSatisfy(each -> assertThat(each.join()).isNotNull());
@@ -104,15 +104,15 @@ class LoginsTest {
         passwords.broken = true;
         CompletableFuture<Account> login =
                 CompletableFuture.supplyAsync(() -> logins.account("nacos", RIGHT, "10.0.0.1"), threads);
-        Await.until("it is compared", PATIENCE, () -> passwords.compared.get() == 1);
+        Await.until("it is compared", MAX_WAIT, () -> passwords.compared.get() == 1);
         Thread other = new Thread(() -> assertThatThrownBy(() -> logins.account("nacos", RIGHT, "10.0.0.1"))
                 .hasMessageContaining("a comparison that fails"));
         other.setDaemon(true);
         other.start();
-        Await.until("the other one waits", PATIENCE, () -> other.getState() == Thread.State.WAITING);
+        Await.until("the other one waits", MAX_WAIT, () -> other.getState() == Thread.State.WAITING);
         passwords.gate.countDown();
 
-        other.join(PATIENCE.toMillis());
+        other.join(MAX_WAIT.toMillis());
         assertThat(other.isAlive()).isFalse();
         assertThat(login).isCompletedExceptionally();
     }
@@ -122,7 +122,7 @@ class LoginsTest {
         passwords.gate = new CountDownLatch(1);
         CompletableFuture<Account> login =
                 CompletableFuture.supplyAsync(() -> logins.account("nacos", RIGHT, "10.0.0.1"), threads);
-        Await.until("it is compared", PATIENCE, () -> passwords.compared.get() == 1);
+        Await.until("it is compared", MAX_WAIT, () -> passwords.compared.get() == 1);
 
         store.apply(new PersistentCommand.PutUser("nacos", passwords.hash("another"), null));
         passwords.gate.countDown();

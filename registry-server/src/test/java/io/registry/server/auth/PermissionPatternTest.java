@@ -71,7 +71,7 @@ class PermissionPatternTest {
             operate,register,discover  | rw
             """)
     void ofTheFormsOfAnActionThereIsAPlainOne(String action, String plain) {
-        assertThat(PermissionPattern.plainAction(action)).isEqualTo(plain);
+        assertThat(PermissionPattern.canonicalAction(action)).isEqualTo(plain);
     }
 
     @Test

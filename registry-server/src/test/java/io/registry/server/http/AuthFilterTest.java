@@ -22,7 +22,7 @@ class AuthFilterTest {
             credentials -> Authenticator.Identity.unknown("user not found!"),
             new AccessConfig(AccessConfig.Login.OPEN, AccessConfig.Login.REQUIRED, AccessConfig.Login.REQUIRED),
             new DenialReport(() -> 0));
-    private final AuthFilter admission =
+    private final AuthFilter auth =
             new AuthFilter(new AccessGuard(policy), new Noting(), new CrossSiteCheck(List.of()));
 
     private final class Noting implements CallListener {
@@ -41,7 +41,7 @@ class AuthFilterTest {
 
     private boolean admits(String method, Access access, Map<String, String> headers) {
         HttpCall call = new HttpCall(method, "/", HttpParams.parse(null, new byte[0]), headers::get, "127.0.0.1");
-        return admission.decide(access, call).allowed();
+        return auth.decide(access, call).allowed();
     }
 
     @Test

@@ -47,7 +47,7 @@ class NamingServletTest {
         }
 
         @Override
-        public @Nullable String nameGiven(Access access, HttpCall call) {
+        public @Nullable String claimedUser(Access access, HttpCall call) {
             return null;
         }
     };

@@ -57,22 +57,22 @@ public final class AccountRoutes {
 
     public void addTo(Routes routes) {
         for (int version = 0; version < 2; version++) {
-            boolean first = version == 0;
-            Dialect dialect = first ? Dialect.CONSOLE_V1 : Dialect.ENVELOPE;
+            boolean v1 = version == 0;
+            Dialect dialect = v1 ? Dialect.CONSOLE_V1 : Dialect.ENVELOPE;
             Table table = new Table(routes, dialect);
             String user = USER[version];
             String role = ROLE[version];
             String permission = PERMISSION[version];
-            routes.add("POST", user + "/admin", Access.OPEN, dialect, call -> thereIsOne(first));
-            table.admin("POST", user, call -> create(call, first));
-            routes.add("PUT", user, Access.OWN_ACCOUNT, dialect, call -> change(call, first));
-            table.admin("DELETE", user, call -> delete(call, first));
-            table.admin("GET", user + "/search", call -> names(first, matching(call, "username", userNames())));
-            table.admin("POST", role, call -> bind(call, first));
-            table.admin("DELETE", role, call -> unbind(call, first));
-            table.admin("GET", role + "/search", call -> names(first, matching(call, "role", roleNames())));
-            table.admin("POST", permission, call -> grant(call, first));
-            table.admin("DELETE", permission, call -> revoke(call, first));
+            routes.add("POST", user + "/admin", Access.OPEN, dialect, call -> administratorExists(v1));
+            table.admin("POST", user, call -> create(call, v1));
+            routes.add("PUT", user, Access.OWN_ACCOUNT, dialect, call -> change(call, v1));
+            table.admin("DELETE", user, call -> delete(call, v1));
+            table.admin("GET", user + "/search", call -> names(v1, matching(call, "username", userNames())));
+            table.admin("POST", role, call -> bind(call, v1));
+            table.admin("DELETE", role, call -> unbind(call, v1));
+            table.admin("GET", role + "/search", call -> names(v1, matching(call, "role", roleNames())));
+            table.admin("POST", permission, call -> grant(call, v1));
+            table.admin("DELETE", permission, call -> revoke(call, v1));
         }
         Table one = new Table(routes, Dialect.CONSOLE_V1);
         one.admin("GET", USER[0], call -> Answer.json(users(call).toBytes()));
@@ -98,19 +98,19 @@ public final class AccountRoutes {
         }
     }
 
-    private static Answer thereIsOne(boolean first) {
+    private static Answer administratorExists(boolean v1) {
         Utf8Json body = new Utf8Json(96).beginObject().field("code", 409);
         String text = "have admin user cannot use it";
-        return Answer.json((first
+        return Answer.json((v1
                         ? body.field("message", (String) null).field("data", text)
                         : body.field("message", text + ".").field("data", (String) null))
                 .endObject()
                 .toBytes());
     }
 
-    private Answer create(HttpCall call, boolean first) {
+    private Answer create(HttpCall call, boolean v1) {
         String name = required(call, "username");
-        if (first && name.equals(Account.ADMINISTRATOR)) {
+        if (v1 && name.equals(Account.ADMINISTRATOR)) {
             throw new RejectedRequest(Answer.json(new Utf8Json(128)
                     .beginObject()
                     .field("code", 409)
@@ -120,10 +120,10 @@ public final class AccountRoutes {
                     .toBytes()));
         }
         call.await(accounts.create(name, password(call, "password")));
-        return done(first, "create user ok!");
+        return done(v1, "create user ok!");
     }
 
-    private Answer change(HttpCall call, boolean first) {
+    private Answer change(HttpCall call, boolean v1) {
         String name = required(call, "username");
         boolean own = call.caller().name().equals(name);
         if (!own && !policy.isAdministrator(call.caller())) {
@@ -131,33 +131,33 @@ public final class AccountRoutes {
         }
         String password = password(call, "newPassword");
         call.await(own ? accounts.changePassword(name, password) : accounts.resetPassword(name, password));
-        return done(first, "update user ok!");
+        return done(v1, "update user ok!");
     }
 
-    private Answer delete(HttpCall call, boolean first) {
+    private Answer delete(HttpCall call, boolean v1) {
         call.await(accounts.delete(required(call, "username")));
-        return done(first, "delete user ok!");
+        return done(v1, "delete user ok!");
     }
 
-    private Answer bind(HttpCall call, boolean first) {
+    private Answer bind(HttpCall call, boolean v1) {
         call.await(accounts.bind(required(call, "role"), required(call, "username")));
-        return done(first, "add role ok!");
+        return done(v1, "add role ok!");
     }
 
-    private Answer unbind(HttpCall call, boolean first) {
+    private Answer unbind(HttpCall call, boolean v1) {
         String name = required(call, "username");
         call.await(accounts.unbind(required(call, "role"), name));
-        return done(first, "delete role of user " + name + " ok!");
+        return done(v1, "delete role of user " + name + " ok!");
     }
 
-    private Answer grant(HttpCall call, boolean first) {
+    private Answer grant(HttpCall call, boolean v1) {
         call.await(accounts.grant(permission(call)));
-        return done(first, "add permission ok!");
+        return done(v1, "add permission ok!");
     }
 
-    private Answer revoke(HttpCall call, boolean first) {
+    private Answer revoke(HttpCall call, boolean v1) {
         call.await(accounts.revoke(permission(call)));
-        return done(first, "delete permission ok!");
+        return done(v1, "delete permission ok!");
     }
 
     private Answer exists(HttpCall call) {
@@ -170,7 +170,7 @@ public final class AccountRoutes {
         if (!keep.equals("true") && !keep.equals("false")) {
             throw new RegistryException(ErrorCode.INVALID_PARAMETER, "keep: " + keep + " (expected: true or false)");
         }
-        if (tokens.areKeysGiven()) {
+        if (tokens.hasConfiguredKeys()) {
             throw new RegistryException(
                     ErrorCode.ILLEGAL_STATE,
                     "registry.access.token-keys: set (expected: another key at its beginning, on each member, in the place"
@@ -179,7 +179,7 @@ public final class AccountRoutes {
         long now = wallMillis.getAsLong();
         SigningKey key = secrets.signingKey(now);
         call.await(accounts.rotate(
-                key, keep.equals("true") ? now + tokens.takenFor().toMillis() : now));
+                key, keep.equals("true") ? now + tokens.acceptedFor().toMillis() : now));
         return ResultBody.success(new Utf8Json(32).value(key.id()));
     }
 
@@ -256,11 +256,11 @@ public final class AccountRoutes {
         return names.stream().filter(name -> name.contains(part)).toList();
     }
 
-    private static Answer names(boolean first, List<String> names) {
+    private static Answer names(boolean v1, List<String> names) {
         Utf8Json body = new Utf8Json(256).beginArray();
         names.forEach(body::value);
         body.endArray();
-        return first ? Answer.json(body.toBytes()) : ResultBody.success(body);
+        return v1 ? Answer.json(body.toBytes()) : ResultBody.success(body);
     }
 
     /** Filters by exact name, or by wildcard pattern if {@code search=blur}. */
@@ -288,8 +288,8 @@ public final class AccountRoutes {
         return new Permission(required(call, "role"), required(call, "resource"), required(call, "action"));
     }
 
-    private static Answer done(boolean first, String text) {
-        return first
+    private static Answer done(boolean v1, String text) {
+        return v1
                 ? Answer.json(new Utf8Json(96)
                         .beginObject()
                         .field("code", 200)

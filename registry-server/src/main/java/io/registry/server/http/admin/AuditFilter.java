@@ -29,7 +29,7 @@ public final class AuditFilter implements CallListener {
     private static final Set<String> CHANGES = Set.of("POST", "PUT", "PATCH", "DELETE");
 
     /** GET routes that export secrets or change state. */
-    private static final Set<String> QUESTIONS = Set.of(
+    private static final Set<String> AUDITED_GETS = Set.of(
             "GET /v3/admin/core/ops/backup",
             "GET /v2/core/loader/reloadCurrent",
             "GET /v2/core/loader/reloadClient",
@@ -40,7 +40,7 @@ public final class AuditFilter implements CallListener {
             ErrorCode.NO_LEADER, ErrorCode.OVERLOADED, ErrorCode.STORAGE, ErrorCode.UNREACHABLE, ErrorCode.INTERNAL);
 
     /** The recorded parameters, in order. */
-    private static final List<String> SHOWN = List.of(
+    private static final List<String> RECORDED = List.of(
             "namespaceId",
             "groupName",
             "serviceName",
@@ -99,7 +99,7 @@ public final class AuditFilter implements CallListener {
         if (answer.status() == 403 && LoginRoutes.PATHS.contains(call.path())) {
             refusedLogin(call, "login failed");
         }
-        if (answer.status() < 400 && isOperated(access, call)) {
+        if (answer.status() < 400 && isOperatorAction(access, call)) {
             record.accept(operated(call, detail(call.params())));
         }
     }
@@ -110,7 +110,7 @@ public final class AuditFilter implements CallListener {
         if (undecided != null) {
             refusedLogin(call, undecided);
         }
-        if (UNKNOWN.contains(code) && isOperated(access, call)) {
+        if (UNKNOWN.contains(code) && isOperatorAction(access, call)) {
             record.accept(operated(call, "outcome unknown: " + code + " " + detail(call.params())));
         }
     }
@@ -120,9 +120,9 @@ public final class AuditFilter implements CallListener {
     }
 
     /** Returns whether the call is an operator action. */
-    private static boolean isOperated(Access access, HttpCall call) {
+    private static boolean isOperatorAction(Access access, HttpCall call) {
         Rule.Need need = access.rule().need();
-        boolean counts = CHANGES.contains(call.method()) || QUESTIONS.contains(call.method() + " " + call.path());
+        boolean counts = CHANGES.contains(call.method()) || AUDITED_GETS.contains(call.method() + " " + call.path());
         return counts && need != Rule.Need.NOTHING && need != Rule.Need.CLIENT && need != Rule.Need.METRICS;
     }
 
@@ -167,7 +167,7 @@ public final class AuditFilter implements CallListener {
 
     private static String detail(HttpParams params) {
         List<String> parts = new ArrayList<>();
-        for (String name : SHOWN) {
+        for (String name : RECORDED) {
             String value = params.text(name);
             if (value != null) {
                 parts.add(name + "=" + (value.length() <= VALUE_MAX ? value : value.substring(0, VALUE_MAX) + "..."));

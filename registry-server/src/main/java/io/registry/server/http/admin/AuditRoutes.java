@@ -25,10 +25,10 @@ public final class AuditRoutes {
     private static final int LIMIT = 100;
     private static final int LIMIT_MAX = 1_000;
 
-    private final AuditLog recorder;
+    private final AuditLog auditLog;
 
-    public AuditRoutes(AuditLog recorder) {
-        this.recorder = recorder;
+    public AuditRoutes(AuditLog auditLog) {
+        this.auditLog = auditLog;
     }
 
     public void addTo(Routes routes) {
@@ -48,11 +48,11 @@ public final class AuditRoutes {
                 number(params, "toMillis", Long.MAX_VALUE),
                 number(params, "before", Long.MAX_VALUE),
                 limit(params));
-        call.await(recorder.written());
-        AuditPage page = recorder.search(query);
+        call.await(auditLog.written());
+        AuditPage page = auditLog.search(query);
         Utf8Json body = new Utf8Json(4096)
                 .beginObject()
-                .field("dropped", recorder.droppedCount())
+                .field("dropped", auditLog.droppedCount())
                 .name("entries")
                 .beginArray();
         page.entries().forEach(entry -> write(entry, body));
@@ -98,17 +98,17 @@ public final class AuditRoutes {
         }
     }
 
-    private static AuditEntry.@Nullable Kind kind(@Nullable String word) {
-        if (word == null) {
+    private static AuditEntry.@Nullable Kind kind(@Nullable String name) {
+        if (name == null) {
             return null;
         }
         List<AuditEntry.Kind> kinds = Arrays.asList(AuditEntry.Kind.values());
         return kinds.stream()
-                .filter(kind -> kind.externalName().equals(word))
+                .filter(kind -> kind.externalName().equals(name))
                 .findFirst()
                 .orElseThrow(() -> refused(
                         "kind",
-                        word,
+                        name,
                         "one of "
                                 + String.join(
                                         ", ",

@@ -98,14 +98,14 @@ public final class BackupRoutes {
 
     public void addTo(Routes routes) {
         routes.stream("GET", "/v3/admin/core/ops/backup", Access.ADMINISTER, Dialect.ENVELOPE, (request, response) -> {
-            return alone(() -> give(response));
+            return exclusively(() -> download(response));
         });
         routes.stream(
                 "POST",
                 RESTORE,
                 Access.ADMINISTER,
                 Dialect.ENVELOPE,
-                (request, response) -> alone(() -> take(request)));
+                (request, response) -> exclusively(() -> upload(request)));
         routes.add("GET", RESTORE, Access.ADMINISTER, Dialect.ENVELOPE, call -> {
             Restore.Progress progress = restore.progress();
             return ResultBody.success(new Utf8Json(64)
@@ -121,7 +121,7 @@ public final class BackupRoutes {
         Answer run() throws IOException;
     }
 
-    private @Nullable Answer alone(Step step) throws IOException {
+    private @Nullable Answer exclusively(Step step) throws IOException {
         if (!readiness.isServing()) {
             throw new RegistryException(ErrorCode.NOT_READY, "server is not ready, please try again later!");
         }
@@ -145,7 +145,7 @@ public final class BackupRoutes {
         }
     }
 
-    private @Nullable Answer give(HttpServletResponse response) throws IOException {
+    private @Nullable Answer download(HttpServletResponse response) throws IOException {
         PersistentState state = store.state();
         BackupSource origin = source.now();
         response.setStatus(200);
@@ -154,12 +154,12 @@ public final class BackupRoutes {
                 "Content-Disposition", "attachment; filename=\"registry-" + origin.madeMillis() + ".backup\"");
         long stateBytes = BackupFile.stateBytes(state);
         response.setContentLengthLong(BackupFile.length(origin, stateBytes));
-        BackupFile.write(origin, state, stateBytes, new Timely(response.getOutputStream(), deadline()));
+        BackupFile.write(origin, state, stateBytes, new DeadlineStream(response.getOutputStream(), deadline()));
         LOG.info("backup given out: services={}", state.services().size());
         return null;
     }
 
-    private @Nullable Answer take(HttpServletRequest request) throws IOException {
+    private @Nullable Answer upload(HttpServletRequest request) throws IOException {
         restore.begin();
         long length = request.getContentLengthLong();
         if (length < 0) {
@@ -228,26 +228,26 @@ public final class BackupRoutes {
     }
 
     private static Utf8Json shown(BackupFile backup) {
-        BackupCounts tally = backup.tally();
+        BackupCounts counts = backup.tally();
         return new Utf8Json(256)
                 .beginObject()
-                .field("changes", tally.changes())
-                .field("services", tally.services())
-                .field("instances", tally.instances())
-                .field("overrides", tally.overrides())
-                .field("namespaces", tally.namespaces())
-                .field("switches", tally.switches())
-                .field("users", tally.users())
+                .field("changes", counts.changes())
+                .field("services", counts.services())
+                .field("instances", counts.instances())
+                .field("overrides", counts.overrides())
+                .field("namespaces", counts.namespaces())
+                .field("switches", counts.switches())
+                .field("users", counts.users())
                 .field("checksum", backup.checksum())
                 .endObject();
     }
 
     /** Aborts a download that misses its deadline. */
-    private final class Timely extends FilterOutputStream {
+    private final class DeadlineStream extends FilterOutputStream {
 
         private final long deadline;
 
-        Timely(OutputStream out, long deadline) {
+        DeadlineStream(OutputStream out, long deadline) {
             super(out);
             this.deadline = deadline;
         }

@@ -51,26 +51,26 @@ public final class ClientRoutes {
                             base + "/list",
                             Access.inspect(Subject.ALL),
                             Dialect.ENVELOPE,
-                            routes.fewAtATime(call ->
+                            routes.limited(call ->
                                     ResultBody.success(PageBody.list(new Utf8Json(1024), clients.ids(), OF_A_SERVICE))))
                     .add(
                             "GET",
                             base,
                             Access.inspect(Subject.ALL),
                             Dialect.ENVELOPE,
-                            routes.fewAtATime(call -> v3 ? detailV3(call) : detailV2(call)))
+                            routes.limited(call -> v3 ? detailV3(call) : detailV2(call)))
                     .add(
                             "GET",
                             base + "/publish/list",
                             Access.inspect(Subject.ALL),
                             Dialect.ENVELOPE,
-                            routes.fewAtATime(call -> published(call, v3)))
+                            routes.limited(call -> published(call, v3)))
                     .add(
                             "GET",
                             base + "/subscribe/list",
                             Access.inspect(Subject.ALL),
                             Dialect.ENVELOPE,
-                            routes.fewAtATime(call -> subscribed(call, v3)))
+                            routes.limited(call -> subscribed(call, v3)))
                     .add(
                             "GET",
                             base + "/service/publisher/list",
@@ -82,7 +82,7 @@ public final class ClientRoutes {
                             base + "/service/subscriber/list",
                             Access.inspect(Subject.SERVICE),
                             Dialect.ENVELOPE,
-                            routes.fewAtATime(this::subscribersOf));
+                            routes.limited(this::subscribersOf));
         }
     }
 

@@ -71,7 +71,7 @@ public final class DistroRoutes {
                 .beginObject()
                 .field("node", status.self().value())
                 .field("incarnation", status.incarnation())
-                .field("state", word(status.state()))
+                .field("state", lowerCase(status.state()))
                 .field("leaving", status.leaving())
                 .field("majority", status.majority())
                 .field("records", status.records())
@@ -85,7 +85,7 @@ public final class DistroRoutes {
                     .field("id", peer.member().id().value())
                     .field("address", membership.httpOf(peer.member().id()))
                     .field("up", peer.member().up())
-                    .field("state", word(peer.member().state()))
+                    .field("state", lowerCase(peer.member().state()))
                     .field("leaving", peer.member().leaving())
                     .field("incarnation", peer.member().incarnation())
                     .field("silentMillis", peer.member().silentMillis())
@@ -120,7 +120,7 @@ public final class DistroRoutes {
                 body.field("result", "could not be asked").field("reason", answered.problem());
             } else {
                 body.field("result", digest.equals(comparison.here()) ? "equal" : "different");
-                figures(body, digest);
+                digestFields(body, digest);
             }
             body.endObject();
         }
@@ -129,10 +129,10 @@ public final class DistroRoutes {
 
     private void digest(Utf8Json body, ServiceDigest digest) {
         body.field("node", membership.self().value());
-        figures(body, digest);
+        digestFields(body, digest);
     }
 
-    private static void figures(Utf8Json body, ServiceDigest digest) {
+    private static void digestFields(Utf8Json body, ServiceDigest digest) {
         body.field("digest", digest.hex())
                 .field("instances", digest.instances())
                 .field("publishers", digest.publishers());
@@ -152,7 +152,7 @@ public final class DistroRoutes {
                 .endObject();
     }
 
-    private static String word(Enum<?> state) {
+    private static String lowerCase(Enum<?> state) {
         return state.name().toLowerCase(Locale.ROOT);
     }
 }

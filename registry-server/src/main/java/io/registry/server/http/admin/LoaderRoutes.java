@@ -47,7 +47,7 @@ public final class LoaderRoutes {
                         V2 + "/current",
                         Access.inspect(Subject.ALL),
                         Dialect.ENVELOPE,
-                        routes.fewAtATime(call -> Answer.json(current().toBytes())))
+                        routes.limited(call -> Answer.json(current().toBytes())))
                 .add(
                         "GET",
                         V2 + "/cluster",
@@ -59,7 +59,7 @@ public final class LoaderRoutes {
                         V3 + "/current",
                         Access.inspect(Subject.ALL),
                         Dialect.ENVELOPE,
-                        routes.fewAtATime(call -> ResultBody.success(current())))
+                        routes.limited(call -> ResultBody.success(current())))
                 .add(
                         "GET",
                         V3 + "/cluster",
@@ -67,7 +67,7 @@ public final class LoaderRoutes {
                         Dialect.ENVELOPE,
                         call -> ResultBody.success(members(call)))
                 .add("POST", V3 + "/reloadCurrent", Access.ADMINISTER, Dialect.ENVELOPE, call -> {
-                    shed(call);
+                    drain(call);
                     return ResultBody.OK;
                 })
                 .add("POST", V3 + "/reloadClient", Access.ADMINISTER, Dialect.ENVELOPE, call -> {
@@ -79,10 +79,10 @@ public final class LoaderRoutes {
                         V3 + "/smartReloadCluster",
                         Access.ADMINISTER,
                         Dialect.ENVELOPE,
-                        call -> ResultBody.success(new Utf8Json(8).value(even(call))));
+                        call -> ResultBody.success(new Utf8Json(8).value(rebalance(call))));
         // v2 uses GET for these changes and answers in plain text.
         routes.add("GET", V2 + "/reloadCurrent", Access.ADMINISTER, Dialect.CONSOLE_V1, call -> {
-                    shed(call);
+                    drain(call);
                     return Answer.text(200, "success");
                 })
                 .add("GET", V2 + "/reloadClient", Access.ADMINISTER, Dialect.CONSOLE_V1, call -> {
@@ -94,10 +94,10 @@ public final class LoaderRoutes {
                         V2 + "/smartReloadCluster",
                         Access.ADMINISTER,
                         Dialect.CONSOLE_V1,
-                        call -> Answer.text(200, even(call)));
+                        call -> Answer.text(200, rebalance(call)));
     }
 
-    private void shed(HttpCall call) {
+    private void drain(HttpCall call) {
         FormParams params = new FormParams(call);
         int keep = params.requiredInteger("count");
         if (keep < 0) {
@@ -116,7 +116,7 @@ public final class LoaderRoutes {
         }
     }
 
-    private String even(HttpCall call) {
+    private String rebalance(HttpCall call) {
         double factor = new FormParams(call).decimal("loaderFactor", FACTOR);
         if (!(factor >= 0 && factor <= 1)) {
             throw refused("loaderFactor", Double.toString(factor), "0 to 1");

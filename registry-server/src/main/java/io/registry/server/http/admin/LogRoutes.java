@@ -65,24 +65,24 @@ public final class LogRoutes {
     private void set(HttpCall call) {
         FormParams params = new FormParams(call);
         String name = params.required("logName");
-        String word = params.required("logLevel");
+        String choice = params.required("logLevel");
         List<String> loggers = PARTS.get(name);
         if (loggers == null) {
             throw invalid("logName", name, PARTS.keySet());
         }
         Level level = Arrays.stream(Level.values())
-                .filter(known -> known.name().equals(word.toUpperCase(Locale.ROOT)))
+                .filter(known -> known.name().equals(choice.toUpperCase(Locale.ROOT)))
                 .findFirst()
-                .orElseThrow(() -> invalid("logLevel", word, List.of(Level.values())));
+                .orElseThrow(() -> invalid("logLevel", choice, List.of(Level.values())));
         loggers.forEach(logger -> levels.accept(logger, level));
         LOG.info("log level set: part={} level={}", name, level);
     }
 
     private static RegistryException invalid(String parameter, String value, Iterable<?> expected) {
-        StringBuilder words = new StringBuilder();
-        expected.forEach(word -> words.append(words.isEmpty() ? "" : ", ").append(word));
+        StringBuilder choices = new StringBuilder();
+        expected.forEach(choice -> choices.append(choices.isEmpty() ? "" : ", ").append(choice));
         return new RegistryException(
                 ErrorCode.INVALID_PARAMETER,
-                "Parameter '" + parameter + "': " + MetadataText.shown(value) + " (expected: one of " + words + ")");
+                "Parameter '" + parameter + "': " + MetadataText.shown(value) + " (expected: one of " + choices + ")");
     }
 }

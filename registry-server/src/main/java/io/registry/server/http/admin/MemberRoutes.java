@@ -54,11 +54,11 @@ public final class MemberRoutes {
      * @param port the HTTP port
      * @param raft the Raft address
      */
-    private record Shown(String host, int port, String raft, boolean up) {
+    private record Row(String host, int port, String raft, boolean up) {
 
-        static Shown of(ClusterMember member, boolean up) {
+        static Row of(ClusterMember member, boolean up) {
             HostPort address = HostPort.of(member.http());
-            return new Shown(address.bareHost(), address.port(), member.raft(), up);
+            return new Row(address.bareHost(), address.port(), member.raft(), up);
         }
 
         String state() {
@@ -75,18 +75,18 @@ public final class MemberRoutes {
     }
 
     /** Returns this node, with its advertised address if it is in a cluster. */
-    private Shown shownSelf() {
+    private Row selfRow() {
         return membership.members().stream()
                 .filter(member -> member.id().equals(membership.self()) && inACluster(member))
                 .findFirst()
-                .map(member -> Shown.of(member, true))
-                .orElse(new Shown(self.ip(), self.port(), self.ip() + ":" + self.raftPort(), true));
+                .map(member -> Row.of(member, true))
+                .orElse(new Row(self.ip(), self.port(), self.ip() + ":" + self.raftPort(), true));
     }
 
-    private List<Shown> all(HttpCall call) {
+    private List<Row> all(HttpCall call) {
         List<ClusterMember> members = membership.members();
         if (members.isEmpty() || !members.stream().allMatch(MemberRoutes::inACluster)) {
-            return List.of(shownSelf());
+            return List.of(selfRow());
         }
         Set<NodeId> up = call.await(sampler.now()).peers().stream()
                 .map(DistroStatus.Peer::member)
@@ -94,7 +94,7 @@ public final class MemberRoutes {
                 .map(Member::id)
                 .collect(Collectors.toSet());
         return members.stream()
-                .map(member -> Shown.of(member, member.id().equals(membership.self()) || up.contains(member.id())))
+                .map(member -> Row.of(member, member.id().equals(membership.self()) || up.contains(member.id())))
                 .toList();
     }
 
@@ -104,7 +104,7 @@ public final class MemberRoutes {
                 .filter(MemberRoutes::inACluster)
                 .map(ClusterMember::raft)
                 .toList();
-        return rafts.isEmpty() ? List.of(shownSelf().raft()) : rafts;
+        return rafts.isEmpty() ? List.of(selfRow().raft()) : rafts;
     }
 
     /** A standalone node has no Raft address, and a new member may not have announced its HTTP address yet. */
@@ -117,7 +117,7 @@ public final class MemberRoutes {
                 .filter(member -> membership.leader().equals(Optional.of(member.id())) && inACluster(member))
                 .findFirst()
                 .map(ClusterMember::raft)
-                .orElse(shownSelf().raft());
+                .orElse(selfRow().raft());
     }
 
     public void addTo(Routes routes) {
@@ -132,7 +132,7 @@ public final class MemberRoutes {
                         "/v1/core/cluster/self",
                         Access.inspect(Subject.ALL),
                         Dialect.CONSOLE_V1,
-                        call -> result(body -> member(body, shownSelf())))
+                        call -> result(body -> member(body, selfRow())))
                 .add(
                         "GET",
                         "/v1/core/cluster/simple/nodes",
@@ -154,7 +154,7 @@ public final class MemberRoutes {
                         "/v2/core/cluster/node/self",
                         Access.inspect(Subject.ALL),
                         Dialect.ENVELOPE,
-                        call -> success(body -> member(body, shownSelf())))
+                        call -> success(body -> member(body, selfRow())))
                 .add(
                         "GET",
                         "/v2/core/cluster/node/list",
@@ -172,7 +172,7 @@ public final class MemberRoutes {
                         "/v3/admin/core/cluster/node/self",
                         Access.inspect(Subject.ALL),
                         Dialect.ENVELOPE,
-                        call -> success(body -> member(body, shownSelf())))
+                        call -> success(body -> member(body, selfRow())))
                 .add(
                         "GET",
                         "/v3/admin/core/cluster/node/list",
@@ -210,7 +210,7 @@ public final class MemberRoutes {
         body.endArray();
     }
 
-    private void member(Utf8Json body, Shown member) {
+    private void member(Utf8Json body, Row member) {
         body.beginObject()
                 .field("ip", member.host())
                 .field("port", member.port())

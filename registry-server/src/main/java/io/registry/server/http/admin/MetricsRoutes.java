@@ -28,7 +28,7 @@ public final class MetricsRoutes {
     private final ClientManager clients;
     private final ClientCatalog catalog;
     private final PushService pushes;
-    private final PushMetrics figures;
+    private final PushMetrics pushMetrics;
 
     public MetricsRoutes(
             Readiness readiness,
@@ -36,13 +36,13 @@ public final class MetricsRoutes {
             ClientManager clients,
             ClientCatalog catalog,
             PushService pushes,
-            PushMetrics figures) {
+            PushMetrics pushMetrics) {
         this.readiness = readiness;
         this.services = services;
         this.clients = clients;
         this.catalog = catalog;
         this.pushes = pushes;
-        this.figures = figures;
+        this.pushMetrics = pushMetrics;
     }
 
     public void addTo(Routes routes) {
@@ -52,7 +52,7 @@ public final class MetricsRoutes {
                             base + "/metrics",
                             Access.inspect(Subject.ALL).openWhere(MetricsRoutes::statusOnly),
                             Dialect.NAMING_V1,
-                            apart(
+                            limitedUnlessProbe(
                                     routes,
                                     call -> Answer.json(
                                             metrics(call, true, true).toBytes())))
@@ -64,19 +64,19 @@ public final class MetricsRoutes {
                     base + "/metrics",
                     Access.inspect(Subject.ALL).openWhere(MetricsRoutes::statusOnly),
                     Dialect.ENVELOPE,
-                    apart(routes, call -> ResultBody.success(metrics(call, false, true))));
+                    limitedUnlessProbe(routes, call -> ResultBody.success(metrics(call, false, true))));
         }
         routes.add(
                 "GET",
                 "/v3/admin/ns/ops/metrics",
                 Access.inspect(Subject.ALL).openWhere(MetricsRoutes::statusOnly),
                 Dialect.ENVELOPE,
-                apart(routes, call -> ResultBody.success(metrics(call, false, false))));
+                limitedUnlessProbe(routes, call -> ResultBody.success(metrics(call, false, false))));
     }
 
     /** A status probe bypasses the concurrency limit. */
-    private static Handler apart(Routes routes, Handler handler) {
-        Handler counting = routes.fewAtATime(handler);
+    private static Handler limitedUnlessProbe(Routes routes, Handler handler) {
+        Handler counting = routes.limited(handler);
         return call -> (statusOnly(call) ? handler : counting).handle(call);
     }
 
@@ -128,22 +128,22 @@ public final class MetricsRoutes {
     }
 
     private Answer pushState(HttpCall call) {
-        long succeeded = figures.total() - figures.failed();
+        long succeeded = pushMetrics.total() - pushMetrics.failed();
         Utf8Json body = new Utf8Json(160)
                 .beginObject()
                 .field("succeed", succeeded)
-                .field("total", figures.total())
+                .field("total", pushMetrics.total())
                 .name("ratio");
-        if (figures.total() == 0) {
+        if (pushMetrics.total() == 0) {
             body.value(0);
         } else {
-            body.value((double) succeeded / figures.total());
+            body.value((double) succeeded / pushMetrics.total());
         }
-        boolean any = figures.acknowledged() > 0;
+        boolean any = pushMetrics.acknowledged() > 0;
         return Answer.json(body.name("detail")
                 .beginObject()
-                .field("avgPushCost", any ? figures.averageMillis() : -1)
-                .field("maxPushCost", any ? figures.maxMillis() : -1)
+                .field("avgPushCost", any ? pushMetrics.averageMillis() : -1)
+                .field("maxPushCost", any ? pushMetrics.maxMillis() : -1)
                 .endObject()
                 .field("reset", false)
                 .endObject()

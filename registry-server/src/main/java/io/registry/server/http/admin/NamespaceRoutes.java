@@ -27,41 +27,41 @@ public final class NamespaceRoutes {
     private final NamespaceOperator namespaces;
 
     /** How a version shows namespaces. */
-    private record Look(String defaultId, int namedType) {}
+    private record Format(String defaultId, int namedType) {}
 
-    private static final Look OLD = new Look("", 2);
-    private static final Look NEW = new Look(ServiceKey.DEFAULT_NAMESPACE, 1);
+    private static final Format OLD = new Format("", 2);
+    private static final Format NEW = new Format(ServiceKey.DEFAULT_NAMESPACE, 1);
 
     public NamespaceRoutes(NamespaceOperator namespaces) {
         this.namespaces = namespaces;
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", V1, Access.ANY_USER, Dialect.CONSOLE_V1, routes.fewAtATime(this::readV1))
-                .add("POST", V1, Access.ARRANGE, Dialect.CONSOLE_V1, this::createV1)
-                .add("PUT", V1, Access.ARRANGE, Dialect.CONSOLE_V1, this::updateV1)
-                .add("DELETE", V1, Access.ARRANGE, Dialect.CONSOLE_V1, this::deleteV1)
+        routes.add("GET", V1, Access.ANY_USER, Dialect.CONSOLE_V1, routes.limited(this::readV1))
+                .add("POST", V1, Access.MANAGE_NAMESPACES, Dialect.CONSOLE_V1, this::createV1)
+                .add("PUT", V1, Access.MANAGE_NAMESPACES, Dialect.CONSOLE_V1, this::updateV1)
+                .add("DELETE", V1, Access.MANAGE_NAMESPACES, Dialect.CONSOLE_V1, this::deleteV1)
                 .add(
                         "GET",
                         V2 + "/list",
                         Access.ANY_USER,
                         Dialect.ENVELOPE,
-                        routes.fewAtATime(call -> ResultBody.success(list(OLD))))
+                        routes.limited(call -> ResultBody.success(list(OLD))))
                 .add("GET", V2, Access.ANY_USER, Dialect.ENVELOPE, call -> detail(call, OLD))
-                .add("POST", V2, Access.ARRANGE, Dialect.ENVELOPE, this::createV2)
-                .add("PUT", V2, Access.ARRANGE, Dialect.ENVELOPE, this::update)
-                .add("DELETE", V2, Access.ARRANGE, Dialect.ENVELOPE, this::delete);
+                .add("POST", V2, Access.MANAGE_NAMESPACES, Dialect.ENVELOPE, this::createV2)
+                .add("PUT", V2, Access.MANAGE_NAMESPACES, Dialect.ENVELOPE, this::update)
+                .add("DELETE", V2, Access.MANAGE_NAMESPACES, Dialect.ENVELOPE, this::delete);
         for (String path : V3) {
             routes.add(
                             "GET",
                             path + "/list",
                             Access.ANY_USER,
                             Dialect.ENVELOPE,
-                            routes.fewAtATime(call -> ResultBody.success(list(NEW))))
+                            routes.limited(call -> ResultBody.success(list(NEW))))
                     .add("GET", path, Access.ANY_USER, Dialect.ENVELOPE, call -> detail(call, NEW))
-                    .add("POST", path, Access.ARRANGE, Dialect.ENVELOPE, this::createV3)
-                    .add("PUT", path, Access.ARRANGE, Dialect.ENVELOPE, this::update)
-                    .add("DELETE", path, Access.ARRANGE, Dialect.ENVELOPE, this::delete);
+                    .add("POST", path, Access.MANAGE_NAMESPACES, Dialect.ENVELOPE, this::createV3)
+                    .add("PUT", path, Access.MANAGE_NAMESPACES, Dialect.ENVELOPE, this::update)
+                    .add("DELETE", path, Access.MANAGE_NAMESPACES, Dialect.ENVELOPE, this::delete);
         }
         routes.add(
                         "GET",
@@ -82,7 +82,7 @@ public final class NamespaceRoutes {
     private Answer readV1(HttpCall call) {
         HttpParams params = call.params();
         if ("true".equalsIgnoreCase(params.text("checkNamespaceIdExist"))) {
-            return truth(namespaces.exists(params.text("customNamespaceId", "")));
+            return bareBoolean(namespaces.exists(params.text("customNamespaceId", "")));
         }
         if ("all".equals(params.text("show"))) {
             Utf8Json body = new Utf8Json(256);
@@ -108,7 +108,7 @@ public final class NamespaceRoutes {
         if (name == null) {
             throw missing("Parameter 'namespaceName' is missing");
         }
-        return truth(
+        return bareBoolean(
                 call.await(namespaces.create(new Namespace(idOrNew(params), name, params.text("namespaceDesc", "")))));
     }
 
@@ -120,7 +120,7 @@ public final class NamespaceRoutes {
             throw missing("Parameter '" + (id == null ? "namespace" : "namespaceShowName") + "' is missing");
         }
         call.await(namespaces.update(new Namespace(id, name, params.text("namespaceDesc", ""))));
-        return truth(true);
+        return bareBoolean(true);
     }
 
     private Answer deleteV1(HttpCall call) {
@@ -129,7 +129,7 @@ public final class NamespaceRoutes {
             throw missing("Parameter 'namespaceId' is missing");
         }
         call.await(namespaces.delete(id));
-        return truth(true);
+        return bareBoolean(true);
     }
 
     private Answer createV2(HttpCall call) {
@@ -178,35 +178,35 @@ public final class NamespaceRoutes {
         return other == null ? UUID.randomUUID().toString() : other;
     }
 
-    private Answer detail(HttpCall call, Look look) {
+    private Answer detail(HttpCall call, Format format) {
         Utf8Json body = new Utf8Json(256);
-        write(new FormParams(call).argument("namespaceId"), look, body);
+        write(new FormParams(call).argument("namespaceId"), format, body);
         return ResultBody.success(body);
     }
 
-    private Utf8Json list(Look look) {
+    private Utf8Json list(Format format) {
         Utf8Json body = new Utf8Json(512).beginArray();
-        write("", look, body);
-        namespaces.all().forEach(namespace -> write(namespace, look, body));
-        namespaces.unnamed().forEach(id -> write(id, id, "not created, but has instances", look.namedType(), body));
+        write("", format, body);
+        namespaces.all().forEach(namespace -> write(namespace, format, body));
+        namespaces.unnamed().forEach(id -> write(id, id, "not created, but has instances", format.namedType(), body));
         return body.endArray();
     }
 
-    private void write(String id, Look look, Utf8Json body) {
+    private void write(String id, Format format, Utf8Json body) {
         if (id.isEmpty() || id.equals(ServiceKey.DEFAULT_NAMESPACE)) {
-            write(look.defaultId(), "public", "Default Namespace", 0, body);
+            write(format.defaultId(), "public", "Default Namespace", 0, body);
             return;
         }
         Namespace namespace = namespaces.find(id);
         if (namespace == null) {
             throw new RegistryException(ErrorCode.NAMESPACE_NOT_FOUND, "namespaceId [ " + id + " ] not exist");
         }
-        write(namespace, look, body);
+        write(namespace, format, body);
     }
 
-    private static void write(Namespace namespace, Look look, Utf8Json body) {
+    private static void write(Namespace namespace, Format format, Utf8Json body) {
         String description = namespace.description();
-        write(namespace.id(), namespace.name(), description.isEmpty() ? null : description, look.namedType(), body);
+        write(namespace.id(), namespace.name(), description.isEmpty() ? null : description, format.namedType(), body);
     }
 
     private static void write(String id, String name, @Nullable String description, int type, Utf8Json body) {
@@ -220,7 +220,7 @@ public final class NamespaceRoutes {
                 .endObject();
     }
 
-    private static Answer truth(boolean value) {
+    private static Answer bareBoolean(boolean value) {
         return Answer.json(new Utf8Json(8).value(value).toBytes());
     }
 

@@ -58,19 +58,19 @@ public final class PrometheusRoutes {
                         "/prometheus",
                         Access.discover(Subject.ALL),
                         Dialect.CONSOLE_V1,
-                        routes.fewAtATime(call -> targets(null, key -> true)))
+                        routes.limited(call -> targets(null, key -> true)))
                 .add(
                         "GET",
                         NAMESPACE,
                         Access.discover(PrometheusRoutes::namespace),
                         Dialect.CONSOLE_V1,
-                        routes.fewAtATime(call -> targets(call.segment(2), key -> true)))
+                        routes.limited(call -> targets(call.segment(2), key -> true)))
                 .add(
                         "GET",
                         NAMESPACE + "/service/{}",
                         Access.discover(PrometheusRoutes::service),
                         Dialect.CONSOLE_V1,
-                        routes.fewAtATime(call -> {
+                        routes.limited(call -> {
                             String name = call.segment(4);
                             return targets(call.segment(2), key -> key.name().equals(name));
                         }));

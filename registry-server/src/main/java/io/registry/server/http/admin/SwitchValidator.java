@@ -42,7 +42,7 @@ final class SwitchValidator {
             case "serviceStatusSynchronizationPeriodMillis" ->
                 atLeast(entry, value, 5_000, "serviceStatusSynchronizationPeriodMillis is too small(<5000)");
             case Switches.CLIENT_BEAT_INTERVAL, "distroServerExpiredMillis" ->
-                new Setting(entry, Long.toString(Values.wide(entry, value)));
+                new Setting(entry, Long.toString(Values.longInteger(entry, value)));
             case "healthCheckTimes" -> new Setting(entry, Integer.toString(Values.integer(entry, value)));
             case Switches.LIGHT_BEAT_ENABLED,
                     "autoChangeHealthCheckEnabled",
@@ -63,7 +63,7 @@ final class SwitchValidator {
     }
 
     private static Setting atLeast(String entry, String value, long least, String refusal) {
-        long number = Values.wide(entry, value);
+        long number = Values.longInteger(entry, value);
         if (number < least) {
             throw refused(refusal);
         }
@@ -111,7 +111,7 @@ final class SwitchValidator {
     }
 
     private static Setting threshold(String entry, String value) {
-        float threshold = (float) Values.real(entry, value);
+        float threshold = (float) Values.decimal(entry, value);
         if (!(threshold > 0) || Float.isInfinite(threshold)) {
             throw refused("distroThreshold can not be zero or negative: " + threshold);
         }
@@ -126,7 +126,7 @@ final class SwitchValidator {
         int max = number(json, "max", 5_000);
         int min = number(json, "min", 500);
         String factorText = JsonText.scalar(json, "factor");
-        float factor = factorText == null ? 0.85f : (float) Values.real("factor", factorText);
+        float factor = factorText == null ? 0.85f : (float) Values.decimal("factor", factorText);
         if (bounded && max < 3_000) {
             throw refused("max check time for http or tcp is too small(<3000)");
         }
@@ -185,7 +185,7 @@ final class SwitchValidator {
     }
 
     /** Renders all switches; v3 names the client versions differently. */
-    static Utf8Json show(Switches switches, boolean third) {
+    static Utf8Json show(Switches switches, boolean v3) {
         Utf8Json body = new Utf8Json(1536).beginObject();
         list("masters", switches.set("masters"), body);
         body.name("adWeightMap").beginObject().endObject();
@@ -213,11 +213,11 @@ final class SwitchValidator {
         body.field("lightBeatEnabled", switches.lightBeatEnabled());
         limitMap(switches.set(LIMITED_URLS), body);
         body.field("distroServerExpiredMillis", switches.number("distroServerExpiredMillis", 10_000));
-        version("pushGoVersion", third ? "pushVersionOfGo" : "pushGoVersion", "0.1.0", switches, body);
-        version("pushJavaVersion", third ? "pushVersionOfJava" : "pushJavaVersion", "0.1.0", switches, body);
-        version("pushPythonVersion", third ? "pushVersionOfPython" : "pushPythonVersion", "0.4.3", switches, body);
-        version("pushCVersion", third ? "pushVersionOfC" : "pushCVersion", "1.0.12", switches, body);
-        version("pushCSharpVersion", third ? "pushVersionOfCsharp" : "pushCSharpVersion", "0.9.0", switches, body);
+        version("pushGoVersion", v3 ? "pushVersionOfGo" : "pushGoVersion", "0.1.0", switches, body);
+        version("pushJavaVersion", v3 ? "pushVersionOfJava" : "pushJavaVersion", "0.1.0", switches, body);
+        version("pushPythonVersion", v3 ? "pushVersionOfPython" : "pushPythonVersion", "0.4.3", switches, body);
+        version("pushCVersion", v3 ? "pushVersionOfC" : "pushCVersion", "1.0.12", switches, body);
+        version("pushCSharpVersion", v3 ? "pushVersionOfCsharp" : "pushCSharpVersion", "0.9.0", switches, body);
         body.field("enableAuthentication", false);
         String status = switches.overriddenServerStatus();
         // A cleared switch is an empty string; one that was never set is null.

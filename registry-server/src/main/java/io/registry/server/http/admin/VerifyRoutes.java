@@ -90,13 +90,13 @@ public final class VerifyRoutes {
 
     private static void write(ServiceVerification found, Utf8Json body) {
         body.field("equal", found.isEqual()).name("members").beginArray();
-        for (ServiceVerification.Told told : found.members()) {
-            ServiceRecords records = told.records();
+        for (ServiceVerification.Told report : found.members()) {
+            ServiceRecords records = report.records();
             body.beginObject()
-                    .field("id", told.member().id().value())
-                    .field("address", told.member().http());
+                    .field("id", report.member().id().value())
+                    .field("address", report.member().http());
             if (records == null) {
-                body.field("result", "could not be asked").field("reason", told.problem());
+                body.field("result", "could not be asked").field("reason", report.problem());
             } else {
                 body.field("result", "answered")
                         .field("records", records.count())
@@ -118,15 +118,15 @@ public final class VerifyRoutes {
 
     private static void write(ServiceVerification.Difference difference, Utf8Json body) {
         ServiceRecords.Entry newest = difference.newest();
-        Version stamp = newest.stamp();
+        Version version = newest.stamp();
         body.beginObject()
                 .field("client", newest.client().value())
                 .field("owner", newest.owner().value())
                 .field("ownerIncarnation", newest.ownerIncarnation())
                 .field("instances", newest.instances())
-                .field("told", stamp.contentTime())
-                .field("heard", stamp.renewedTime())
-                .field("lapse", stamp.timeouts())
+                .field("told", version.contentTime())
+                .field("heard", version.renewedTime())
+                .field("lapse", version.timeouts())
                 .name("members")
                 .beginArray();
         difference

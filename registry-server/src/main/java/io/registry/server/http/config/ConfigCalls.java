@@ -82,13 +82,13 @@ final class ConfigCalls {
         try {
             call.await(configuration.publish(key, draft, call.header("casMd5")));
         } catch (RegistryException e) {
-            throw e.code() == ErrorCode.ILLEGAL_STATE ? outrun(call) : e;
+            throw e.code() == ErrorCode.ILLEGAL_STATE ? casFailed(call) : e;
         }
         changed(call, key);
     }
 
     /** Returns the error for a failed compare-and-set. Clients recognize it by its status. */
-    private static RejectedRequest outrun(HttpCall call) {
+    private static RejectedRequest casFailed(HttpCall call) {
         String text = "caused: " + ConfigOperator.CAS_FAILED + ";";
         return new RejectedRequest(
                 call.path().startsWith("/v1/")

@@ -44,7 +44,7 @@ public final class ConfigPolls implements LongPollHandler, Consumer<RegistryEven
     private static final Duration REFUSED_AFTER = Duration.ofSeconds(2);
 
     /** Subtracted from the client's timeout to allow for network latency. */
-    private static final long ON_THE_WAY_MILLIS = 500;
+    private static final long LATENCY_MILLIS = 500;
 
     private static final long HELD_MILLIS_MIN = 10_000;
     private static final long HELD_MILLIS_MAX = 60_000;
@@ -53,10 +53,10 @@ public final class ConfigPolls implements LongPollHandler, Consumer<RegistryEven
     private static final long ENTRY_BYTES = 600;
 
     /** Limits the polls completed in one loop turn, so that registrations can run in between. */
-    private static final int TOLD_PER_TURN = 64;
+    private static final int POLLS_PER_TURN = 64;
 
     /** The client's version of an entry. {@code tenant} is echoed as the client spelled it. */
-    private record Known(ConfigKey key, String tenant, String md5) {
+    private record WatchedEntry(ConfigKey key, String tenant, String md5) {
 
         long bytes() {
             return ENTRY_BYTES + 2L * (key.dataId().length() + key.group().length() + tenant.length() + md5.length());
@@ -69,7 +69,7 @@ public final class ConfigPolls implements LongPollHandler, Consumer<RegistryEven
 
     private static final class Poll {
         final CompletableFuture<Answer> answer = new CompletableFuture<>();
-        final Map<ConfigKey, Known> entries = new ConcurrentHashMap<>();
+        final Map<ConfigKey, WatchedEntry> entries = new ConcurrentHashMap<>();
         volatile Cancellable end = () -> {};
         long bytes;
     }
@@ -95,28 +95,28 @@ public final class ConfigPolls implements LongPollHandler, Consumer<RegistryEven
         this.timer = timer;
     }
 
-    private static List<Known> known(HttpCall call) {
+    private static List<WatchedEntry> watched(HttpCall call) {
         String text = call.params().raw(LISTENED);
         if (text == null || text.isEmpty()) {
             throw new RegistryException(
                     ErrorCode.INVALID_PARAMETER, "invalid probeModify: " + LISTENED + ": missing (expected: entries)");
         }
-        List<Known> known = new ArrayList<>();
+        List<WatchedEntry> watched = new ArrayList<>();
         for (String line : decoded(text).split(String.valueOf(LINE), -1)) {
             if (line.isEmpty()) {
                 continue;
             }
             String[] fields = line.split(String.valueOf(FIELD), -1);
-            if (fields.length < 3 || fields.length > 4 || known.size() >= ENTRIES_MAX) {
+            if (fields.length < 3 || fields.length > 4 || watched.size() >= ENTRIES_MAX) {
                 throw new RegistryException(
                         ErrorCode.INVALID_PARAMETER,
                         "invalid probeModify: " + LISTENED + ": " + fields.length + " fields in line "
-                                + (known.size() + 1) + " (expected: 3 or 4, in at most " + ENTRIES_MAX + " lines)");
+                                + (watched.size() + 1) + " (expected: 3 or 4, in at most " + ENTRIES_MAX + " lines)");
             }
             String tenant = fields.length == 4 ? fields[3] : "";
-            known.add(new Known(new ConfigKey(tenant, fields[1], fields[0]), tenant, fields[2]));
+            watched.add(new WatchedEntry(new ConfigKey(tenant, fields[1], fields[0]), tenant, fields[2]));
         }
-        return known;
+        return watched;
     }
 
     /** Some clients encode it twice. */
@@ -131,24 +131,24 @@ public final class ConfigPolls implements LongPollHandler, Consumer<RegistryEven
     @Override
     public CompletionStage<Answer> begin(HttpCall call) {
         Poll poll = new Poll();
-        List<Known> known = new ArrayList<>();
+        List<WatchedEntry> watched = new ArrayList<>();
         RegistryException refusal = null;
-        for (Known each : known(call)) {
+        for (WatchedEntry each : watched(call)) {
             try {
                 check(call, each);
-                known.add(each);
+                watched.add(each);
             } catch (RegistryException e) {
                 // One bad entry does not fail the others.
                 refusal = e;
             }
         }
-        if (refusal != null && known.isEmpty()) {
+        if (refusal != null && watched.isEmpty()) {
             throw refusal;
         }
-        known.forEach(each -> poll.entries.put(each.key(), each));
+        watched.forEach(each -> poll.entries.put(each.key(), each));
         boolean waits = call.header("Long-Pulling-Timeout-No-Hangup").isEmpty() && !stopping;
         if (waits) {
-            hold(poll, known);
+            hold(poll, watched);
             // Register before comparing the hashes, so that no change is missed.
             all.add(poll);
             poll.entries
@@ -160,7 +160,7 @@ public final class ConfigPolls implements LongPollHandler, Consumer<RegistryEven
                     }));
         }
         StringBuilder changed = new StringBuilder();
-        for (Known each : known) {
+        for (WatchedEntry each : watched) {
             if (configuration.differs(each.key(), each.md5())) {
                 changed.append(each.line());
             }
@@ -178,7 +178,7 @@ public final class ConfigPolls implements LongPollHandler, Consumer<RegistryEven
         return poll.answer;
     }
 
-    private void check(HttpCall call, Known each) {
+    private void check(HttpCall call, WatchedEntry each) {
         ConfigKey key =
                 ConfigNames.key(each.tenant(), each.key().group(), each.key().dataId());
         if (policy.clientsAreAsked() && !policy.allows(call.caller(), Rule.DISCOVER, Resource.of(key))) {
@@ -186,8 +186,8 @@ public final class ConfigPolls implements LongPollHandler, Consumer<RegistryEven
         }
     }
 
-    private void hold(Poll poll, List<Known> known) {
-        poll.bytes = known.stream().mapToLong(Known::bytes).sum();
+    private void hold(Poll poll, List<WatchedEntry> watched) {
+        poll.bytes = watched.stream().mapToLong(WatchedEntry::bytes).sum();
         long now = held.addAndGet(poll.bytes);
         if (now > heldMax) {
             held.addAndGet(-poll.bytes);
@@ -200,7 +200,7 @@ public final class ConfigPolls implements LongPollHandler, Consumer<RegistryEven
     private static Duration held(String asked) {
         long millis = HELD_MILLIS_MIN;
         try {
-            millis = Long.parseLong(asked.trim()) - ON_THE_WAY_MILLIS;
+            millis = Long.parseLong(asked.trim()) - LATENCY_MILLIS;
         } catch (NumberFormatException e) {
             // A missing or malformed timeout means the minimum.
         }
@@ -222,18 +222,18 @@ public final class ConfigPolls implements LongPollHandler, Consumer<RegistryEven
     public void accept(RegistryEvent event) {
         if (event instanceof RegistryEvent.ConfigChanged changed) {
             ConfigKey key = changed.change().key();
-            tell(key, byKey.getOrDefault(key, Set.of()).toArray(new Poll[0]), 0);
+            notifyPolls(key, byKey.getOrDefault(key, Set.of()).toArray(new Poll[0]), 0);
         }
     }
 
-    private void tell(ConfigKey key, Poll[] polls, int from) {
-        int to = Math.min(polls.length, from + TOLD_PER_TURN);
+    private void notifyPolls(ConfigKey key, Poll[] polls, int from) {
+        int to = Math.min(polls.length, from + POLLS_PER_TURN);
         if (to < polls.length) {
-            var unused = timer.after(Duration.ZERO, () -> tell(key, polls, to));
+            var unused = timer.after(Duration.ZERO, () -> notifyPolls(key, polls, to));
         }
         for (int i = from; i < to; i++) {
-            Known known = polls[i].entries.get(key);
-            end(polls[i], known == null ? "" : known.line());
+            WatchedEntry watched = polls[i].entries.get(key);
+            end(polls[i], watched == null ? "" : watched.line());
         }
     }
 

@@ -71,7 +71,7 @@ public final class ConfigRoutes {
                     calls.remove(call);
                     return Answer.jsonUtf8(TRUE);
                 })
-                .holding("POST", V1 + "/listener", Access.ANY_CLIENT, Dialect.CONSOLE_V1, polls);
+                .longPoll("POST", V1 + "/listener", Access.ANY_CLIENT, Dialect.CONSOLE_V1, polls);
         routes.add("GET", V2, READ, Dialect.ENVELOPE, this::readV2)
                 .add("GET", CLIENT, READ, Dialect.ENVELOPE, call -> detail(call, 200))
                 .add("GET", ADMIN, READ, Dialect.ENVELOPE, call -> detail(call, 404))
@@ -80,7 +80,7 @@ public final class ConfigRoutes {
                         ADMIN + "/list",
                         Access.discover(ConfigCalls.NAMESPACE),
                         Dialect.ENVELOPE,
-                        routes.fewAtATime(this::listV3));
+                        routes.limited(this::listV3));
         for (String path : new String[] {V2, ADMIN}) {
             routes.add("POST", path, WRITE, Dialect.ENVELOPE, call -> {
                         calls.publish(call);

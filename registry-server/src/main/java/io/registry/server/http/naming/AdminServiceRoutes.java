@@ -50,13 +50,13 @@ public final class AdminServiceRoutes {
                             path + "/list",
                             Access.inspect(Subject.NAMESPACE),
                             Dialect.ENVELOPE,
-                            routes.fewAtATime(this::list))
+                            routes.limited(this::list))
                     .add(
                             "GET",
                             path + "/subscribers",
                             Access.inspect(Subject.NAMESPACE),
                             Dialect.ENVELOPE,
-                            routes.fewAtATime(this::subscribers))
+                            routes.limited(this::subscribers))
                     .add(
                             "GET",
                             path + "/selector/types",

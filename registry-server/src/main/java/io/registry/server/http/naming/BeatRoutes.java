@@ -11,10 +11,10 @@ import io.registry.server.http.Subject;
 /** {@code /v1/ns/instance/beat}. */
 public final class BeatRoutes {
 
-    private final HeartbeatApi beating;
+    private final HeartbeatApi heartbeats;
 
-    public BeatRoutes(HeartbeatApi beating) {
-        this.beating = beating;
+    public BeatRoutes(HeartbeatApi heartbeats) {
+        this.heartbeats = heartbeats;
     }
 
     public void addTo(Routes routes) {
@@ -24,7 +24,7 @@ public final class BeatRoutes {
     private Answer beat(HttpCall call) {
         V1Params params = new V1Params(call);
         ServiceKey service = params.service();
-        return beating.answer(
+        return heartbeats.answer(
                 call, service, params.text("ip", ""), params.integer("port", 0), params.cluster(), params.text("beat"));
     }
 }

@@ -13,12 +13,12 @@ import java.util.Map;
 import java.util.Set;
 
 /** Renders services for the operator's lists and detail views. */
-public final class CatalogBodies {
+final class CatalogBodies {
 
     private CatalogBodies() {}
 
     /** Writes a service's name and counts. */
-    public static void summary(ServiceView view, Utf8Json body) {
+    static void summary(ServiceView view, Utf8Json body) {
         List<Instance> instances = view.instances();
         long healthy = instances.stream().filter(Instance::healthy).count();
         body.beginObject()
@@ -36,14 +36,14 @@ public final class CatalogBodies {
     }
 
     /** Returns the clusters that have instances. */
-    public static Set<String> clusters(ServiceView view) {
+    static Set<String> clusters(ServiceView view) {
         Set<String> clusters = new LinkedHashSet<>();
         view.instances().forEach(instance -> clusters.add(instance.cluster()));
         return clusters;
     }
 
     /** Returns the instances of each cluster that has some. */
-    public static Map<String, List<Instance>> byCluster(ServiceView view) {
+    static Map<String, List<Instance>> byCluster(ServiceView view) {
         Map<String, List<Instance>> byCluster = new LinkedHashMap<>();
         for (Instance instance : view.instances()) {
             byCluster
@@ -54,7 +54,7 @@ public final class CatalogBodies {
     }
 
     /** Returns a page of a list; pages begin at 1, and a smaller number is the first. */
-    public static <T> List<T> page(List<T> all, int page, int size) {
+    static <T> List<T> page(List<T> all, int page, int size) {
         if (size <= 0) {
             return List.of();
         }
@@ -63,13 +63,13 @@ public final class CatalogBodies {
     }
 
     /** Returns the protection threshold; 0 by default. */
-    public static float threshold(ServiceView view) {
+    static float threshold(ServiceView view) {
         ServiceMetadata metadata = view.metadata();
         return metadata == null ? 0 : metadata.protectThreshold();
     }
 
     /** Writes the named service settings in the given order. */
-    public static void settings(ServiceView view, Utf8Json body, String... names) {
+    static void settings(ServiceView view, Utf8Json body, String... names) {
         ServiceMetadata metadata = view.metadata();
         ServiceMetadata shown = metadata == null ? ServiceMetadata.plain(view.ephemeral()) : metadata;
         for (String name : names) {
@@ -84,7 +84,7 @@ public final class CatalogBodies {
     }
 
     /** Writes an instance in the format of the v1 catalog. */
-    public static void host(Instance instance, Utf8Json body) {
+    static void host(Instance instance, Utf8Json body) {
         body.beginObject()
                 .field("valid", instance.healthy())
                 .field("metadata", instance.metadata())

@@ -39,7 +39,7 @@ public final class CatalogRoutes {
                         PATH + "/services",
                         Access.inspect(Subject.NAMESPACE),
                         Dialect.NAMING_V1,
-                        routes.fewAtATime(this::list))
+                        routes.limited(this::list))
                 .add("GET", PATH + "/service", Access.inspect(Subject.SERVICE), Dialect.NAMING_V1, this::detail)
                 .add("GET", PATH + "/instances", Access.inspect(Subject.SERVICE), Dialect.NAMING_V1, this::instances);
     }

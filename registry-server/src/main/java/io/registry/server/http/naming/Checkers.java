@@ -10,7 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Parses and renders the {@code healthChecker} parameter. */
-public final class Checkers {
+final class Checkers {
 
     private Checkers() {}
 
@@ -19,7 +19,7 @@ public final class Checkers {
      *
      * @throws RegistryException if the text is not a JSON object
      */
-    public static HealthCheck parse(String text) {
+    static HealthCheck parse(String text) {
         Map<String, @Nullable Object> json = JsonText.object(text);
         if (json == null) {
             throw new RegistryException(ErrorCode.INVALID_PARAMETER, "json param invalid.");
@@ -47,7 +47,7 @@ public final class Checkers {
         return value == null ? "" : value;
     }
 
-    public static void write(HealthCheck check, Utf8Json body) {
+    static void write(HealthCheck check, Utf8Json body) {
         body.beginObject().field("type", check.type().name());
         if (check.type() == HealthCheck.Type.HTTP) {
             body.field("path", check.path())
@@ -61,7 +61,7 @@ public final class Checkers {
     }
 
     /** Shows the checkers that the protocol knows, with their defaults. */
-    public static Utf8Json all() {
+    static Utf8Json all() {
         return new Utf8Json(160)
                 .beginObject()
                 .name("TCP")

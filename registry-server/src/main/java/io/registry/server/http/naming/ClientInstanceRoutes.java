@@ -21,12 +21,12 @@ public final class ClientInstanceRoutes {
     private static final byte[] END = {']'};
 
     private final FormInstances forms;
-    private final InstanceOperator beats;
+    private final InstanceOperator instances;
     private final ServiceManager services;
 
-    public ClientInstanceRoutes(FormInstances forms, InstanceOperator beats, ServiceManager services) {
+    public ClientInstanceRoutes(FormInstances forms, InstanceOperator instances, ServiceManager services) {
         this.forms = forms;
-        this.beats = beats;
+        this.instances = instances;
         this.services = services;
     }
 
@@ -43,7 +43,7 @@ public final class ClientInstanceRoutes {
         }
         ServiceKey service = params.service();
         HeartbeatResult answer = call.await(
-                beats.beat(call.origin(), service, params.required("ip"), params.requiredInteger("port"), null));
+                instances.beat(call.origin(), service, params.required("ip"), params.requiredInteger("port"), null));
         return answer.code() == HeartbeatResult.OK
                 ? ResultBody.OK
                 : ResultBody.error(200, ResultBody.Code.INSTANCE_NOT_FOUND, null);

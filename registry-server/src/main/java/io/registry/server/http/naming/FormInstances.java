@@ -29,14 +29,14 @@ public final class FormInstances {
         this.switches = switches;
     }
 
-    public Answer register(HttpCall call) {
+    Answer register(HttpCall call) {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
         call.await(instances.register(call.origin(), service, read(params)));
         return ResultBody.OK;
     }
 
-    public Answer deregister(HttpCall call) {
+    Answer deregister(HttpCall call) {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
         call.await(instances.deregister(call.origin(), service, params.instance()));
@@ -44,7 +44,7 @@ public final class FormInstances {
     }
 
     /** Sets weight, enabled and metadata; absent parameters take their defaults. */
-    public Answer update(HttpCall call) {
+    Answer update(HttpCall call) {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
         Instance instance = read(params);
@@ -61,7 +61,7 @@ public final class FormInstances {
     }
 
     /** Sets only the given parameters. */
-    public Answer patch(HttpCall call) {
+    Answer patch(HttpCall call) {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
         InstanceRef instance = params.instance();
@@ -75,8 +75,8 @@ public final class FormInstances {
      *
      * @throws RegistryException if the weight or metadata is invalid
      */
-    public static InstancePatch patch(@Nullable String weight, @Nullable Boolean enabled, @Nullable String metadata) {
-        Double wanted = weight == null ? null : Values.real("weight", weight);
+    static InstancePatch patch(@Nullable String weight, @Nullable Boolean enabled, @Nullable String metadata) {
+        Double wanted = weight == null ? null : Values.decimal("weight", weight);
         if (wanted != null) {
             Names.checkWeight(wanted);
         }

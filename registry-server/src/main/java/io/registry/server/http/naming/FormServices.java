@@ -24,7 +24,7 @@ public final class FormServices {
     }
 
     /** Creates a service, persistent by default. */
-    public Answer create(HttpCall call) {
+    Answer create(HttpCall call) {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
         call.await(services.create(service, metadata(params)));
@@ -32,7 +32,7 @@ public final class FormServices {
     }
 
     /** Replaces a service's settings. */
-    public Answer update(HttpCall call) {
+    Answer update(HttpCall call) {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
         call.await(services.update(service, metadata(params)));
@@ -48,7 +48,7 @@ public final class FormServices {
     }
 
     /** Deletes a service without instances. */
-    public Answer delete(HttpCall call) {
+    Answer delete(HttpCall call) {
         call.await(services.delete(new FormParams(call).argumentService()));
         return ResultBody.OK;
     }
@@ -58,7 +58,7 @@ public final class FormServices {
      *
      * @param namespaceName the name of the namespace field in this API version
      */
-    public Answer detail(HttpCall call, String namespaceName) {
+    Answer detail(HttpCall call, String namespaceName) {
         ServiceView view = services.detail(new FormParams(call).argumentService());
         Utf8Json body = new Utf8Json(512)
                 .beginObject()
@@ -81,7 +81,7 @@ public final class FormServices {
     }
 
     /** Configures a cluster's health check. */
-    public Answer updateCluster(HttpCall call) {
+    Answer updateCluster(HttpCall call) {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
         String cluster = params.required("clusterName");
@@ -95,7 +95,7 @@ public final class FormServices {
         return ResultBody.OK;
     }
 
-    public Answer setHealth(HttpCall call) {
+    Answer setHealth(HttpCall call) {
         FormParams params = new FormParams(call);
         ServiceKey service = params.service();
         String ip = params.required("ip");

@@ -27,7 +27,7 @@ public final class HeartbeatApi {
      *
      * @param content the JSON of a full heartbeat, or null for a light one
      */
-    public Answer answer(
+    Answer answer(
             HttpCall call, ServiceKey service, String ip, int port, String cluster, @Nullable String content) {
         HeartbeatResult answer;
         if (content == null) {

@@ -9,16 +9,16 @@ import io.registry.server.http.ServiceNames;
 import io.registry.server.http.Subject;
 
 /** Renders instance details and health statuses. */
-public final class InstanceBodies {
+final class InstanceBodies {
 
     private static final String NAMESPACE_SEPARATOR = "##";
 
     /** The service of the status key that a parameter holds. */
-    public static final Subject STATUS_KEY =
+    static final Subject STATUS_KEY =
             Subject.service(call -> statusKey(call, call.params().text("key", "")));
 
     /** The service of the status key that is a segment of the path. */
-    public static final Subject STATUS_SEGMENT = Subject.service(call -> statusKey(call, call.segment(4)));
+    static final Subject STATUS_SEGMENT = Subject.service(call -> statusKey(call, call.segment(4)));
 
     private InstanceBodies() {}
 
@@ -27,7 +27,7 @@ public final class InstanceBodies {
      *
      * @param serviceName the name of the service field in this API version
      */
-    public static void detail(String serviceName, ServiceKey service, Instance instance, Utf8Json body) {
+    static void detail(String serviceName, ServiceKey service, Instance instance, Utf8Json body) {
         body.beginObject()
                 .field(serviceName, service.groupedName())
                 .field("ip", instance.ip())
@@ -40,7 +40,7 @@ public final class InstanceBodies {
     }
 
     /** Shows the addresses of a service, each with whether it is healthy. */
-    public static Utf8Json statuses(ServiceManager services, ServiceKey service) {
+    static Utf8Json statuses(ServiceManager services, ServiceKey service) {
         Utf8Json body = new Utf8Json(256).beginObject().name("ips").beginArray();
         for (Instance instance : services.viewOrAbsent(service).instances()) {
             body.value(instance.address() + "_" + instance.healthy());
@@ -49,7 +49,7 @@ public final class InstanceBodies {
     }
 
     /** Returns the service of a status key: {@code group@@name}, or {@code namespace##group@@name}. */
-    public static ServiceKey statusKey(HttpCall call, String key) {
+    static ServiceKey statusKey(HttpCall call, String key) {
         int separator = key.indexOf(NAMESPACE_SEPARATOR);
         // A ## after the group is part of the service name.
         int group = key.indexOf(ServiceKey.SEPARATOR);

@@ -21,7 +21,7 @@ final class InstanceReader {
     Instance read(V1Params params) {
         String ip = params.required("ip");
         int port = params.requiredInteger("port");
-        double weight = params.real("weight", 1);
+        double weight = params.decimal("weight", 1);
         boolean healthy = params.bool("healthy", true);
         Boolean enabled = params.bool("enabled");
         Map<String, String> metadata = MetadataText.parse(params.text("metadata"));

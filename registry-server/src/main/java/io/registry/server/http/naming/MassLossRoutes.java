@@ -26,10 +26,10 @@ public final class MassLossRoutes {
     /** The list of instances is truncated to this length; the count is complete. */
     private static final int INSTANCES_MAX = 1_000;
 
-    private final MassLossOperator holds;
+    private final MassLossOperator losses;
 
-    public MassLossRoutes(MassLossOperator holds) {
-        this.holds = holds;
+    public MassLossRoutes(MassLossOperator losses) {
+        this.losses = losses;
     }
 
     public void addTo(Routes routes) {
@@ -43,30 +43,30 @@ public final class MassLossRoutes {
         int size = Math.min(PAGE_SIZE_MAX, PageBody.positive(params, "pageSize", 100));
         ServiceKey one = params.text("serviceName") == null ? null : params.service();
         String namespace = params.text("namespaceId");
-        List<RetainedLoss> found = call.await(holds.list()).stream()
-                .filter(hold -> one == null
-                        ? namespace == null || hold.service().namespace().equals(namespace)
-                        : hold.service().equals(one))
+        List<RetainedLoss> found = call.await(losses.list()).stream()
+                .filter(loss -> one == null
+                        ? namespace == null || loss.service().namespace().equals(namespace)
+                        : loss.service().equals(one))
                 .toList();
         Utf8Json body = PageBody.begin(found.size(), page, size);
-        CatalogBodies.page(found, page, size).forEach(hold -> write(hold, one != null, body));
+        CatalogBodies.page(found, page, size).forEach(loss -> write(loss, one != null, body));
         return ResultBody.success(PageBody.end(body));
     }
 
-    private static void write(RetainedLoss hold, boolean instances, Utf8Json body) {
+    private static void write(RetainedLoss loss, boolean instances, Utf8Json body) {
         body.beginObject()
-                .field("namespaceId", hold.service().namespace())
-                .field("groupName", hold.service().group())
-                .field("serviceName", hold.service().name())
-                .field("held", hold.lost().size())
-                .field("living", hold.living())
-                .field("addresses", hold.addresses())
-                .field("sinceMillis", hold.sinceMillis())
-                .field("endsInMillis", hold.endsInMillis());
+                .field("namespaceId", loss.service().namespace())
+                .field("groupName", loss.service().group())
+                .field("serviceName", loss.service().name())
+                .field("held", loss.lost().size())
+                .field("living", loss.living())
+                .field("addresses", loss.addresses())
+                .field("sinceMillis", loss.sinceMillis())
+                .field("endsInMillis", loss.endsInMillis());
         if (instances) {
             body.name("instances").beginArray();
             for (RetainedLoss.Lost lost :
-                    hold.lost().subList(0, Math.min(INSTANCES_MAX, hold.lost().size()))) {
+                    loss.lost().subList(0, Math.min(INSTANCES_MAX, loss.lost().size()))) {
                 Instance instance = lost.instance();
                 body.beginObject()
                         .field("ip", instance.ip())
@@ -83,7 +83,7 @@ public final class MassLossRoutes {
 
     private Answer release(HttpCall call) {
         FormParams params = new FormParams(call);
-        int gone = call.await(holds.release(params.service()));
+        int gone = call.await(losses.release(params.service()));
         return ResultBody.success(new Utf8Json(8).value(gone));
     }
 }

@@ -19,19 +19,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Sets or removes metadata keys of several instances at once. */
-public final class MetadataBatch {
+final class MetadataBatch {
 
     /** Instances beyond this count are ignored. */
     private static final int INSTANCES_MAX = 1000;
 
     private final InstanceOperator instances;
 
-    public MetadataBatch(InstanceOperator instances) {
+    MetadataBatch(InstanceOperator instances) {
         this.instances = instances;
     }
 
     /** Changes the metadata and returns the affected instances. {@code DELETE} removes keys. */
-    public Utf8Json change(HttpCall call, ServiceKey service, String metadata) {
+    Utf8Json change(HttpCall call, ServiceKey service, String metadata) {
         List<InstanceKey> wanted = parse(call.params().text("instances"));
         Map<String, String> keys = MetadataText.parse(metadata);
         boolean remove = call.method().equals("DELETE");

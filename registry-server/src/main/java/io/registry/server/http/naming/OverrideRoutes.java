@@ -45,7 +45,7 @@ public final class OverrideRoutes {
                         PATH + "/list",
                         Access.inspect(Subject.SERVICE),
                         Dialect.ENVELOPE,
-                        routes.fewAtATime(this::list));
+                        routes.limited(this::list));
     }
 
     private Answer set(HttpCall call) {
@@ -143,15 +143,15 @@ public final class OverrideRoutes {
         }
         if (at != null) {
             long now = overrides.nowMillis();
-            return whole("expiresAtMillis", at, now + 1, now + OverrideOperator.TERM_MAX.toMillis());
+            return longInRange("expiresAtMillis", at, now + 1, now + OverrideOperator.TERM_MAX.toMillis());
         }
         return after == null
                 ? InstanceOverride.NEVER
                 : overrides.nowMillis()
-                        + 1_000 * whole("expiresAfterSeconds", after, 1, OverrideOperator.TERM_MAX.toSeconds());
+                        + 1_000 * longInRange("expiresAfterSeconds", after, 1, OverrideOperator.TERM_MAX.toSeconds());
     }
 
-    private static long whole(String name, String text, long least, long most) {
+    private static long longInRange(String name, String text, long least, long most) {
         try {
             long value = Long.parseLong(text);
             if (value >= least && value <= most) {

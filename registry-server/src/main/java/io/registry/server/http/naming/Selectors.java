@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the {@code selector} parameter and shows selectors. */
-public final class Selectors {
+final class Selectors {
 
     private static final String LABEL = "label";
     private static final String LABEL_PREFIX = "CONSUMER.label.";
@@ -24,7 +24,7 @@ public final class Selectors {
      *
      * @throws RegistryException with {@link ErrorCode#SELECTOR} if it is of no known type
      */
-    public static Selector parse(@Nullable String text) {
+    static Selector parse(@Nullable String text) {
         if (text == null || text.isBlank()) {
             return Selector.NONE;
         }
@@ -37,7 +37,7 @@ public final class Selectors {
         return type.equals(LABEL) ? new Selector(type, expression == null ? "" : expression) : Selector.NONE;
     }
 
-    public static void write(Selector selector, Utf8Json body) {
+    static void write(Selector selector, Utf8Json body) {
         body.beginObject().field("type", selector.type());
         if (selector.type().equals(LABEL)) {
             body.field("expression", selector.expression())

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class SubscriberList {
 
     /** The largest page, which is also the default. */
-    public static final int SIZE_MAX = 1000;
+    static final int SIZE_MAX = 1000;
 
     private final SubscriberSearch search;
 
@@ -25,7 +25,7 @@ public final class SubscriberList {
      * @param port the UDP port; 0 for a gRPC client
      * @param app the application, or empty
      */
-    public record Row(ServiceKey service, String clusters, String ip, int port, String agent, String app) {
+    record Row(ServiceKey service, String clusters, String ip, int port, String agent, String app) {
 
         private static Row of(Subscription from) {
             return new Row(from.service(), from.clusters(), from.ip(), from.ownPort(), from.agent(), from.app());
@@ -51,7 +51,7 @@ public final class SubscriberList {
      * @param total the number of rows on all pages
      * @param unreachable the members that did not answer
      */
-    public record Page(int total, List<Row> rows, List<String> unreachable) {}
+    record Page(int total, List<Row> rows, List<String> unreachable) {}
 
     public SubscriberList(SubscriberSearch search) {
         this.search = search;
@@ -63,7 +63,7 @@ public final class SubscriberList {
      * @param everywhere whether those of the other members are wanted, too
      * @param page the first is 1, and so is a smaller number
      */
-    public CompletionStage<Page> page(ServiceKey wanted, boolean everywhere, int page, int size) {
+    CompletionStage<Page> page(ServiceKey wanted, boolean everywhere, int page, int size) {
         int pageSize = Math.max(0, Math.min(size, SIZE_MAX));
         Rows rows = new Rows((Math.max(1, page) - 1L) * pageSize, pageSize);
         return search.find(SubscriptionFilter.containing(wanted), everywhere, rows)

@@ -22,15 +22,15 @@ public final class V1InstanceRoutes {
 
     private final InstanceOperator instances;
     private final ServiceManager services;
-    private final InstanceListApi listing;
+    private final InstanceListApi instanceList;
     private final MetadataBatch batch;
     private final InstanceReader reader;
 
     public V1InstanceRoutes(
-            InstanceOperator instances, ServiceManager services, InstanceListApi listing, Switches switches) {
+            InstanceOperator instances, ServiceManager services, InstanceListApi instanceList, Switches switches) {
         this.instances = instances;
         this.services = services;
-        this.listing = listing;
+        this.instanceList = instanceList;
         this.batch = new MetadataBatch(instances);
         this.reader = new InstanceReader(switches);
     }
@@ -108,7 +108,7 @@ public final class V1InstanceRoutes {
 
     private Answer list(HttpCall call) {
         V1Params params = new V1Params(call);
-        return listing.answer(
+        return instanceList.answer(
                 call,
                 params.service(),
                 params.text("clusters", ""),

@@ -67,9 +67,9 @@ final class V1Params {
         return Math.min(wanted, PAGE_SIZE_MAX);
     }
 
-    double real(String name, double otherwise) {
+    double decimal(String name, double otherwise) {
         String value = params.text(name);
-        return value == null ? otherwise : Values.real(name, value);
+        return value == null ? otherwise : Values.decimal(name, value);
     }
 
     boolean bool(String name, boolean otherwise) {

@@ -51,13 +51,13 @@ public final class V1ServiceRoutes {
                         PATH + "/names",
                         Access.discover(Subject.NAMESPACE_OR_ALL),
                         Dialect.NAMING_V1,
-                        routes.fewAtATime(this::names))
+                        routes.limited(this::names))
                 .add(
                         "GET",
                         PATH + "/subscribers",
                         Access.inspect(Subject.NAMESPACE),
                         Dialect.NAMING_V1,
-                        routes.fewAtATime(this::subscribers))
+                        routes.limited(this::subscribers))
                 .add("GET", PATH + "/selector/types", Access.ANY_USER, Dialect.NAMING_V1, this::selectorTypes);
     }
 

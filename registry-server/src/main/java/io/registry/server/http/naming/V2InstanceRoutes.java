@@ -25,21 +25,21 @@ public final class V2InstanceRoutes {
 
     private final InstanceOperator instances;
     private final ServiceManager services;
-    private final InstanceListApi listing;
-    private final HeartbeatApi beating;
+    private final InstanceListApi instanceList;
+    private final HeartbeatApi heartbeats;
     private final FormInstances forms;
     private final MetadataBatch batch;
 
     public V2InstanceRoutes(
             InstanceOperator instances,
             ServiceManager services,
-            InstanceListApi listing,
-            HeartbeatApi beating,
+            InstanceListApi instanceList,
+            HeartbeatApi heartbeats,
             FormInstances forms) {
         this.instances = instances;
         this.services = services;
-        this.listing = listing;
-        this.beating = beating;
+        this.instanceList = instanceList;
+        this.heartbeats = heartbeats;
         this.forms = forms;
         this.batch = new MetadataBatch(instances);
     }
@@ -100,7 +100,7 @@ public final class V2InstanceRoutes {
 
     private Answer list(HttpCall call) {
         FormParams params = new FormParams(call);
-        return ResultBody.success(listing.answer(
+        return ResultBody.success(instanceList.answer(
                 call,
                 params.argumentService(),
                 params.text("clusterName", ""),
@@ -112,7 +112,7 @@ public final class V2InstanceRoutes {
     private Answer beat(HttpCall call) {
         FormParams params = new FormParams(call);
         ServiceKey service = ServiceNames.grouped(params.namespace(), params.argument("serviceName"));
-        return beating.answer(
+        return heartbeats.answer(
                 call,
                 service,
                 params.text("ip", ""),

@@ -251,7 +251,7 @@ class ListsOfEverythingTest {
         ExecutorService threads = Executors.newCachedThreadPool();
         CountDownLatch go = new CountDownLatch(1);
         CountDownLatch twoAreIn = new CountDownLatch(2);
-        Handler slow = routes.fewAtATime(call -> {
+        Handler slow = routes.limited(call -> {
             twoAreIn.countDown();
             try {
                 assertThat(go.await(60, TimeUnit.SECONDS)).isTrue();
