@@ -186,7 +186,7 @@ public final class AccountOperator {
             throw invalid("password: " + bytes + " bytes (expected: 1.." + Passwords.BYTES_MAX + ")");
         }
         if (password.equals(Account.ADMINISTRATOR)) {
-            throw invalid("password: one that everybody tries first (expected: another one)");
+            throw invalid("password: a well-known default (expected: another one)");
         }
     }
 

@@ -97,7 +97,7 @@ public final class AdminBootstrap {
             return true;
         } catch (RegistryException | ExecutionException | TimeoutException | IOException e) {
             LOG.warn(
-                    "administrator not set up yet, tried again: cause={}",
+                    "administrator not set up yet, retrying: cause={}",
                     e.getCause() == null ? e.toString() : e.getCause().getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -117,7 +117,7 @@ public final class AdminBootstrap {
             throw new RegistryException(ErrorCode.ILLEGAL_STATE, "another change of the password came first");
         }
         propose(new PersistentCommand.BindRole(Account.ADMIN_ROLE, Account.ADMINISTRATOR));
-        LOG.warn("password of {} was reset, as the settings say; all tokens of it are void", Account.ADMINISTRATOR);
+        LOG.warn("password of {} was reset by a setting; its tokens are now invalid", Account.ADMINISTRATOR);
     }
 
     private boolean isRight(String hash) {

@@ -83,6 +83,6 @@ public final class BcryptPasswords implements Passwords {
     }
 
     private static RegistryException overloaded() {
-        return new RegistryException(ErrorCode.OVERLOADED, "too many logins are under way, please try again later!");
+        return new RegistryException(ErrorCode.OVERLOADED, "too many logins are in progress, please try again later!");
     }
 }

@@ -186,7 +186,8 @@ public final class Logins implements Authenticator {
 
     private void await(CompletableFuture<@Nullable Void> others) {
         if (!waiting.tryAcquire()) {
-            throw new RegistryException(ErrorCode.OVERLOADED, "too many logins are under way, please try again later!");
+            throw new RegistryException(
+                    ErrorCode.OVERLOADED, "too many logins are in progress, please try again later!");
         }
         try {
             others.join();

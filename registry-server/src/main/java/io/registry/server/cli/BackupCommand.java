@@ -101,7 +101,7 @@ public final class BackupCommand {
 
     private void backup(AdminClient client, Path file) throws IOException, InterruptedException {
         if (Files.exists(file)) {
-            throw new CommandFailure(file + ": is there already (expected: the name of a new file)");
+            throw new CommandFailure(file + ": already exists (expected: the name of a new file)");
         }
         HttpRequest request = client.request("backup").timeout(ANSWER_MAX).build();
         HttpResponse<InputStream> response = AdminClient.send(request, HttpResponse.BodyHandlers.ofInputStream());
@@ -180,10 +180,10 @@ public final class BackupCommand {
                     http.send(request, HttpResponse.BodyHandlers.ofString()).body());
             return progress.find() && !progress.group(2).equals("0")
                     ? progress.group(1) + " of " + progress.group(2) + " changes"
-                    : "under way";
+                    : "in progress";
         } catch (IOException e) {
             // The restore request reports the error.
-            return "under way";
+            return "in progress";
         }
     }
 

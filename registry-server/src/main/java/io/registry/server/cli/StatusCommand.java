@@ -27,7 +27,7 @@ public final class StatusCommand {
 
     static final String USAGE = """
             usage: java -jar registry-server.jar status [--server=HOST:PORT] [--user=NAME]
-            Says what is wrong in the cluster of a running server; ends with 1 where something is, with 2 where it could not be
+            Prints the problems of a running cluster. Exits with 1 if there are any, and with 2 if the server could not be
             asked.""";
 
     private static final String STATE = "/nacos/v3/admin/core/state/";
@@ -103,7 +103,8 @@ public final class StatusCommand {
                     Instant.ofEpochMilli(problem.path("sinceMillis").asLong(0)).atZone(ZoneId.systemDefault()));
             List<String> members = new ArrayList<>();
             problem.path("members").forEach(member -> members.add(member.asString("")));
-            out.println(severity.toUpperCase(Locale.ROOT) + " since " + since + ", says " + String.join(", ", members));
+            out.println(severity.toUpperCase(Locale.ROOT) + " since " + since + ", reported by "
+                    + String.join(", ", members));
             out.println("  " + problem.path("text").asString(""));
             out.println("  " + problem.path("advice").asString(""));
         }

@@ -92,7 +92,7 @@ final class AnswerWriter implements WriteListener {
         try {
             write(answer, (HttpServletResponse) async.getResponse());
         } catch (IOException e) {
-            log.debug("answer not taken", e);
+            log.debug("response not sent", e);
         }
         async.complete();
     }
@@ -106,7 +106,7 @@ final class AnswerWriter implements WriteListener {
             async.setTimeout(0);
             out.setWriteListener(new AnswerWriter(async, out, answer, budget));
         } catch (IOException e) {
-            log.debug("answer not taken", e);
+            log.debug("response not sent", e);
             budget.release(answer);
             async.complete();
         }
@@ -131,7 +131,7 @@ final class AnswerWriter implements WriteListener {
 
     @Override
     public void onError(Throwable problem) {
-        log.debug("answer not taken", problem);
+        log.debug("response not sent", problem);
         end();
     }
 

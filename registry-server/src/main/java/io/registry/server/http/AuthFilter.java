@@ -57,7 +57,7 @@ public record AuthFilter(Guard guard, CallListener listener, CrossSiteCheck cros
     public static @Nullable String undecided(ErrorCode code) {
         return switch (code) {
             case OVER_LIMIT -> "too many failed logins";
-            case OVERLOADED -> "too many logins under way";
+            case OVERLOADED -> "too many logins in progress";
             default -> null;
         };
     }

@@ -55,7 +55,6 @@ final class ConcurrencyLimit {
 
     private static RegistryException busy() {
         return new RegistryException(
-                ErrorCode.OVER_LIMIT,
-                "lists of everything under way: " + AT_A_TIME + " (expected: fewer, try again later)");
+                ErrorCode.OVER_LIMIT, "full scans in progress: " + AT_A_TIME + " (expected: fewer, try again later)");
     }
 }

@@ -92,7 +92,7 @@ public final class NamingServlet extends HttpServlet {
             try {
                 async.start(() -> AnswerWriter.writeLater(result, bodies.answers(), exchange.dialect(), async));
             } catch (IllegalStateException e) {
-                log.debug("held call not answered, the caller has gone", e);
+                log.debug("long poll not answered, the caller has disconnected", e);
             }
         });
     }
@@ -114,7 +114,7 @@ public final class NamingServlet extends HttpServlet {
             return HttpErrors.answer(exchange.dialect(), e.code(), e.getMessage());
         } catch (IOException e) {
             UnreadBodies.giveUp(exchange.request, exchange.response);
-            log.warn("request broken off: {} {} cause={}", method, exchange.path, e.toString());
+            log.warn("request aborted: {} {} cause={}", method, exchange.path, e.toString());
             return exchange.response.isCommitted()
                     ? null
                     : HttpErrors.answer(exchange.dialect(), ErrorCode.INTERNAL, "server error");
@@ -274,7 +274,7 @@ public final class NamingServlet extends HttpServlet {
         return type == null
                 ? text
                 : text + " The body was not read, its type is " + MetadataText.shown(type)
-                        + " (expected: application/x-www-form-urlencoded, or all of it in the address)";
+                        + " (expected: application/x-www-form-urlencoded, or all parameters in the URL)";
     }
 
     private Answer handle(Route route, Handler handler, HttpCall call) {
@@ -321,9 +321,9 @@ public final class NamingServlet extends HttpServlet {
             return HttpErrors.answer(dialect, 408, ErrorCode.INVALID_PARAMETER, "body did not arrive in time");
         }
         if (problem instanceof BodyBudget.Exhausted) {
-            return HttpErrors.answer(dialect, ErrorCode.OVERLOADED, "too many bodies are under way, try again later");
+            return HttpErrors.answer(dialect, ErrorCode.OVERLOADED, "too many bodies are in progress, try again later");
         }
-        log.debug("request broken off: {} {}", exchange.request.getMethod(), exchange.path, problem);
+        log.debug("request aborted: {} {}", exchange.request.getMethod(), exchange.path, problem);
         return null;
     }
 

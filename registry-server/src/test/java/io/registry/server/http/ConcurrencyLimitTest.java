@@ -72,7 +72,7 @@ class ConcurrencyLimitTest {
         assertThatThrownBy(() -> few.answer(call -> Answer.OK, CALL))
                 .isInstanceOfSatisfying(
                         RegistryException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OVER_LIMIT))
-                .hasMessage("lists of everything under way: 2 (expected: fewer, try again later)");
+                .hasMessage("full scans in progress: 2 (expected: fewer, try again later)");
         go.countDown();
         for (Future<Answer> answer : answers) {
             answer.get(30, TimeUnit.SECONDS);

@@ -127,7 +127,7 @@ public final class BackupRoutes {
         }
         if (!awaitTurn()) {
             throw new RegistryException(
-                    ErrorCode.OVERLOADED, "a backup or a restore is under way (expected: one at a time)");
+                    ErrorCode.OVERLOADED, "a backup or a restore is in progress (expected: one at a time)");
         }
         try {
             return step.run();
@@ -155,7 +155,7 @@ public final class BackupRoutes {
         long stateBytes = BackupFile.stateBytes(state);
         response.setContentLengthLong(BackupFile.length(origin, stateBytes));
         BackupFile.write(origin, state, stateBytes, new DeadlineStream(response.getOutputStream(), deadline()));
-        LOG.info("backup given out: services={}", state.services().size());
+        LOG.info("backup sent: services={}", state.services().size());
         return null;
     }
 

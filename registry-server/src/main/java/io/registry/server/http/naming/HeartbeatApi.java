@@ -27,8 +27,7 @@ public final class HeartbeatApi {
      *
      * @param content the JSON of a full heartbeat, or null for a light one
      */
-    Answer answer(
-            HttpCall call, ServiceKey service, String ip, int port, String cluster, @Nullable String content) {
+    Answer answer(HttpCall call, ServiceKey service, String ip, int port, String cluster, @Nullable String content) {
         HeartbeatResult answer;
         if (content == null) {
             answer = call.await(instances.beat(call.origin(), service, ip, port, null));

@@ -40,8 +40,7 @@ public final class InstanceListApi {
      * @param clusters names separated by commas, echoed in the answer; empty for all
      * @param udpPort where the caller listens for pushes, or 0 if it does not
      */
-    Answer answer(
-            HttpCall call, ServiceKey service, String clusters, boolean healthyOnly, int udpPort, String app) {
+    Answer answer(HttpCall call, ServiceKey service, String clusters, boolean healthyOnly, int udpPort, String app) {
         // Push only to the request's source address, so that a caller cannot direct datagrams at other hosts.
         String agent = call.agent();
         if (udpPort > 0 && udpPort <= 65_535 && switches.pushEnabled() && agents.listens(agent)) {

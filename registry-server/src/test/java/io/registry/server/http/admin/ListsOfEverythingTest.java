@@ -267,7 +267,7 @@ class ListsOfEverythingTest {
 
         assertThatThrownBy(() -> get("/prometheus", ""))
                 .isInstanceOf(RegistryException.class)
-                .hasMessageContaining("lists of everything under way: 2");
+                .hasMessageContaining("full scans in progress: 2");
         go.countDown();
         assertThat(first.get(60, TimeUnit.SECONDS)).isSameAs(Answer.OK);
         assertThat(second.get(60, TimeUnit.SECONDS)).isSameAs(Answer.OK);
