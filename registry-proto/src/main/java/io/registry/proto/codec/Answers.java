@@ -9,11 +9,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server answers to a unary request, ready to send.
+ * Encodes the server's responses to unary requests.
  *
- * <p>A refusal of what the caller asked for has the type of the answer: {@link #refusal}. Only what concerns the protocol
- * itself, and real faults, is an {@code ErrorResponse}, for a client sends the same request again after one, four times in
- * all; the few refusals that other servers answer so all the same are made by {@link #failure}.
+ * <p>A rejected request gets its normal response type, see {@link #refusal}. {@code ErrorResponse} is for protocol
+ * errors and server faults, because it makes a client try four times in total. {@link #failure} builds the few
+ * rejections that Nacos also sends as {@code ErrorResponse}.
  */
 public final class Answers {
 
@@ -32,7 +32,7 @@ public final class Answers {
 
     private Answers() {}
 
-    /** Answers a server check. With negotiation announced, the server owes a set-up ack to clients that negotiate. */
+    /** A server that announces negotiation must send a setup acknowledgement to clients that negotiate. */
     public static OutboundEnvelope serverCheck(String connectionId, boolean supportAbilityNegotiation) {
         Utf8Json json = Bodies.success(128)
                 .field("connectionId", connectionId)
@@ -40,38 +40,30 @@ public final class Answers {
         return OutboundEnvelope.answer("ServerCheckResponse", Bodies.endAnswer(json, true));
     }
 
-    /** Answers a health check. */
     public static OutboundEnvelope healthCheck() {
         return HEALTH_CHECK;
     }
 
-    /** Answers a request for an instance, ephemeral or persistent. */
     public static OutboundEnvelope instance(String operation) {
         return operation("InstanceResponse", operation);
     }
 
-    /** Answers a request for a batch. */
     public static OutboundEnvelope batchInstance(String operation) {
         return operation("BatchInstanceResponse", operation);
     }
 
-    /** Answers a query. The arguments are the parts of one service, which are not copied. */
+    /** Encodes a query response. The arrays are not copied. */
     public static OutboundEnvelope queryService(byte[] head, byte[] hosts, byte[] tail) {
         return OutboundEnvelope.answer("QueryServiceResponse", QUERY_HEAD, head, hosts, tail, SERVICE_INFO_TAIL);
     }
 
-    /** Answers a subscription, or the end of one. The arguments are the parts of one service, which are not copied. */
+    /** Encodes a subscribe or unsubscribe response. The arrays are not copied. */
     public static OutboundEnvelope subscribeService(byte[] head, byte[] hosts, byte[] tail) {
         return OutboundEnvelope.answer(
                 "SubscribeServiceResponse", SUBSCRIBE_HEAD, head, hosts, tail, SERVICE_INFO_TAIL);
     }
 
-    /**
-     * Answers the question for a page of services.
-     *
-     * @param count how many services there are in all
-     * @param names the bare names on the page
-     */
+    /** Encodes one page of bare service names; {@code count} is the total across all pages. */
     public static OutboundEnvelope serviceList(int count, List<String> names) {
         Utf8Json json =
                 Bodies.success(64 + names.size() * 32).field("count", count).field("serviceNames", names);
@@ -79,11 +71,11 @@ public final class Answers {
     }
 
     /**
-     * Answers a wait for subscribers.
+     * Encodes the result of a wait for subscribers.
      *
-     * @param subscribers how many clients subscribed when the wait began
-     * @param missingCount how many of them have not acknowledged in time
-     * @param missing who those are, or the first of them
+     * @param subscribers number of subscribed clients when the wait began
+     * @param missingCount how many did not acknowledge in time
+     * @param missing those clients; may be truncated
      */
     public static OutboundEnvelope awaitSubscribers(int subscribers, int missingCount, List<String> missing) {
         Utf8Json json = Bodies.success(96 + missing.size() * 32)
@@ -93,47 +85,45 @@ public final class Answers {
         return OutboundEnvelope.answer("AwaitSubscribersResponse", Bodies.endAnswer(json, true));
     }
 
-    /** Answers a request for a fuzzy watch. */
     public static OutboundEnvelope fuzzyWatch() {
         return FUZZY_WATCH;
     }
 
-    /** Refuses what the caller asked for, in an answer of the type that the request has. */
+    /** Encodes a rejection in the request's own response type. */
     public static OutboundEnvelope refusal(String answerType, PayloadError error, String message) {
         Utf8Json json = Bodies.answer(160, Ack.FAILURE, error.code(), message, null);
         switch (answerType) {
-            // Some clients need all that an answer of its type has.
+            // Some clients require every field of the response type.
             case SERVICE_LIST_TYPE -> json.field("count", 0);
             case "ConfigQueryResponse" -> json.field("lastModified", 0).field("beta", false);
             case "ConfigChangeBatchListenResponse" -> json.field("changedConfigs", List.of());
             default -> {
-                // Nothing more.
+                // No extra fields.
             }
         }
         return OutboundEnvelope.answer(answerType, Bodies.endAnswer(json, false));
     }
 
-    /** Says that the protocol itself was broken: an error with result code 500. */
+    /** Encodes a protocol error: an {@code ErrorResponse} with result code 500. */
     public static OutboundEnvelope error(PayloadError error, String message) {
         return failure(Ack.FAILURE, error.code(), message);
     }
 
-    /** Says that a handler could not do its work: an error whose result code is its error code. */
+    /** Encodes a handler failure: an {@code ErrorResponse} whose result code equals its error code. */
     public static OutboundEnvelope failure(PayloadError error, String message) {
         return failure(error.code(), error.code(), message);
     }
 
-    /** Says that the connection is not registered. */
     public static OutboundEnvelope unregistered() {
         return UNREGISTERED;
     }
 
-    /** Says that there is no such type of request. */
+    /** Returns the error for an unknown request type. */
     public static OutboundEnvelope noHandler() {
         return NO_HANDLER;
     }
 
-    /** Says that a type is for servers among themselves. */
+    /** Returns the error for a request type that only servers may send. */
     public static OutboundEnvelope clusterOnly(String type) {
         return error(PayloadError.BAD_GATEWAY, " invoke " + type + " from sdk is forbidden");
     }

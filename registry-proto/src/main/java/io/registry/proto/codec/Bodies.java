@@ -5,7 +5,7 @@ import io.registry.proto.payload.Ack;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** What the bodies of all requests, and of all answers, have in common. */
+/** Writes the fields common to all request and response bodies. */
 final class Bodies {
 
     private static final byte[] NO_HEADERS = "{}".getBytes(StandardCharsets.US_ASCII);
@@ -21,12 +21,11 @@ final class Bodies {
         return json.field("module", module).endObject().toBytes();
     }
 
-    /** Begins the answer of a success. */
     static Utf8Json success(int capacity) {
         return answer(capacity, Ack.SUCCESS, 0, null, null);
     }
 
-    /** Begins an answer; whether it is a success follows in {@link #endAnswer}. */
+    /** Begins a response; {@link #endAnswer} adds the success flag. */
     static Utf8Json answer(
             int capacity, int resultCode, int errorCode, @Nullable String message, @Nullable String requestId) {
         return new Utf8Json(capacity)

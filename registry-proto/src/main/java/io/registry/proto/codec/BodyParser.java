@@ -18,11 +18,10 @@ import tools.jackson.core.TokenStreamFactory;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Walks through one body. Each reading method takes the value that is current and leaves its last token current.
+ * Parses one JSON body. Each read method consumes the current value and stops on its last token.
  *
- * <p>Bounds, beyond which a body is malformed: a string of 65,536 units, a property name of 4,096, a number of 64, objects
- * and arrays 32 deep, and 200,000 elements of maps and lists in one body, which is more than the longest message of real
- * instances holds and keeps the memory of one body in proportion to its size.
+ * <p>A body that exceeds one of the limits below is malformed. The element limit covers all maps and lists of the body.
+ * It is higher than any message of real instances needs, and keeps memory proportional to the body's size.
  *
  * <p><b>Threading</b>: for one thread and one body.
  */
@@ -34,14 +33,14 @@ final class BodyParser {
     static final int NESTING_MAX = 32;
     static final int ELEMENTS_MAX = 200_000;
 
-    /** How much of a value its refusal shows. */
+    /** Values in error messages are truncated to this length. */
     private static final int SHOWN_MAX = 256;
 
     private static final String WHOLE_NUMBER = "a whole number";
 
     private static final JsonFactory FACTORY = factory(STRING_MAX);
 
-    /** For texts that fill a message; how long that may be is bounded where it is taken in. */
+    /** For configuration content, which only the transport's message limit bounds. */
     private static final JsonFactory LONG_TEXTS = factory(Integer.MAX_VALUE);
 
     private static JsonFactory factory(int stringMax) {
@@ -73,7 +72,7 @@ final class BodyParser {
         return parse(envelope.array(), envelope.offset(), envelope.length(), reader);
     }
 
-    /** As {@link #parse}, where a string may be as long as the message. */
+    /** Like {@link #parse}, without the string limit. */
     static <T> T parseLong(Envelope envelope, Reader<T> reader) throws MalformedBodyException {
         return parse(LONG_TEXTS, envelope.array(), envelope.offset(), envelope.length(), reader);
     }
@@ -117,7 +116,7 @@ final class BodyParser {
         return name;
     }
 
-    /** Requires an array here and returns true, or returns false where null stands instead. */
+    /** Returns true for an array and false for null; throws for any other value. */
     boolean enterArray() throws MalformedBodyException {
         if (parser.currentToken() == JsonToken.VALUE_NULL) {
             return false;
@@ -141,7 +140,6 @@ final class BodyParser {
         return parser.currentToken() == JsonToken.VALUE_NULL;
     }
 
-    /** Passes over the value, whatever it is. */
     void skip() {
         parser.skipChildren();
     }
@@ -325,7 +323,7 @@ final class BodyParser {
         return new MalformedBodyException(named(shown()) + " (expected: " + expected + ")");
     }
 
-    /** Returns a text behind the name of the property that is current, where there is one. */
+    /** Prefixes the text with the current property name, if any. */
     private String named(String text) {
         String name = parser.currentName();
         return name == null ? text : name + ": " + text;

@@ -6,17 +6,16 @@ import io.registry.proto.payload.Ack;
 import io.registry.proto.payload.ConfigRequest.Entry;
 import java.util.List;
 
-/** What a server answers to requests about configuration. Some clients need every property that is here. */
+/** Encodes responses to configuration requests. Some clients require every field written here. */
 public final class ConfigAnswers {
 
-    /** What is said of an entry that is not there; some clients look for the words. */
+    /** The message for a missing entry. Some clients match this exact text. */
     public static final String ABSENT = "config data not exist";
 
     private static final int ABSENT_CODE = 300;
 
     private ConfigAnswers() {}
 
-    /** Answers a query with the text of an entry. */
     public static OutboundEnvelope query(
             String text, String md5, String type, String encryptedDataKey, long changedMillis) {
         Utf8Json json = Bodies.success(text.length() + 256)
@@ -29,7 +28,7 @@ public final class ConfigAnswers {
         return OutboundEnvelope.answer("ConfigQueryResponse", Bodies.endAnswer(json, true));
     }
 
-    /** Answers a query for an entry that is not there: a client then forgets what it had kept of it. */
+    /** Reports a missing entry, which makes the client delete its cached copy. */
     public static OutboundEnvelope absent() {
         Utf8Json json = Bodies.answer(160, Ack.FAILURE, ABSENT_CODE, ABSENT, null)
                 .field("lastModified", 0)
@@ -37,12 +36,12 @@ public final class ConfigAnswers {
         return OutboundEnvelope.answer("ConfigQueryResponse", Bodies.endAnswer(json, false));
     }
 
-    /** Answers a change that was made. */
+    /** Reports a successful publish or remove. */
     public static OutboundEnvelope done(String answerType) {
         return OutboundEnvelope.answer(answerType, Bodies.endAnswer(Bodies.success(64), true));
     }
 
-    /** Answers who listens with the entries of which they have another text than there is. */
+    /** Encodes a listen response with the entries that are stale on the client. */
     public static OutboundEnvelope changed(List<Entry> entries) {
         Utf8Json json =
                 Bodies.success(96 + entries.size() * 96).name("changedConfigs").beginArray();

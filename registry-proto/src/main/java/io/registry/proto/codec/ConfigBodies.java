@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the bodies of requests about configuration. */
+/** Decodes configuration requests. */
 public final class ConfigBodies {
 
     private ConfigBodies() {}
 
     /**
-     * Reads the request in an envelope.
+     * Decodes the request in an envelope.
      *
-     * @throws MalformedBodyException where the body is not one of its type
-     * @throws UnknownTypeException where the envelope's type is none about configuration
+     * @throws MalformedBodyException if the body does not match its type
+     * @throws UnknownTypeException if the type is not a configuration request
      */
     public static ConfigRequest decode(Envelope envelope) throws MalformedBodyException {
         return BodyParser.parseLong(envelope, body -> read(envelope.type(), body));
@@ -37,7 +37,7 @@ public final class ConfigBodies {
         };
     }
 
-    /** All that any of the types has, and any entry in them. */
+    /** The union of the fields of all request types and their nested entries. */
     private static final class Read {
         private String dataId = "";
         private String group = "";

@@ -7,7 +7,7 @@ import io.registry.proto.payload.HealthCheckRequest;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the bodies of what concerns the connection. */
+/** Decodes connection setups, health checks and acknowledgements. */
 final class ConnectionBodies {
 
     private ConnectionBodies() {}

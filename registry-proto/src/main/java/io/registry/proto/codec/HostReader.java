@@ -12,14 +12,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the hosts of a service. What stands in the known list with the same text is taken from there, so that a list of
- * a thousand with one change costs the reading of one.
+ * Decodes the hosts of a service. Hosts with unchanged JSON are reused from the previous list, so only changed ones are
+ * parsed.
  *
  * <p><b>Threading</b>: for one thread and one list.
  */
 final class HostReader {
 
-    /** How far ahead of the expected place a host is looked for. */
+    /** How many positions past the expected one are searched. */
     private static final int NEAR = 8;
 
     private final byte[] text;
@@ -33,15 +33,15 @@ final class HostReader {
     private boolean changed;
     private int end;
 
-    /** Where in the known list the next host is expected. */
+    /** Expected index of the next host in the previous list. */
     private int expected;
 
-    /** How many hosts in a row were not found near that place. */
+    /** Consecutive hosts that were not found near the expected index. */
     private int misses;
 
     private @Nullable Map<Long, Integer> byFingerprint;
 
-    /** What the instance before had, for the next one to share. */
+    /** Values of the previous instance, shared with the next if equal. */
     private String cluster = Instance.DEFAULT_CLUSTER;
 
     private Map<String, String> metadata = Map.of();
@@ -57,21 +57,16 @@ final class HostReader {
     }
 
     /**
-     * Makes a reader.
+     * Creates a reader.
      *
-     * @param to where the text ends
-     * @param service the service's grouped name
+     * @param to end offset of the text
+     * @param service {@code group@@name}
      */
     static HostReader of(byte[] text, int to, String service, HostList known) {
         return new HostReader(text, to, service, known);
     }
 
-    /**
-     * Reads an array of hosts.
-     *
-     * @param from where the array opens
-     * @return the known list itself where nothing differs
-     */
+    /** Reads the array that opens at {@code from}. Returns the previous list itself if nothing changed. */
     HostList read(int from) throws MalformedBodyException {
         int at = JsonSkim.skipSpace(text, from + 1, to);
         boolean more = at >= to || text[at] != ']';
@@ -99,17 +94,17 @@ final class HostReader {
                 Arrays.copyOf(lengths, count));
     }
 
-    /** Returns where the array closed that was read. */
+    /** Returns the offset of the array's closing bracket. */
     int end() {
         return end;
     }
 
-    /** Takes the host that begins here and returns what follows it. */
+    /** Reads the host at this offset and returns the offset after it. */
     private int host(int from) throws MalformedBodyException {
         if (instances.size() >= BodyParser.ELEMENTS_MAX) {
             throw new MalformedBodyException("more than " + BodyParser.ELEMENTS_MAX + " hosts");
         }
-        // Most often it is the very text that is expected, and then there is no need to look for its end.
+        // Fast path: the host is usually unchanged, so its length is known without a scan.
         if (expected < known.size() && known.length(expected) <= to - from) {
             int length = known.length(expected);
             long fingerprint = JsonSkim.fingerprint(text, from, from + length);
@@ -144,8 +139,8 @@ final class HostReader {
     }
 
     /**
-     * Returns the known host of that text, or null. Lists keep their order, so it is looked for at a few places behind the
-     * expected one, which finds everything where some came, went or changed; after a run of failures, anywhere.
+     * Finds a host in the previous list, or returns null. Lists keep their order, so a short search past the expected
+     * index usually succeeds. After repeated misses the whole list is searched.
      */
     private @Nullable Instance unchanged(long fingerprint) {
         int last = Math.min(known.size(), expected + NEAR);
@@ -195,7 +190,7 @@ final class HostReader {
                 metadata,
                 service);
         metadata = instance.metadata();
-        // Most ids follow from the rest and need not be kept.
+        // Most ids can be derived from the other fields and need not be stored.
         String id = read.instanceId();
         return id == null || id.equals(instance.shownId()) ? instance : instance.withId(id);
     }

@@ -3,7 +3,7 @@ package io.registry.proto.codec;
 import io.registry.api.model.Instance;
 import io.registry.proto.payload.WireInstance;
 
-/** Reads what {@link io.registry.proto.json.InstanceJson} writes: the JSON object of one instance. */
+/** Decodes one instance as written by {@link io.registry.proto.json.InstanceJson}. */
 public final class InstanceText {
 
     private static final int PORT_MAX = 65_535;
@@ -11,13 +11,12 @@ public final class InstanceText {
     private InstanceText() {}
 
     /**
-     * Returns the instance that a text describes. It names no service, and has no id of its own where its id follows from
-     * the rest. Properties that are not known are passed over. Its address may be anything, and empty: what may be
-     * registered is decided where it is, and other servers have taken more.
+     * Decodes an instance. The result has no service name, and no id if the id can be derived. Unknown properties are
+     * ignored. The address is not validated: registration does that, and other servers accept more.
      *
-     * @param json the object, in UTF-8, all of it and nothing else
-     * @param groupedServiceName its service, as {@link io.registry.api.model.ServiceKey#groupedName()} gives it
-     * @throws MalformedBodyException where it is no JSON object, or no instance
+     * @param json exactly one JSON object in UTF-8
+     * @param groupedServiceName see {@link io.registry.api.model.ServiceKey#groupedName()}
+     * @throws MalformedBodyException if the text is not an instance
      */
     public static Instance read(byte[] json, String groupedServiceName) throws MalformedBodyException {
         WireInstance read = BodyParser.parse(json, 0, json.length, NamingBodies::instance);

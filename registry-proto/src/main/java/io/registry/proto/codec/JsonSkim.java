@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Finds where values of a JSON text begin and end without reading them. Sees strings and brackets only, so that it takes
- * a small part of the time that reading takes; what is malformed in between is left to whoever reads the value.
+ * Finds the boundaries of JSON values. It tracks only strings and brackets, which is much faster than parsing, and
+ * leaves validation to the parser.
  */
 final class JsonSkim {
 
@@ -18,11 +18,7 @@ final class JsonSkim {
 
     private JsonSkim() {}
 
-    /**
-     * Returns where the array of a property {@code hosts} opens, or -1 where there is none.
-     *
-     * @param depth in how many objects the property lies
-     */
+    /** Returns the offset of the {@code hosts} array at the given nesting depth, or -1. */
     static int findHosts(byte[] text, int from, int to, int depth) throws MalformedBodyException {
         int open = 0;
         int at = from;
@@ -52,7 +48,7 @@ final class JsonSkim {
         return -1;
     }
 
-    /** Returns what follows the object or array that opens here. */
+    /** Returns the offset after the object or array that opens at {@code from}. */
     static int skipNested(byte[] text, int from, int to) throws MalformedBodyException {
         int open = 0;
         int at = from;
@@ -75,7 +71,7 @@ final class JsonSkim {
         throw new MalformedBodyException("an object or array that does not end");
     }
 
-    /** Returns the first place that is no white space. */
+    /** Returns the offset of the next byte that is not whitespace. */
     static int skipSpace(byte[] text, int from, int to) {
         int at = from;
         while (at < to && (text[at] == ' ' || text[at] == '\n' || text[at] == '\r' || text[at] == '\t')) {
@@ -85,8 +81,8 @@ final class JsonSkim {
     }
 
     /**
-     * Returns 64 bits that differ wherever two texts differ, as far as chance goes. Texts made to collide would hide a
-     * change of an instance from the consumers of whoever made them, and nothing else.
+     * Returns a non-cryptographic 64-bit hash. A crafted collision can only hide an instance change from the consumers
+     * of the service that its author publishes to.
      */
     static long fingerprint(byte[] text, int from, int to) {
         long hash = (long) to - from;

@@ -2,14 +2,14 @@ package io.registry.proto.codec;
 
 import io.registry.proto.payload.HostList;
 
-/** What a client knows of services already. */
+/** The host lists that a client has already decoded. */
 @FunctionalInterface
 public interface KnownHosts {
 
-    /** Returns the last list of a service that was read; an empty one where there is none. */
+    /** Returns the last list of a service, or an empty list. */
     HostList of(String group, String name);
 
-    /** Returns that nothing is known. */
+    /** Returns a lookup that is always empty. */
     static KnownHosts none() {
         return (group, name) -> HostList.EMPTY;
     }

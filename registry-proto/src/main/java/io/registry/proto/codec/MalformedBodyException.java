@@ -1,9 +1,6 @@
 package io.registry.proto.codec;
 
-/**
- * A body is not what its type promises: no JSON, JSON of another shape, or out of a bound. Carries no stack trace, for a
- * client can make many.
- */
+/** A body is not JSON, has the wrong shape or exceeds a limit. Has no stack trace, because clients can cause many. */
 public final class MalformedBodyException extends Exception {
 
     private static final long serialVersionUID = 1L;

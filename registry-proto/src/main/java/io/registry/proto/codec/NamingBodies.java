@@ -16,8 +16,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the bodies of requests about a service. They share most of their properties, and no property means two things,
- * so one pass reads whatever is there and the request is made of what its type has.
+ * Decodes naming requests. The types share most properties and no name has two meanings, so one pass reads all
+ * properties and each type picks its own.
  *
  * <p><b>Threading</b>: for one thread and one body.
  */

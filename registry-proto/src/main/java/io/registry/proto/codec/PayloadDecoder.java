@@ -6,12 +6,12 @@ import io.registry.proto.payload.RequestPayload;
 import io.registry.proto.payload.ServerCheckRequest;
 
 /**
- * Reads bodies.
+ * Decodes requests and acknowledgements.
  *
- * <p>Properties that a type does not have are ignored, at every level. A missing property has its default; null is a
- * missing one, but 0 or false for a number or boolean. As the protocol's own servers do, a number or boolean is taken
- * for a string and a string for the number or boolean it spells; an object or array in the place of anything else is
- * malformed, and so is what follows the one JSON object of a body. Bounds: {@link BodyParser}.
+ * <p>Unknown properties are ignored at every level, and missing ones get their default. Null counts as missing, except
+ * that it is 0 for a number and false for a boolean. As in Nacos, strings, numbers and booleans are coerced to each
+ * other. An object or array in place of a scalar is malformed, as is trailing content. See {@link BodyParser} for the
+ * limits.
  *
  * <p><b>Threading</b>: any thread.
  */
@@ -20,10 +20,10 @@ public final class PayloadDecoder {
     private PayloadDecoder() {}
 
     /**
-     * Reads the request in an envelope. The body of a server check is not looked at.
+     * Decodes the request in an envelope. The body of a server check is ignored.
      *
-     * @throws MalformedBodyException where the body is not one of its type
-     * @throws UnknownTypeException where the envelope's type is no request's
+     * @throws MalformedBodyException if the body does not match its type
+     * @throws UnknownTypeException if the type is not a request
      */
     public static RequestPayload decode(Envelope envelope) throws MalformedBodyException {
         PayloadTypes.BodyReader reader = PayloadTypes.readerOf(envelope.type());
@@ -36,11 +36,7 @@ public final class PayloadDecoder {
         return BodyParser.parse(envelope, reader::read);
     }
 
-    /**
-     * Reads an acknowledgement or answer, of whatever type.
-     *
-     * @throws MalformedBodyException where the body is not one of an answer
-     */
+    /** Decodes the common fields of any acknowledgement or response. */
     public static Ack decodeAck(Envelope envelope) throws MalformedBodyException {
         return BodyParser.parse(envelope, body -> ConnectionBodies.ack(body, envelope.type()));
     }

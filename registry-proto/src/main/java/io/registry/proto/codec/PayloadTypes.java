@@ -16,20 +16,20 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The table of the types that a client may send, by the name that its envelope carries. Names are case sensitive. */
+/** The message types that a client may send, by case-sensitive wire name. */
 public final class PayloadTypes {
 
-    /** Where a type belongs. */
+    /** How a type is used. */
     public enum Kind {
-        /** A request of a client's unary call. */
+        /** A unary request. */
         UNARY,
         /** The request that begins a stream. */
         SETUP,
-        /** A client's word on a push, sent on the stream. */
+        /** A push acknowledgement, sent on the stream. */
         ACK,
         /** A message between servers, which no client may send. */
         CLUSTER,
-        /** No type of this protocol, or of a part of it that is not ours. */
+        /** Any other type, including those of {@link #configurationAnswer}. */
         UNKNOWN
     }
 
@@ -67,7 +67,7 @@ public final class PayloadTypes {
             "SetupAckResponse",
             "ErrorResponse");
 
-    /** The requests of the configuration module, and the types of their answers. */
+    /** Response types by configuration request type. */
     private static final Map<String, String> CONFIGURATION = Map.of(
             "ConfigQueryRequest", "ConfigQueryResponse",
             "ConfigPublishRequest", "ConfigPublishResponse",
@@ -84,7 +84,6 @@ public final class PayloadTypes {
 
     private PayloadTypes() {}
 
-    /** Returns where a type belongs. */
     public static Kind kindOf(String type) {
         if (type.equals(ConnectionSetupRequest.TYPE)) {
             return Kind.SETUP;
@@ -98,12 +97,12 @@ public final class PayloadTypes {
         return CLUSTER_ONLY.contains(type) ? Kind.CLUSTER : Kind.UNKNOWN;
     }
 
-    /** Returns the type of the answer to a request for configuration; null where it is no such request. */
+    /** Returns the response type of a configuration request, or null for other types. */
     public static @Nullable String configurationAnswer(String type) {
         return CONFIGURATION.get(type);
     }
 
-    /** Returns whether a type is for servers among themselves. */
+    /** Returns whether only servers may send this type. */
     public static boolean isClusterOnly(String type) {
         return CLUSTER_ONLY.contains(type);
     }

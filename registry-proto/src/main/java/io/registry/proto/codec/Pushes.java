@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a server says on a stream, ready to send. A client acknowledges each with the request id it carries, except a
- * set-up ack, which carries none.
+ * Encodes the messages that a server sends on a stream. The client acknowledges each by request id, except the setup
+ * acknowledgement, which has none.
  *
- * @param serverIp the server's own address, which the envelope of a push carries and no client reads; may be empty
- * @param node the id of the node, by which clients of this project tell whose revisions they are told
- * @param incarnation which of its lives the node is in
+ * @param serverIp written to every envelope, though no client reads it; may be empty
+ * @param node the id of the node, which scopes its revisions
+ * @param incarnation the node's generation, which increases with each start
  */
 public record Pushes(String serverIp, String node, long incarnation) {
 
@@ -23,25 +23,23 @@ public record Pushes(String serverIp, String node, long incarnation) {
     private static final byte[] SERVICE = ",\"serviceInfo\":".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] NAMING_TAIL = ",\"module\":\"naming\"}".getBytes(StandardCharsets.US_ASCII);
 
-    /** What a message of a fuzzy watch is about. */
+    /** The kind of a fuzzy-watch sync message. */
     public enum SyncType {
         /** Services that match at the beginning of a watch. */
         FUZZY_WATCH_INIT_NOTIFY,
         /** The end of the first list. */
         FINISH_FUZZY_WATCH_INIT_NOTIFY,
-        /** Services that a client misses when it repeats its watch. */
+        /** Services that a client lacks when it renews its watch. */
         FUZZY_WATCH_DIFF_SYNC_NOTIFY
     }
 
-    /** What became of a service that matches a pattern. */
+    /** Whether a matching service was added or removed. */
     public enum ServiceChange {
-        /** It is there. */
         ADD_SERVICE,
-        /** It is gone. */
         DELETE_SERVICE
     }
 
-    /** Tells a client that negotiates what this server can do, in the map's order. Ends its set-up. */
+    /** Completes the setup of a negotiating client with the server's abilities, in map order. */
     public OutboundEnvelope setupAck(Map<String, Boolean> abilities) {
         Utf8Json json = Bodies.request(160).name("abilityTable").beginObject();
         abilities.forEach(json::field);
@@ -49,23 +47,23 @@ public record Pushes(String serverIp, String node, long incarnation) {
         return push("SetupAckRequest", Bodies.endRequest(json, INTERNAL));
     }
 
-    /** Asks a silent client whether it is there. */
+    /** Probes an idle client. */
     public OutboundEnvelope clientDetection(String requestId) {
         Utf8Json json = Bodies.request(96).field("requestId", requestId);
         return push("ClientDetectionRequest", Bodies.endRequest(json, INTERNAL));
     }
 
-    /** Tells a client to move to another server of its list. */
+    /** Asks a client to reconnect to another server from its list. */
     public OutboundEnvelope connectReset(String requestId) {
         Utf8Json json = Bodies.request(96).field("requestId", requestId);
         return push("ConnectResetRequest", Bodies.endRequest(json, INTERNAL));
     }
 
     /**
-     * Tells a client to move to a certain server.
+     * Asks a client to reconnect to a specific server.
      *
-     * @param serverPort the main port of that server
-     * @param connectionId the connection to be left
+     * @param serverPort that server's main (HTTP) port
+     * @param connectionId the connection to close
      */
     public OutboundEnvelope connectReset(String requestId, String toIp, int serverPort, String connectionId) {
         Utf8Json json = Bodies.request(192)
@@ -76,7 +74,7 @@ public record Pushes(String serverIp, String node, long incarnation) {
         return push("ConnectResetRequest", Bodies.endRequest(json, INTERNAL));
     }
 
-    /** Shows a subscriber the whole of a service. The three last arguments are its parts, which are not copied. */
+    /** Encodes the full state of a service. The arrays are not copied. */
     public OutboundEnvelope notifySubscriber(String requestId, byte[] head, byte[] hosts, byte[] tail) {
         byte[] before = Bodies.request(64)
                 .field("requestId", requestId)
@@ -86,9 +84,9 @@ public record Pushes(String serverIp, String node, long incarnation) {
     }
 
     /**
-     * Shows a subscriber that understands changes the whole of a service, and which list that is.
+     * Encodes the full state with its revision, for a subscriber that supports deltas.
      *
-     * @param emptyOnPurpose whether nobody is there because all said goodbye
+     * @param emptyOnPurpose whether the list is empty because all instances were deregistered or disabled
      */
     public OutboundEnvelope notifySubscriber(
             String requestId, long revision, boolean emptyOnPurpose, byte[] head, byte[] hosts, byte[] tail) {
@@ -101,12 +99,12 @@ public record Pushes(String serverIp, String node, long incarnation) {
     }
 
     /**
-     * Tells a subscriber what has changed in a service since the push before.
+     * Encodes a delta. The arrays are not copied.
      *
-     * @param base the revision that the subscriber was told then
-     * @param revision the one that results
-     * @param edits the places, see {@link io.registry.proto.json.ServiceInfoJson#edits}; not copied
-     * @param hosts the instances that are new or changed; not copied, as the parts around them
+     * @param base the revision of the previous push
+     * @param revision the resulting revision
+     * @param edits see {@link io.registry.proto.json.ServiceInfoJson#edits}
+     * @param hosts the added and changed instances
      */
     public OutboundEnvelope notifyChange(
             String requestId, long base, long revision, byte[] edits, byte[] head, byte[] hosts, byte[] tail) {
@@ -126,11 +124,10 @@ public record Pushes(String serverIp, String node, long incarnation) {
     }
 
     /**
-     * Tells a watcher which services match.
+     * Encodes one batch of matching services.
      *
-     * @param serviceKeys the services of this batch, as {@code namespace@@group@@name}
-     * @param totalBatch how many batches there are
-     * @param currentBatch which of them this is, counted from 1
+     * @param serviceKeys each as {@code namespace@@group@@name}
+     * @param currentBatch counts from 1
      */
     public OutboundEnvelope fuzzyWatchSync(
             String requestId,
@@ -148,7 +145,7 @@ public record Pushes(String serverIp, String node, long incarnation) {
         for (String serviceKey : serviceKeys) {
             json.beginObject()
                     .field("serviceKey", serviceKey)
-                    // Clients pass over a removal in a list; see fuzzyWatchChange.
+                    // Clients ignore removals in a sync message; see fuzzyWatchChange.
                     .field("changedType", ServiceChange.ADD_SERVICE.name())
                     .endObject();
         }
@@ -156,7 +153,7 @@ public record Pushes(String serverIp, String node, long incarnation) {
         return push("NamingFuzzyWatchSyncRequest", Bodies.endRequest(json, NAMING));
     }
 
-    /** Tells a watcher what became of one service, named as {@code namespace@@group@@name}. */
+    /** Encodes the addition or removal of one service, named {@code namespace@@group@@name}. */
     public OutboundEnvelope fuzzyWatchChange(String requestId, String serviceKey, ServiceChange change) {
         Utf8Json json = Bodies.request(224)
                 .field("requestId", requestId)
@@ -166,7 +163,7 @@ public record Pushes(String serverIp, String node, long incarnation) {
         return push("NamingFuzzyWatchChangeNotifyRequest", Bodies.endRequest(json, NAMING));
     }
 
-    /** Tells who listens that an entry of the configuration has another text, or none; not which. */
+    /** Encodes a notification that a configuration entry changed. It carries no content. */
     public OutboundEnvelope configChange(String requestId, ConfigRequest.Entry entry) {
         Utf8Json json = Bodies.request(224)
                 .field("requestId", requestId)

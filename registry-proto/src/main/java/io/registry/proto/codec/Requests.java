@@ -20,7 +20,7 @@ import io.registry.proto.payload.WireInstance;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a client sends, ready to send: its requests, and its acknowledgements of pushes. */
+/** Encodes a client's requests and push acknowledgements. */
 public final class Requests {
 
     private static final RequestPayload.Handler<byte[]> BODY = new BodyWriter();
@@ -28,16 +28,16 @@ public final class Requests {
     private Requests() {}
 
     /**
-     * Writes a request.
+     * Encodes a request.
      *
-     * @param headers what goes beside the body, a token for instance; written in the map's order
+     * @param headers envelope headers such as the access token, written in map order
      * @param clientIp the client's own address; may be empty
      */
     public static OutboundEnvelope encode(RequestPayload request, Map<String, String> headers, String clientIp) {
         return OutboundEnvelope.request(request.type(), headers, clientIp, request.accept(BODY));
     }
 
-    /** Writes an acknowledgement or plain answer. */
+    /** Encodes an acknowledgement, or a response without extra fields. */
     public static OutboundEnvelope ack(Ack ack) {
         Utf8Json json = Bodies.answer(128, ack.resultCode(), ack.errorCode(), ack.message(), ack.requestId());
         return OutboundEnvelope.answer(ack.type(), Bodies.endAnswer(json, ack.succeeded()));
@@ -130,7 +130,7 @@ public final class Requests {
                     .field("groupKeyPattern", request.groupKeyPattern())
                     .field("receivedGroupKeys", request.receivedGroupKeys())
                     .field("watchType", request.watchType());
-            // The protocol's clients write this one after the module.
+            // Nacos clients write "initializing" after "module".
             return json.field("module", NAMING)
                     .field("initializing", request.initializing())
                     .endObject()

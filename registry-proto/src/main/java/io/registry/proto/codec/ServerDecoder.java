@@ -16,44 +16,40 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what a server sends, for a client. Properties that are not known are ignored and missing ones have their
- * default, as in {@link PayloadDecoder}.
+ * Decodes responses and pushes for a client. Unknown and missing properties are treated as in {@link PayloadDecoder}.
  *
  * <p><b>Threading</b>: any thread.
  */
 public final class ServerDecoder {
 
-    /** What closes the hosts of a service, the service, and what it lies in. */
+    /** Closes the hosts array, the service and the enclosing object. */
     private static final byte[] CLOSED = {']', '}', '}'};
 
     private ServerDecoder() {}
 
-    /** Reads the answer to a server check. */
     public static ServerAnswer.Check check(Envelope envelope) throws MalformedBodyException {
         Properties read = read(envelope);
         return new ServerAnswer.Check(read.ack(envelope.type()), read.connectionId, read.supportAbilityNegotiation);
     }
 
-    /** Reads the answer to a query or subscription. */
+    /** Decodes a query or subscribe response. */
     public static ServerAnswer.Service service(Envelope envelope, KnownHosts known) throws MalformedBodyException {
         Properties read = readService(envelope.array(), envelope.offset(), envelope.length(), 2, known);
         return new ServerAnswer.Service(read.ack(envelope.type()), read.service);
     }
 
-    /** Reads a page of services. */
     public static ServerAnswer.Services services(Envelope envelope) throws MalformedBodyException {
         Properties read = read(envelope);
         return new ServerAnswer.Services(read.ack(envelope.type()), read.count, read.serviceNames);
     }
 
-    /** Reads the answer to a wait for subscribers. */
     public static ServerAnswer.Subscribers subscribers(Envelope envelope) throws MalformedBodyException {
         Properties read = read(envelope);
         return new ServerAnswer.Subscribers(
                 read.ack(envelope.type()), read.subscribers, read.missingCount, read.missing);
     }
 
-    /** Reads a push; null where its type is not known. */
+    /** Decodes a push; returns null for an unknown type. */
     public static @Nullable ServerPush push(Envelope envelope, KnownHosts known) throws MalformedBodyException {
         switch (envelope.type()) {
             case "SetupAckRequest" -> {
@@ -97,7 +93,7 @@ public final class ServerDecoder {
                 read.requestId, read.view, read.revision, read.removed, read.put, read.count, read.service);
     }
 
-    /** Reads a service as HTTP answers show it; its name may be grouped. */
+    /** Decodes a service from an HTTP response; its name may be {@code group@@name}. */
     public static WireService httpService(byte[] body, KnownHosts known) throws MalformedBodyException {
         WireService service = readService(body, 0, body.length, 1, known).service;
         if (service == null) {
@@ -106,7 +102,7 @@ public final class ServerDecoder {
         return service;
     }
 
-    /** Reads a page of services as HTTP v1 shows it. */
+    /** Decodes a page of services from an HTTP v1 response. */
     public static ServerAnswer.Services httpServices(byte[] body) throws MalformedBodyException {
         return BodyParser.parse(body, 0, body.length, parser -> {
             Properties read = new Properties();
@@ -129,8 +125,8 @@ public final class ServerDecoder {
     }
 
     /**
-     * Reads a body of which a service is part: the hosts by themselves, everything else as if there were none. Where the
-     * service is named before its hosts, as servers do, what is known of it makes their reading short.
+     * Decodes a body that contains a service, reading the hosts separately from the rest. Servers write the name before
+     * the hosts, so unchanged hosts can be reused in the first pass.
      */
     private static Properties readService(byte[] text, int offset, int length, int depth, KnownHosts known)
             throws MalformedBodyException {
@@ -152,7 +148,7 @@ public final class ServerDecoder {
             return properties;
         }
         if (!early) {
-            // Only now it is known which service the hosts belong to.
+            // The name came after the hosts, so read them again.
             list = reader(text, end, service, known).read(hosts);
         }
         properties.service = service.withHosts(list);
@@ -188,7 +184,7 @@ public final class ServerDecoder {
         });
     }
 
-    /** Whatever a body has. No property means two things, so one pass reads all types. */
+    /** The union of all properties. No name has two meanings, so one pass reads every type. */
     private static final class Properties {
 
         private int resultCode = Ack.SUCCESS;

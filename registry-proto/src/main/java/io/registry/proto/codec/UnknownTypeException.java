@@ -1,6 +1,6 @@
 package io.registry.proto.codec;
 
-/** No request has this type. {@link PayloadTypes#kindOf} tells so beforehand. Carries no stack trace. */
+/** The type is not a request; check with {@link PayloadTypes#kindOf} first. Has no stack trace. */
 public final class UnknownTypeException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

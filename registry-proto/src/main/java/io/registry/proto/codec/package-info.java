@@ -1,7 +1,4 @@
-/**
- * Between payloads and their bytes: requests and acknowledgements are read here, answers, pushes and a client's requests
- * are written. Decides which types exist; what they mean is for others.
- */
+/** Encodes and decodes the JSON bodies of requests, responses, pushes and acknowledgements. */
 @NullMarked
 package io.registry.proto.codec;
 

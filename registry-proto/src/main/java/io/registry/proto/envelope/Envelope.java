@@ -4,18 +4,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A received message: its type, its headers and its JSON body.
+ * A received message: type, headers and JSON body.
  *
- * <p>The body is a range of the array the message came in; nobody may write to it. What the sender left out is empty.
+ * <p>The body is a range of the received array, which must not be modified. Omitted fields are empty.
  *
  * <p><b>Threading</b>: immutable.
  */
 public final class Envelope {
 
-    /** The most headers of a message. Clients send at most six. */
+    /** Maximum number of headers. Clients send at most six. */
     public static final int HEADERS_MAX = 128;
 
-    /** The most bytes of type, headers and address together; a header may hold a token of some kilobytes. */
+    /** Limit for type, headers and address together. A token may take a few kilobytes. */
     public static final int METADATA_BYTES_MAX = 64 * 1024;
 
     private final String type;
@@ -47,32 +47,31 @@ public final class Envelope {
     }
 
     /**
-     * Makes what stands for a message that cannot be read. Whoever takes messages from gRPC has to look at
-     * {@link #defect()} first: a failure thrown while gRPC reads a message ends the call as an unknown fault of the
-     * server, which it is not.
+     * Creates a placeholder for an unreadable message, so receivers must check {@link #defect()} first. Throwing from
+     * the marshaller instead would make gRPC report a server fault.
      *
-     * @param defect what is wrong, for the sender
+     * @param defect the error message for the sender
      */
     static Envelope malformed(String defect) {
         return new Envelope(defect);
     }
 
     /**
-     * Reads a message. Unknown fields are skipped, fields may come in any order, and of a repeated field the last counts.
+     * Decodes a message. Unknown fields are skipped, order does not matter, and the last of a repeated field wins.
      *
-     * @param message the whole message; kept by the envelope, so the caller must not write to it any more
-     * @throws MalformedEnvelopeException where it is truncated, out of a bound, or not protobuf
+     * @param message retained by the envelope; must not be modified afterwards
+     * @throws MalformedEnvelopeException if it is truncated, exceeds a limit or is not protobuf
      */
     public static Envelope decode(byte[] message) throws MalformedEnvelopeException {
         return new EnvelopeReader(message).read();
     }
 
-    /** Returns what makes this message unreadable, everything else being empty then; null where it was read. */
+    /** Returns why the message is unreadable, or null. All other fields of an unreadable message are empty. */
     public @Nullable String defect() {
         return defect;
     }
 
-    /** Returns the name of the payload's type; empty where the sender set none. */
+    /** Returns the payload type; empty if the sender set none. */
     public String type() {
         return type;
     }
@@ -82,7 +81,7 @@ public final class Envelope {
         return headers;
     }
 
-    /** Returns the value of a header, whose name is compared without regard to case; null where there is none. */
+    /** Returns a header by case-insensitive name, or null. */
     public @Nullable String header(String name) {
         String exact = headers.get(name);
         if (exact != null) {
@@ -101,7 +100,7 @@ public final class Envelope {
         return clientIp;
     }
 
-    /** Returns the array in which the body lies, from {@link #offset()} on; not to be written to. */
+    /** Returns the array that contains the body at {@link #offset()}. It must not be modified. */
     public byte[] array() {
         return array;
     }
@@ -116,7 +115,7 @@ public final class Envelope {
         return length;
     }
 
-    /** Shows type and size. Neither headers nor body, for they may hold secrets. */
+    /** Omits headers and body, which may contain secrets. */
     @Override
     public String toString() {
         return type + "[" + length + " bytes]";

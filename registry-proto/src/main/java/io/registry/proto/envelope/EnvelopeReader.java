@@ -8,8 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Reads one message. Every length is checked against the range it lies in before anything is made from it, so a message
- * never costs more than a small multiple of its own size.
+ * Decodes one envelope. Every length is checked against its enclosing range before allocation, so memory stays within a
+ * small multiple of the message size.
  *
  * <p><b>Threading</b>: for one thread and one message.
  */
@@ -150,7 +150,7 @@ final class EnvelopeReader {
             case Fields.FIXED_64 -> skipBytes(8, end);
             case Fields.LENGTH_DELIMITED -> position = rangeEnd(end);
             case Fields.FIXED_32 -> skipBytes(4, end);
-            // Groups are older than the protocol, and 6 and 7 mean nothing.
+            // The protocol uses no groups, and wire types 6 and 7 are undefined.
             default -> throw new MalformedEnvelopeException("wire type: " + (tag & 7) + " at byte " + position);
         }
     }

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes what stands before the body of a message: the metadata, and the two lengths that announce the body. */
+/** Encodes everything before the body: the metadata and the body's two length prefixes. */
 final class EnvelopeWriter {
 
     private byte[] bytes;

@@ -7,7 +7,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Reads received messages. A malformed one becomes an envelope that says so. */
+/** Decodes received messages. A malformed one becomes an envelope with a {@link Envelope#defect()}. */
 final class InboundMarshaller implements Marshaller<Envelope> {
 
     @Override
@@ -31,7 +31,7 @@ final class InboundMarshaller implements Marshaller<Envelope> {
 
     private static byte[] readAll(InputStream stream) throws IOException, MalformedEnvelopeException {
         if (!(stream instanceof KnownLength)) {
-            // Only a decompressed message comes this way; gRPC bounds it, but not necessarily as we do.
+            // Only decompressed messages have no known length. gRPC's limit for them may differ from ours.
             byte[] message = stream.readNBytes(Methods.MESSAGE_BYTES_MAX + 1);
             checkSize(message.length);
             return message;

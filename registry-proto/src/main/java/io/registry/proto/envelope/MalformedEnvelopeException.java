@@ -1,6 +1,6 @@
 package io.registry.proto.envelope;
 
-/** A message is no envelope: truncated, out of a bound, or not protobuf. Carries no stack trace, for a peer can make many. */
+/** A message is truncated, exceeds a limit or is not protobuf. Has no stack trace, because a peer can cause many. */
 public final class MalformedEnvelopeException extends Exception {
 
     private static final long serialVersionUID = 1L;

@@ -5,14 +5,14 @@ import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.MethodDescriptor.MethodType;
 
 /**
- * The two methods of the protocol, seen from each side. The protocol has no package, so their paths have no prefix.
+ * The two gRPC methods, for server and client. The protocol has no package, so their paths have no prefix.
  *
- * <p>{@code /Request/request} carries what a client asks. {@code /BiRequestStream/requestBiStream} carries the set-up of
- * its connection, what the server pushes, and the acknowledgements.
+ * <p>{@code /Request/request} carries requests. {@code /BiRequestStream/requestBiStream} carries the connection setup,
+ * pushes and acknowledgements.
  */
 public final class Methods {
 
-    /** The most bytes of a message that is received, on either side; the protocol's clients have the same bound. */
+    /** Maximum size of an inbound message on either side, as in Nacos clients. */
     public static final int MESSAGE_BYTES_MAX = 10 * 1024 * 1024;
 
     /** The service of {@link #SERVER_UNARY}. */
@@ -24,16 +24,12 @@ public final class Methods {
     private static final Marshaller<Envelope> INBOUND = new InboundMarshaller();
     private static final Marshaller<OutboundEnvelope> OUTBOUND = new OutboundMarshaller();
 
-    /** The unary call, as a server sees it. */
     public static final MethodDescriptor<Envelope, OutboundEnvelope> SERVER_UNARY = unary(INBOUND, OUTBOUND);
 
-    /** The stream, as a server sees it. */
     public static final MethodDescriptor<Envelope, OutboundEnvelope> SERVER_STREAM = stream(INBOUND, OUTBOUND);
 
-    /** The unary call, as a client sees it. */
     public static final MethodDescriptor<OutboundEnvelope, Envelope> CLIENT_UNARY = unary(OUTBOUND, INBOUND);
 
-    /** The stream, as a client sees it. */
     public static final MethodDescriptor<OutboundEnvelope, Envelope> CLIENT_STREAM = stream(OUTBOUND, INBOUND);
 
     private Methods() {}

@@ -7,12 +7,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message to send, whose JSON body is a sequence of parts. The parts are written one after the other and never joined,
- * so one array may stand in any number of messages.
+ * An outbound message whose JSON body is a sequence of arrays. They are written one by one and never joined, so many
+ * messages can share an array.
  *
- * <p>The arrays are kept, not copied: nobody may write to them after they were handed over.
+ * <p>The arrays are not copied and must not be modified afterwards.
  *
- * <p><b>Threading</b>: immutable; the same envelope may be sent many times and on many calls at once.
+ * <p><b>Threading</b>: immutable; may be sent repeatedly and on many calls at once.
  */
 public final class OutboundEnvelope {
 
@@ -28,7 +28,7 @@ public final class OutboundEnvelope {
         this.head = EnvelopeWriter.head(type, headers, clientIp, bodyLength);
     }
 
-    /** Makes an answer or acknowledgement: a message of type and body only. */
+    /** Creates a response or acknowledgement, which has only a type and a body. */
     public static OutboundEnvelope answer(String type, byte[]... body) {
         return new OutboundEnvelope(type, Map.of(), null, List.of(body));
     }
@@ -51,7 +51,6 @@ public final class OutboundEnvelope {
         return Math.toIntExact(length);
     }
 
-    /** Returns the name of the payload's type. */
     public String type() {
         return type;
     }

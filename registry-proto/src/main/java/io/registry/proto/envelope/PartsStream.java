@@ -8,7 +8,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Objects;
 
-/** A message as gRPC wants it: gRPC asks for the length, then lets each part be written straight into its frame. */
+/** Lets gRPC read a message's length and then drain its parts directly into the frame buffer. */
 final class PartsStream extends InputStream implements Drainable, KnownLength {
 
     private final List<byte[]> parts;

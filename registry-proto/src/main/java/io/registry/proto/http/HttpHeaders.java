@@ -1,9 +1,9 @@
 package io.registry.proto.http;
 
-/** The headers of the HTTP API that are of this project. */
+/** HTTP headers that this project adds to the Nacos API. */
 public final class HttpHeaders {
 
-    /** In each answer: tells the process of a server from any other, before and after a restart. */
+    /** Identifies the server process in every response. The value changes on restart. */
     public static final String PROCESS = "Registry-Process";
 
     private HttpHeaders() {}

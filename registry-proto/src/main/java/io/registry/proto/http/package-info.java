@@ -1,4 +1,4 @@
-/** The contract of the HTTP API that does not depend on who serves it: the result codes of its envelopes, and its headers. */
+/** Result codes and headers of the HTTP API, shared by client and server. */
 @NullMarked
 package io.registry.proto.http;
 

@@ -44,7 +44,7 @@ public final class InstanceJson {
                 .endObject();
     }
 
-    /** Returns what stands for the id generator: with metadata of other kinds only, nothing does. */
+    /** As in Nacos, the generator is omitted if the metadata is non-empty and names none. */
     private static @Nullable String generator(Map<String, String> metadata) {
         return metadata.isEmpty()
                 ? PreservedMetadata.SIMPLE_GENERATOR

@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stands before and after the hosts of a service, so that the hosts themselves can be shared. A whole service is
- * {@code head}, the hosts with commas between them, {@code tail}.
+ * Encodes the JSON around a service's hosts, so that the hosts can be shared. A service is {@code head}, the
+ * comma-separated hosts, and {@code tail}.
  */
 public final class ServiceInfoJson {
 
@@ -47,11 +47,11 @@ public final class ServiceInfoJson {
     }
 
     /**
-     * Returns how one list of hosts becomes another, to follow the first properties of an object.
+     * Encodes the edits of a delta as properties with a leading comma.
      *
-     * @param removed places in the list before
-     * @param put places in the list that results
-     * @param count how many hosts result
+     * @param removed indexes in the base list
+     * @param put indexes in the resulting list
+     * @param count size of the resulting list
      */
     public static byte[] edits(int[] removed, int[] put, int count) {
         Utf8Json json = new Utf8Json(64 + 6 * (removed.length + put.length));

@@ -3,12 +3,12 @@ package io.registry.proto.json;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The words that people and languages have for yes and no, the same in every version of the protocol. */
+/** Parses the spellings of a boolean that all protocol versions accept. */
 public final class TruthWords {
 
     private TruthWords() {}
 
-    /** Returns what a word means; null where it is none of these. */
+    /** Returns the value, ignoring case, or null if the text is not a boolean. */
     public static @Nullable Boolean read(String word) {
         return switch (word.toLowerCase(Locale.ROOT)) {
             case "true", "1", "yes", "y", "on", "t" -> true;

@@ -8,11 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes compact JSON into a growing byte array.
  *
- * <p>Commas are put where they belong: before a name or value, unless it is the first one of its object or array. Whether
- * the calls nest properly is the caller's business, so that pieces of a document can be written as well.
+ * <p>Commas are inserted automatically. Nesting is not checked, so callers can also write fragments.
  *
- * <p>Text is UTF-8, with the quote, the backslash and control characters escaped. Half of a surrogate pair, which UTF-8
- * cannot carry, becomes {@code ?}.
+ * <p>Output is UTF-8 with quotes, backslashes and control characters escaped. An unpaired surrogate becomes {@code ?}.
  *
  * <p><b>Threading</b>: for one thread.
  */
@@ -28,29 +26,24 @@ public final class Utf8Json {
         bytes = new byte[Math.max(16, capacity)];
     }
 
-    /** Makes an empty document. */
     public Utf8Json() {
         this(256);
     }
 
-    /** Begins an object. */
     public Utf8Json beginObject() {
         separate();
         return put('{');
     }
 
-    /** Ends an object. */
     public Utf8Json endObject() {
         return put('}');
     }
 
-    /** Begins an array. */
     public Utf8Json beginArray() {
         separate();
         return put('[');
     }
 
-    /** Ends an array. */
     public Utf8Json endArray() {
         return put(']');
     }
@@ -62,7 +55,6 @@ public final class Utf8Json {
         return put(':');
     }
 
-    /** Writes a string, or null. */
     public Utf8Json value(@Nullable String value) {
         if (value == null) {
             return nullValue();
@@ -72,13 +64,12 @@ public final class Utf8Json {
         return this;
     }
 
-    /** Writes a whole number. */
     public Utf8Json value(long value) {
         separate();
         return number(value);
     }
 
-    /** Writes a number with its fraction, {@code 1.0} for a whole one. What is not finite becomes a string. */
+    /** Always writes a fraction, as in {@code 1.0}. NaN and infinities become strings. */
     public Utf8Json value(double value) {
         if (!Double.isFinite(value)) {
             return value(Double.toString(value));
@@ -87,13 +78,11 @@ public final class Utf8Json {
         return ascii(Double.toString(value));
     }
 
-    /** Writes true or false. */
     public Utf8Json value(boolean value) {
         separate();
         return ascii(value ? "true" : "false");
     }
 
-    /** Writes null. */
     public Utf8Json nullValue() {
         separate();
         return ascii("null");
@@ -117,37 +106,31 @@ public final class Utf8Json {
         return endObject();
     }
 
-    /** Writes a property. */
     public Utf8Json field(String name, @Nullable String value) {
         return name(name).value(value);
     }
 
-    /** Writes a property. */
     public Utf8Json field(String name, long value) {
         return name(name).value(value);
     }
 
-    /** Writes a property. */
     public Utf8Json field(String name, double value) {
         return name(name).value(value);
     }
 
-    /** Writes a property. */
     public Utf8Json field(String name, boolean value) {
         return name(name).value(value);
     }
 
-    /** Writes a property that is an array of strings. */
     public Utf8Json field(String name, Iterable<String> values) {
         return name(name).value(values);
     }
 
-    /** Writes a property that is an object of strings. */
     public Utf8Json field(String name, Map<String, String> values) {
         return name(name).value(values);
     }
 
-    /** Writes a property, or nothing where it is null. */
+    /** Writes a property unless its value is null. */
     public Utf8Json fieldIfPresent(String name, @Nullable String value) {
         return value == null ? this : field(name, value);
     }
@@ -171,12 +154,11 @@ public final class Utf8Json {
         return size;
     }
 
-    /** Returns what is written, in a new array. */
+    /** Returns a copy of the output. */
     public byte[] toBytes() {
         return Arrays.copyOf(bytes, size);
     }
 
-    /** Returns what is written as text. */
     @Override
     public String toString() {
         return new String(bytes, 0, size, StandardCharsets.UTF_8);
@@ -187,7 +169,7 @@ public final class Utf8Json {
             return;
         }
         byte last = bytes[size - 1];
-        // No string ends in one of these, for it ends in its quote.
+        // A string value cannot be mistaken for these, because it ends with a quote.
         if (last != '{' && last != '[' && last != ':' && last != ',') {
             put(',');
         }
@@ -199,7 +181,7 @@ public final class Utf8Json {
         return this;
     }
 
-    @SuppressWarnings("deprecation") // the one call that copies Latin-1 text without a detour
+    @SuppressWarnings("deprecation") // the only method that copies Latin-1 text without a temporary array
     private Utf8Json ascii(String text) {
         int length = text.length();
         ensure(length);
@@ -231,7 +213,7 @@ public final class Utf8Json {
         bytes[size++] = '"';
     }
 
-    /** Writes the character at an index and returns how many units more than one it took. */
+    /** Writes one code point and returns 1 if it was a surrogate pair, otherwise 0. */
     private int nonAscii(String text, int index, char c) {
         if (c < 0x800) {
             bytes[size++] = (byte) (0xc0 | c >> 6);

@@ -1,7 +1,4 @@
-/**
- * JSON as the protocols write it, byte by byte: an instance, a service around its instances, and the small writer that
- * all answers use. Pieces are made to be shared and put next to each other; nothing here reads JSON.
- */
+/** A small JSON writer, and the wire format of instances and services as fragments that messages can share. */
 @NullMarked
 package io.registry.proto.json;
 

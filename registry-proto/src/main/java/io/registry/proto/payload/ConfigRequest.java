@@ -4,23 +4,23 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A request about configuration: texts by namespace, group and data id. */
+/** A configuration request. Entries are identified by namespace, group and data id. */
 public sealed interface ConfigRequest {
 
-    /** Returns the type of the answer to it. */
+    /** Returns the wire type of the response. */
     String answerType();
 
     /**
-     * Which entry is meant, as the client writes it.
+     * The key of an entry in the client's spelling.
      *
-     * @param tenant the namespace; the default one has several names, and is called as the client does when it is told
+     * @param tenant the namespace; the default one has several names, and notifications echo the client's
      */
     record Entry(String dataId, String group, String tenant) {}
 
     /**
-     * Asks for the text of an entry.
+     * Reads an entry.
      *
-     * @param tag the variant that is asked for; empty for the plain one
+     * @param tag the variant; empty for the default
      */
     record Query(Entry entry, String tag) implements ConfigRequest {
         @Override
@@ -30,11 +30,11 @@ public sealed interface ConfigRequest {
     }
 
     /**
-     * Creates an entry, or replaces its text.
+     * Creates or replaces an entry.
      *
-     * @param text the text; null where none was sent
-     * @param casMd5 the MD5 of the text that is to be replaced; empty where any is
-     * @param additions what else is said about the entry, such as its {@code type}
+     * @param text null if the client sent none
+     * @param casMd5 the expected MD5 of the current content; empty for an unconditional write
+     * @param additions further attributes, such as {@code type}
      */
     record Publish(Entry entry, @Nullable String text, String casMd5, Map<String, String> additions)
             implements ConfigRequest {
@@ -52,7 +52,7 @@ public sealed interface ConfigRequest {
     /**
      * Removes an entry.
      *
-     * @param tag the variant that is to go; empty for the plain one
+     * @param tag the variant; empty for the default
      */
     record Remove(Entry entry, String tag) implements ConfigRequest {
         @Override
@@ -61,12 +61,7 @@ public sealed interface ConfigRequest {
         }
     }
 
-    /**
-     * Begins or ends listening to entries.
-     *
-     * @param listen whether it begins
-     * @param entries which, each with the MD5 of the text that the client has
-     */
+    /** Adds listeners if {@code listen} is true, otherwise removes them. */
     record Listen(boolean listen, List<Known> entries) implements ConfigRequest {
         @Override
         public String answerType() {
@@ -75,13 +70,13 @@ public sealed interface ConfigRequest {
     }
 
     /**
-     * An entry as a client knows it.
+     * The client's version of an entry.
      *
-     * @param md5 the MD5 of its text; empty where there is none, null where the client does not say
+     * @param md5 empty if the client has no content; null if it sent no MD5
      */
     record Known(Entry entry, @Nullable String md5) {}
 
-    /** Asks to be told of all entries whose names fit a pattern. */
+    /** Watches all entries whose names match a pattern. */
     record Watch() implements ConfigRequest {
         @Override
         public String answerType() {

@@ -4,12 +4,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first message of a stream. No answer of its own follows it: where the client negotiates, a push does.
+ * The first message of a stream. It has no response, but a client that negotiates gets a setup acknowledgement.
  *
- * @param clientVersion what the client calls itself; may be empty
- * @param tenant not set by any client known; may be empty
- * @param labels source, module and whatever else the client tells about itself; unmodifiable
- * @param abilityTable what the client can do; null where it does not negotiate, which is not the same as empty
+ * @param clientVersion may be empty
+ * @param tenant no known client sets it
+ * @param labels source, module and other client attributes; unmodifiable
+ * @param abilityTable null if the client does not negotiate, which differs from empty
  */
 public record ConnectionSetupRequest(
         String clientVersion,
@@ -17,16 +17,15 @@ public record ConnectionSetupRequest(
         Map<String, String> labels,
         @Nullable Map<String, Boolean> abilityTable) implements ConnectionRequest {
 
-    /** The name of this type on the wire. */
     public static final String TYPE = "ConnectionSetupRequest";
 
-    /** The label that says what the connection is for. */
+    /** The label for the connection's purpose. */
     public static final String LABEL_MODULE = "module";
 
     /** The value of {@link #LABEL_MODULE} on connections that carry naming. */
     public static final String MODULE_NAMING = "naming";
 
-    /** The label that says who connects: {@code sdk}, or {@code cluster} for another server. */
+    /** The label for the kind of peer: {@code sdk}, or {@code cluster} for a server. */
     public static final String LABEL_SOURCE = "source";
 
     /** The label that holds the name of the application. */

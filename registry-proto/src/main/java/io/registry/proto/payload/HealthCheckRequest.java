@@ -1,11 +1,8 @@
 package io.registry.proto.payload;
 
-/**
- * The sign of life of a client that has heard nothing for a while.
- */
+/** The keepalive of an idle client. */
 public record HealthCheckRequest() implements ConnectionRequest {
 
-    /** The name of this type on the wire. */
     public static final String TYPE = "HealthCheckRequest";
 
     @Override

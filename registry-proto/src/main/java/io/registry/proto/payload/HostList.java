@@ -10,14 +10,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The instances of a service as a server sent them, with fingerprint and length of the text that each was read from, so that the
- * next list need not read again what has not changed.
+ * The instances of a service with the hash and length of each one's JSON, so that the next list can skip parsing
+ * unchanged instances.
  *
  * <p><b>Threading</b>: immutable.
  */
 public final class HostList {
 
-    /** No instance. */
     public static final HostList EMPTY = new HostList(List.of(), new long[0], new int[0]);
 
     private final List<Instance> instances;
@@ -25,11 +24,7 @@ public final class HostList {
     private final int[] lengths;
 
     /**
-     * Makes a list.
-     *
-     * @param instances not to be written to afterwards
-     * @param fingerprints one for each instance; not to be written to afterwards
-     * @param lengths of the text of each instance, in bytes; not to be written to afterwards
+     * Creates a list. The arrays have one element per instance. No argument is copied or may be modified afterwards.
      */
     public HostList(List<Instance> instances, long[] fingerprints, int[] lengths) {
         this.instances = instances;
@@ -42,22 +37,20 @@ public final class HostList {
         return instances;
     }
 
-    /** Returns how many instances there are. */
     public int size() {
         return fingerprints.length;
     }
 
-    /** Returns the fingerprint of one instance. */
     public long fingerprint(int index) {
         return fingerprints[index];
     }
 
-    /** Returns how many bytes the text of one instance had. */
+    /** Returns the size of an instance's JSON in bytes. */
     public int length(int index) {
         return lengths[index];
     }
 
-    /** Returns the instances of this list that a condition holds for; this list where it holds for all. */
+    /** Returns the matching instances, or this list if all match. */
     public HostList filtered(Predicate<Instance> condition) {
         int[] removed = IntStream.range(0, size())
                 .filter(at -> !condition.test(instances.get(at)))
@@ -65,20 +58,19 @@ public final class HostList {
         return Objects.requireNonNull(edited(removed, new int[0], EMPTY, size() - removed.length));
     }
 
-    /** Returns this list with the instances of another one behind its own. */
+    /** Returns the concatenation of both lists. */
     public HostList and(HostList more) {
         int[] put = IntStream.range(size(), size() + more.size()).toArray();
         return Objects.requireNonNull(edited(new int[0], put, more, size() + more.size()));
     }
 
     /**
-     * Returns this list without some of its instances and with others.
+     * Applies a delta.
      *
-     * @param removed places in this list, rising
-     * @param put places in the result, rising, one for each of the other instances
-     * @param others what is put there
-     * @param count how many instances result
-     * @return null where the places fit neither this list nor the others
+     * @param removed ascending indexes in this list
+     * @param put ascending indexes in the result, one for each of {@code others}
+     * @param count size of the result
+     * @return null if the delta does not fit this list
      */
     public @Nullable HostList edited(int[] removed, int[] put, HostList others, int count) {
         if (put.length != others.size() || count != size() - removed.length + put.length) {

@@ -2,7 +2,7 @@ package io.registry.proto.payload;
 
 import io.registry.api.model.ServiceKey;
 
-/** A request about one service, or, where {@link #serviceName()} is empty, about a group. */
+/** A request for one service, or for a group if {@link #serviceName()} is empty. */
 public sealed interface NamingRequest extends RequestPayload
         permits InstanceRequest,
                 BatchInstanceRequest,
@@ -12,13 +12,13 @@ public sealed interface NamingRequest extends RequestPayload
                 ServiceListRequest,
                 AwaitSubscribersRequest {
 
-    /** Returns the namespace id; never empty. */
+    /** Returns the namespace id; the default namespace if the client sent none. */
     String namespace();
 
     /** Returns the bare name of the service; may be empty. */
     String serviceName();
 
-    /** Returns the group; never empty. */
+    /** Returns the group; the default group if the client sent none. */
     String groupName();
 
     /** Returns namespace, group and name as one key. */

@@ -1,20 +1,19 @@
 package io.registry.proto.payload;
 
-/** The error codes of answers. How a client reacts depends on the code and on the type of the answer that carries it. */
+/** Error codes in responses. A client's reaction depends on both the code and the response type. */
 public enum PayloadError {
     /** The server does not serve yet; a client moves on to its next server. */
     NOT_READY(300),
-    /** The connection is not registered; a client connects anew. */
+    /** The connection is not registered; the client reconnects. */
     UNREGISTERED(301),
     /** No such type of request. */
     NO_HANDLER(302),
     /** A parameter is malformed or out of its range. */
     INVALID_PARAMETER(400),
-    /** No permission; in a typed answer it makes a client log in anew. */
+    /** Permission denied. In the request's own response type, it makes the client log in again. */
     NO_RIGHT(403),
-    /** Something is not there. */
     NOT_FOUND(404),
-    /** Something went wrong that the caller could not have prevented. */
+    /** A server fault. */
     SERVER_ERROR(500),
     /** The body cannot be read, or the type is not allowed on this port. */
     BAD_GATEWAY(502),

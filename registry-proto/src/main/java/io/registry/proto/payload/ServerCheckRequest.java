@@ -1,11 +1,8 @@
 package io.registry.proto.payload;
 
-/**
- * The first question of every client. Its body is not read, so it may be anything.
- */
+/** The first request of every client. Its body is ignored. */
 public record ServerCheckRequest() implements ConnectionRequest {
 
-    /** The name of this type on the wire. */
     public static final String TYPE = "ServerCheckRequest";
 
     @Override

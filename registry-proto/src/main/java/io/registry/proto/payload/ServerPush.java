@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a server says on the stream. */
+/** A message that the server sends on the stream. */
 public sealed interface ServerPush {
 
-    /** Returns what the acknowledgement repeats; null where the server sent none. */
+    /** Returns the id to echo in the acknowledgement, or null if the server sent none. */
     @Nullable
     String requestId();
 
@@ -17,30 +17,24 @@ public sealed interface ServerPush {
     /** One method for each kind of push. */
     interface Handler {
 
-        /** The server can do this. */
         void setupAck(SetupAck push);
 
-        /** Is the client there. */
         void clientDetection(ClientDetection push);
 
-        /** The client shall leave. */
         void connectReset(ConnectReset push);
 
-        /** A service is this now. */
         void notifySubscriber(NotifySubscriber push);
 
-        /** Something has changed in a service. */
         void notifyChange(NotifyChange push);
 
-        /** These services match. */
         void fuzzyWatch(FuzzyWatch push);
     }
 
     /**
-     * Ends the set-up.
+     * Completes the setup.
      *
-     * @param requestId null with the servers known
-     * @param abilities what the server can do; unmodifiable
+     * @param requestId null with all known servers
+     * @param abilities the server's abilities; unmodifiable
      */
     record SetupAck(@Nullable String requestId, Map<String, Boolean> abilities) implements ServerPush {
         @Override
@@ -49,11 +43,7 @@ public sealed interface ServerPush {
         }
     }
 
-    /**
-     * Asks for a sign of life.
-     *
-     * @param requestId what the acknowledgement repeats
-     */
+    /** Probes an idle client. */
     record ClientDetection(@Nullable String requestId) implements ServerPush {
         @Override
         public void accept(Handler handler) {
@@ -62,11 +52,10 @@ public sealed interface ServerPush {
     }
 
     /**
-     * Sends the client away.
+     * Asks the client to reconnect elsewhere.
      *
-     * @param requestId what the acknowledgement repeats
-     * @param serverIp where to; empty where any other server will do
-     * @param serverPort the main port there; empty where any other server will do
+     * @param serverIp empty for any other server
+     * @param serverPort that server's main (HTTP) port; empty for any other server
      */
     record ConnectReset(@Nullable String requestId, String serverIp, String serverPort) implements ServerPush {
         @Override
@@ -76,12 +65,11 @@ public sealed interface ServerPush {
     }
 
     /**
-     * Shows the whole of a service.
+     * The full state of a service.
      *
-     * @param requestId what the acknowledgement repeats
-     * @param service the service; null where the server sent none
-     * @param revision what a change may refer to; null with servers that tell none
-     * @param emptyOnPurpose whether the server knows that nobody is there because all said goodbye
+     * @param service null if the server sent none
+     * @param revision the base for later deltas; null if the server does not support them
+     * @param emptyOnPurpose whether the list is empty because all instances were deregistered or disabled
      */
     record NotifySubscriber(
             @Nullable String requestId,
@@ -96,16 +84,14 @@ public sealed interface ServerPush {
     }
 
     /**
-     * Tells what has changed in a service since the last push of it on the same stream through the same filter. In the
-     * list of then, the hosts at some places go, and those that came are put so that they are at their places afterwards.
+     * A delta against the previous push for the same stream, service and filter. Apply it with {@link HostList#edited}.
      *
-     * @param requestId what the acknowledgement repeats
-     * @param base the list that this applies to
-     * @param revision the revision that results
-     * @param removed places in the list of then, rising
-     * @param put places in the list that results, rising: one for each host of the service
-     * @param count how many hosts result
-     * @param service the service, with the hosts that are new or changed
+     * @param base the list that it applies to
+     * @param revision the resulting revision
+     * @param removed ascending indexes in the base list
+     * @param put ascending indexes in the resulting list, one for each host in {@code service}
+     * @param count size of the resulting list
+     * @param service contains only the added and changed hosts
      */
     @SuppressWarnings("ArrayRecordComponent") // read once, and never compared
     record NotifyChange(
@@ -118,10 +104,9 @@ public sealed interface ServerPush {
             WireService service)
             implements ServerPush {
 
-        /** The name of its type on the wire. */
         public static final String TYPE = "NotifySubscriberChangeRequest";
 
-        /** The ability of those who send and understand it. */
+        /** The ability that announces support for deltas. */
         public static final String ABILITY = "notifyChange";
 
         @Override
@@ -131,12 +116,11 @@ public sealed interface ServerPush {
     }
 
     /**
-     * Tells what matches a watched pattern, or no longer does.
+     * Services that started or stopped matching a watch.
      *
-     * @param requestId what the acknowledgement repeats
-     * @param syncType {@code FUZZY_WATCH_INIT_NOTIFY} and others
-     * @param pattern the pattern; empty in a change of one service
-     * @param changes the services, as {@code namespace@@group@@name}, and what became of each; unmodifiable
+     * @param syncType for example {@code FUZZY_WATCH_INIT_NOTIFY}
+     * @param pattern empty in a change of one service
+     * @param changes unmodifiable
      */
     record FuzzyWatch(@Nullable String requestId, String syncType, String pattern, List<Change> changes)
             implements ServerPush {
@@ -144,7 +128,7 @@ public sealed interface ServerPush {
         /** The end of the first list. */
         public static final String FINISHED = "FINISH_FUZZY_WATCH_INIT_NOTIFY";
 
-        /** One service came or went. */
+        /** One service was added or removed. */
         public static final String CHANGED = "FUZZY_WATCH_RESOURCE_CHANGED";
 
         @Override
@@ -154,10 +138,9 @@ public sealed interface ServerPush {
     }
 
     /**
-     * What became of one service.
+     * A service that was added ({@code present}) or removed.
      *
-     * @param serviceKey the service, as {@code namespace@@group@@name}
-     * @param present false where it is gone
+     * @param serviceKey {@code namespace@@group@@name}
      */
     record Change(String serviceKey, boolean present) {}
 }

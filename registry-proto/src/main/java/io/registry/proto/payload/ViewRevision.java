@@ -1,15 +1,14 @@
 package io.registry.proto.payload;
 
 /**
- * Which list of a service a message shows or refers to. Revisions are compared within one incarnation of one node only.
+ * Identifies one state of a service. Revisions are comparable only within one generation of one node.
  *
- * @param node the id of the node
- * @param incarnation rises with each start of the node
- * @param revision rises with each change of the service
+ * @param incarnation the node's generation, which increases with each start
+ * @param revision increases with each change of the service
  */
 public record ViewRevision(String node, long incarnation, long revision) {
 
-    /** Returns another revision of the same node in its same life. */
+    /** Returns another revision of the same node and generation. */
     public ViewRevision at(long other) {
         return new ViewRevision(node, incarnation, other);
     }

@@ -4,17 +4,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client says about an instance. Properties that are only views of the metadata are not here: the metadata count.
+ * An instance as a client sends it, not validated. Properties derived from the metadata are omitted.
  *
- * @param instanceId the id that the application chose; null where it chose none
- * @param ip the address; may be empty
- * @param port any number; valid ones are 0..65535
- * @param weight any number, maybe not finite; valid ones are 0..10000; 1 where the client sent none
- * @param healthy true where the client sent nothing
- * @param enabled true where the client sent nothing
- * @param ephemeral true where the client sent nothing; the type of the request decides, not this
- * @param clusterName null where the client names none
- * @param serviceName bare or grouped; null where the client names none, as most do
+ * @param instanceId the id that the application chose, or null
+ * @param ip may be empty
+ * @param port valid in 0..65535
+ * @param weight valid in 0..10000; defaults to 1; may be NaN or infinite
+ * @param healthy defaults to true
+ * @param enabled defaults to true
+ * @param ephemeral defaults to true; the server goes by the request type instead
+ * @param clusterName null if omitted
+ * @param serviceName bare or grouped; null if omitted, as most clients do
  * @param metadata in the client's order, with empty strings for null values; unmodifiable
  */
 public record WireInstance(

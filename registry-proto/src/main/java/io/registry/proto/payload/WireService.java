@@ -4,13 +4,12 @@ package io.registry.proto.payload;
  * A service as a server sends it.
  *
  * @param name the bare name
- * @param group the group; empty where the server names none
- * @param clusters the filter: names of clusters with commas between them; empty for all
- * @param hosts its instances
- * @param cacheMillis how long, in milliseconds, a polling consumer keeps it
- * @param lastRefTime when the server made it, in milliseconds of its clock; 0 where it does not say
- * @param reachProtectionThreshold whether unhealthy instances are shown as healthy
- * @param allIps whether an empty list is meant as it is
+ * @param group empty if omitted
+ * @param clusters the filter: comma-separated cluster names; empty for all
+ * @param cacheMillis how long a polling consumer caches the list
+ * @param lastRefTime the server's time in epoch milliseconds; 0 if omitted
+ * @param reachProtectionThreshold whether unhealthy instances are reported as healthy
+ * @param allIps whether an empty list is valid
  */
 public record WireService(
         String name,

@@ -1,7 +1,4 @@
-/**
- * What the gRPC protocol says, as values: the requests of a client, its acknowledgements, and the numbers of errors.
- * Knows neither JSON nor envelopes. Whether a value may be what it is, is for the server to check.
- */
+/** The messages and error codes of the gRPC protocol as plain values, without JSON, envelopes or validation. */
 @NullMarked
 package io.registry.proto.payload;
 

@@ -5,9 +5,8 @@ import io.registry.server.core.event.RegistryEvent;
 import java.util.function.Consumer;
 
 /**
- * Who decides about requests, and who is told of those that are refused.
+ * Authorizes gRPC requests and reports to the audit log.
  *
- * @param policy decides
- * @param record takes what is refused, and what is changed as an operator does; from any thread, without blocking
+ * @param audit receives denials and configuration changes; called from any thread, must not block
  */
 public record Authorizer(AccessPolicy policy, Consumer<? super RegistryEvent> record) {}

@@ -14,20 +14,20 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One transport and, once its client has set it up, one client of this node.
+ * One gRPC transport. After setup it is also one client of this node.
  *
- * <p><b>Threading</b>: {@link ConnectionManager} moves it from state to state, forwards only; the marks are volatile and
- * may be set by any thread.
+ * <p><b>Threading</b>: {@link ConnectionManager} changes the state. The other mutable fields are volatile, and any
+ * thread may set them.
  */
 final class Connection {
 
-    /** Where the connection of a transport is kept; present in the attributes of every call. */
+    /** The transport attribute that gives every call its connection. */
     static final Attributes.Key<Connection> KEY = Attributes.Key.create("registry-connection");
 
-    /** How long a client may take to go: as long as to find another server that it can connect to. */
+    /** The time a client gets to find another server after it was asked to move. */
     private static final long DRAINS_WITHIN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** PENDING until set up, JOINING while the core is told, REGISTERED, and at last GONE, which is final. */
+    /** PENDING until setup, JOINING while the core adds the client, then REGISTERED. GONE is final. */
     enum State {
         PENDING,
         JOINING,
@@ -64,86 +64,75 @@ final class Connection {
         this.activeNanos = nowNanos;
     }
 
-    /** Returns the client that this transport stands for. */
     ClientId client() {
         return client;
     }
 
-    /** Returns the socket's other end. */
     InetSocketAddress remote() {
         return remote;
     }
 
-    /** Returns who asks for what comes over it, for the record. */
     Origin origin() {
         return origin;
     }
 
-    /** Returns the other end's address without port. */
     String remoteIp() {
         return remote.getAddress().getHostAddress();
     }
 
-    /** Returns when the transport was made, in wall-clock milliseconds. */
     long openedMillis() {
         return openedMillis;
     }
 
-    /** Returns how long ago the transport was made. */
     long ageNanos(long nowNanos) {
         return nowNanos - openedNanos;
     }
 
-    /** Returns where it is in its life. */
     State state() {
         return Objects.requireNonNull(state.get());
     }
 
-    /** Returns whether its client is known to the core. */
     boolean registered() {
         return state.get() == State.REGISTERED;
     }
 
-    /** Moves on, if it is where it is believed to be. */
     boolean move(State from, State to) {
         return state.compareAndSet(from, to);
     }
 
-    /** Ends it, and returns where it was. */
     State end() {
         return Objects.requireNonNull(state.getAndSet(State.GONE));
     }
 
-    /** Takes the stream and what is counted of its client. Before JOINING ends. */
+    /** Must be called before JOINING ends. */
     void joined(StreamWriter joinedStream, String joinedApplication) {
         stream = joinedStream;
         application = joinedApplication;
     }
 
-    /** Takes note of who has asked for something and was let in. */
+    /** Records the user of an authorized request for {@link RightsWatch}. */
     void usedBy(Principal caller) {
         if (caller.isKnown() && !caller.equals(user)) {
             user = caller;
         }
     }
 
-    /** Returns the last user who was let in; anonymous where none was. */
     Principal user() {
         return user;
     }
 
-    /** Returns its stream; null before it is set up. */
+    /** Returns the push stream, or null before setup. */
     @Nullable
     StreamWriter stream() {
         return stream;
     }
 
-    /** Returns its application's name, as the client gave it; empty before it is set up. */
+    /** Returns the application name that the client sent; empty before setup. */
     String application() {
         return application;
     }
 
-    /** Writes to its stream; nothing happens where there is none. */
+    /** Writes to the push stream, if there is one. */
     void write(OutboundEnvelope message) {
         StreamWriter to = stream;
         if (to != null) {
@@ -151,7 +140,7 @@ final class Connection {
         }
     }
 
-    /** Ends its stream; nothing happens where there is none. */
+    /** Closes the push stream, if there is one. */
     void endStream(Status status) {
         StreamWriter to = stream;
         if (to != null) {
@@ -159,63 +148,57 @@ final class Connection {
         }
     }
 
-    /** Marks that this node has told the client to go, so that its going is not its failure. */
+    /** Records that this node asked the client to move, so its disconnect does not count as a failure. */
     void markDrained(long nowNanos) {
         drainedNanos = nowNanos;
         drained = true;
     }
 
-    /** Returns whether this node has told the client to go, lately: who has stayed since then goes for its own reasons. */
+    /** Returns whether the client was recently asked to move. A later disconnect is an ordinary one. */
     boolean drained(long nowNanos) {
         return drained && nowNanos - drainedNanos < DRAINS_WITHIN_NANOS;
     }
 
-    /** Marks that it is ended for want of a sign of life. */
+    /** Records that the connection is closed because it failed an idle probe. */
     void markSilent() {
         silent = true;
     }
 
-    /** Returns whether it was ended for want of a sign of life. */
     boolean silent() {
         return silent;
     }
 
-    /** Marks a sign of life. */
     void active(long nowNanos) {
         activeNanos = nowNanos;
     }
 
-    /** Returns when the last sign of life came. */
     long activeNanos() {
         return activeNanos;
     }
 
-    /** Remembers the probe that waits for its answer; 0 for none. */
     void probe(long id) {
         probe = id;
     }
 
-    /** Returns the probe that waits for its answer; 0 for none. */
+    /** Returns the id of the outstanding idle probe, or 0. */
     long probe() {
         return probe;
     }
 
-    /** Returns the answers that are on their way to its client. */
     OutboundResponses answers() {
         return answers;
     }
 
-    /** Counts bytes of its messages that are not complete, or that go; returns how many there are then. */
+    /** Adjusts the bytes buffered for incomplete inbound messages and returns the new total. */
     long addUnfinished(long bytes) {
         return unfinishedBytes.addAndGet(bytes);
     }
 
-    /** Returns how many bytes of its messages are kept that are not complete. */
     long unfinishedBytes() {
         return unfinishedBytes.get();
     }
 
-    /** Looks at the stream and returns for how long, by such looks, the client has not read what waits in it. */
+    /** Samples the push stream and returns how long it has been blocked, counted from the first blocked sample. */
     long unreadNanos(long nowNanos) {
         StreamWriter of = stream;
         if (of == null || of.isReady()) {
@@ -229,7 +212,7 @@ final class Connection {
         return nowNanos - unreadSinceNanos;
     }
 
-    /** Marks that the client has read what waited. */
+    /** Records that the push stream is writable again. */
     void read() {
         unread = false;
     }

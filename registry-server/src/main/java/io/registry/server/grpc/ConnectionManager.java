@@ -23,10 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The transports of this node, by client: takes them up to its limits, tells the core who comes and goes, and ends them.
+ * Tracks the transports of this node, enforces the connection limits, and reports connects and disconnects to the core.
  *
- * <p><b>Threading</b>: any thread. The states of a {@link Connection} decide who tells the core what: coming is told by
- * whoever moved it from PENDING, going by whoever found it REGISTERED, each once.
+ * <p><b>Threading</b>: any thread. The state of a {@link Connection} ensures that each is reported once: the thread
+ * that moves it out of PENDING reports the connect, and the one that moves it out of REGISTERED reports the disconnect.
  */
 public final class ConnectionManager implements ClientResets {
 
@@ -48,14 +48,11 @@ public final class ConnectionManager implements ClientResets {
     private volatile boolean draining;
 
     /**
-     * Makes the manager.
+     * Creates a manager without connections.
      *
-     * @param leaving what long messages may take that clients have not taken
-     * @param sockets ends what is not wanted
-     * @param pushes writes what clients are told
-     * @param requestIds numbers for what clients are told, apart from those of pushes
-     * @param millis the wall clock, for ids that people read
-     * @param nanos the clock that intervals are measured by
+     * @param requestIds ids for reset requests, disjoint from push ids
+     * @param millis the wall clock, for connection ids
+     * @param nanos the monotonic clock
      */
     ConnectionManager(
             GrpcConfig.Limits limits,
@@ -79,12 +76,11 @@ public final class ConnectionManager implements ClientResets {
         this.refusalLog = new RateLimitedLog(nanos);
     }
 
-    /** Returns what long messages take together that clients have not taken. */
     OutboundBudget leaving() {
         return leaving;
     }
 
-    /** Takes a new transport. Where too many wait to be set up it is closed, and stays without a client. */
+    /** Accepts a transport, or closes it if too many are waiting for setup. */
     Connection opened(InetSocketAddress remote) {
         long now = millis.getAsLong();
         Connection connection = new Connection(ConnectionIds.of(now, remote), remote, leaving, now, nanos.getAsLong());
@@ -100,13 +96,12 @@ public final class ConnectionManager implements ClientResets {
         return connection;
     }
 
-    /** Forgets a transport that has ended. */
     void closed(Connection connection) {
         connections.remove(connection.client().value(), connection);
         ended(connection);
     }
 
-    /** Returns why a client on this transport would be refused; null where it is welcome. */
+    /** Returns why a setup on this transport would be rejected, or null. */
     @Nullable
     String refusal(Connection connection) {
         if (draining) {
@@ -125,10 +120,9 @@ public final class ConnectionManager implements ClientResets {
     }
 
     /**
-     * Makes a transport a client. When it returns null, calls of this client are served. A client that is set up already
-     * stays as it is.
+     * Registers a transport as a client. A repeated setup has no effect.
      *
-     * @return why it is refused; null where it is not
+     * @return the reason for a rejection, or null if the client's calls are served from now on
      */
     @Nullable
     String join(Connection connection, StreamWriter stream, ConnectionDetails details, Pusher pusher) {
@@ -150,14 +144,14 @@ public final class ConnectionManager implements ClientResets {
         return null;
     }
 
-    /** Takes note that the stream of a client, or its transport, has ended: the client is gone. */
+    /** Removes the client after its stream or transport has closed. */
     void ended(Connection connection) {
         if (connection.end() == State.REGISTERED) {
             left(connection);
         }
     }
 
-    /** Ends a connection from this side: its stream, then its socket. */
+    /** Removes the client, then closes its stream and its socket. */
     void evict(Connection connection, Status status) {
         ended(connection);
         connection.endStream(status);
@@ -179,7 +173,7 @@ public final class ConnectionManager implements ClientResets {
         draining = true;
     }
 
-    /** Tells every client to go elsewhere, and takes no new one from now on. */
+    /** Asks every client to move to another server and rejects new clients. */
     public void drain() {
         draining = true;
         long now = nanos.getAsLong();
@@ -192,17 +186,17 @@ public final class ConnectionManager implements ClientResets {
         }
     }
 
-    /** Returns how many clients are connected. */
+    /** Returns the number of registered clients. */
     public int count() {
         return registered.get();
     }
 
-    /** Returns how many transports there are, those without a client included. */
+    /** Returns the number of transports, including those without setup. */
     public int transports() {
         return connections.size();
     }
 
-    /** Returns all transports as they are now. */
+    /** Returns a live view of all transports. */
     Collection<Connection> all() {
         return connections.values();
     }

@@ -14,24 +14,23 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a transport a client when the first message of its stream says who it is.
+ * Handles the first message of a stream, which registers the transport as a client.
  *
- * <p>The client is known to the core before it is told so, since it sends its first request the moment it hears. Only
- * clients that negotiate abilities are told; older ones do not know the message.
+ * <p>The core learns of the client before the acknowledgement is sent, because the client sends its first request right
+ * after it. Only clients that negotiate abilities get an acknowledgement; older ones do not know the message.
  *
- * <p><b>Threading</b>: on the thread of the transport.
+ * <p><b>Threading</b>: on the transport's thread.
  */
 final class ConnectionSetup {
 
-    /** The longest text that is kept of what a client says about itself. */
+    /** Longer labels, versions and addresses are truncated. */
     private static final int TEXT_MAX = 256;
 
-    /** The most labels that are kept of one client. */
     private static final int LABELS_MAX = 32;
 
     private static final Map<String, Boolean> ABILITIES = abilities();
 
-    /** What clients of this project are told: other clients are told nothing that is not in the protocol. */
+    /** Sent only to this project's client. Other clients get only the abilities that Nacos defines. */
     private static final Map<String, Boolean> OWN_ABILITIES = ownAbilities();
 
     private final ConnectionManager manager;
@@ -58,7 +57,7 @@ final class ConnectionSetup {
         return abilities;
     }
 
-    /** Takes a setup. One that cannot be read changes nothing, and the transport is ended in time. */
+    /** Ignores a malformed setup; the setup timeout then closes the transport. */
     void accept(Connection connection, StreamWriter stream, Envelope message) {
         ConnectionSetupRequest setup;
         try {

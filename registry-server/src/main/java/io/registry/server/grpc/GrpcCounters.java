@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * What the gRPC side has done since the start, counted. Whoever shows figures reads them from here.
+ * Counters of the gRPC port, exported as metrics.
  *
- * <p><b>Threading</b>: written and read from any thread; a reading is exact once nothing is being counted.
+ * <p><b>Threading</b>: any thread.
  */
 public final class GrpcCounters {
 
@@ -39,7 +39,7 @@ public final class GrpcCounters {
     final LongAdder setupTimeouts = new LongAdder();
     final LongAdder unfinished = new LongAdder();
 
-    /** Returns the unary requests by the type that clients write. */
+    /** Returns the counters of unary requests by wire type. */
     public Map<String, LongAdder> requests() {
         Map<String, LongAdder> byType = new LinkedHashMap<>();
         byType.put("InstanceRequest", instanceRequests);
@@ -56,8 +56,8 @@ public final class GrpcCounters {
     }
 
     /**
-     * Returns the unary requests that were not served, by reason: {@code unknown-type}, {@code malformed}, {@code
-     * unregistered}, {@code forbidden} to the caller, {@code refused} by a rule or limit, {@code failed} by a fault of this server.
+     * Returns the counters of rejected unary requests by reason. {@code forbidden} means a missing permission, {@code
+     * refused} a violated rule or limit, and {@code failed} a server fault.
      */
     public Map<String, LongAdder> rejections() {
         Map<String, LongAdder> byReason = new LinkedHashMap<>();
@@ -70,10 +70,7 @@ public final class GrpcCounters {
         return byReason;
     }
 
-    /**
-     * Returns what has happened to streams: pushes sent, acknowledgements that came back, connections ended, and calls and
-     * connections ended for their unfinished messages.
-     */
+    /** Returns the counters of stream and connection events. */
     public Map<String, LongAdder> streams() {
         Map<String, LongAdder> byEvent = new LinkedHashMap<>();
         byEvent.put("setup", setups);

@@ -6,21 +6,17 @@ import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.proto.payload.PayloadError;
 
 /**
- * How a refusal looks on this protocol: the one place where codes become numbers.
+ * Maps errors to gRPC responses.
  *
- * <p>Clients take the two forms differently. A refusal in the answer's own type reaches the caller at once; an {@code
- * ErrorResponse} is tried again four times, and 301 makes the client connect anew. So the second form is for what
- * another attempt, or another connection, may mend, and for the few refusals that are recorded in that form.
+ * <p>Clients treat two kinds of error differently. An error in the request's own response type reaches the application
+ * at once. After an {@code ErrorResponse} the client retries, and code 301 makes it reconnect. {@code ErrorResponse} is
+ * therefore used only if a retry can help, or if Nacos was recorded to use it.
  */
 public final class GrpcErrors {
 
     private GrpcErrors() {}
 
-    /**
-     * Returns a refusal.
-     *
-     * @param type the type of the answer that the client expects
-     */
+    /** Returns an error response; {@code type} is the response type that the client expects. */
     public static OutboundEnvelope of(String type, ErrorCode code, String text) {
         return switch (code) {
             case INVALID_PARAMETER, MISSING_PARAMETER, METADATA ->
@@ -46,12 +42,11 @@ public final class GrpcErrors {
         };
     }
 
-    /** Returns what a call is told that met a fault of this server. */
+    /** Returns the response for a server fault. */
     public static OutboundEnvelope failed() {
         return Answers.failure(PayloadError.SERVER_ERROR, "internal error");
     }
 
-    /** Returns what a call is told whose operation is unknown. */
     static OutboundEnvelope unknownOperation(String operation) {
         return Answers.failure(PayloadError.INVALID_PARAMETER, "Unsupported request type " + operation);
     }

@@ -10,9 +10,9 @@ import io.registry.server.core.service.ServicePayload;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * The way to one subscriber on a stream. The bytes of the instances are those that all subscribers share.
+ * Pushes to one subscriber over its stream. All subscribers share the encoded instances.
  *
- * <p><b>Threading</b>: as {@link Pusher}; the stream's own section orders what others write to it.
+ * <p><b>Threading</b>: as {@link Pusher}. {@link StreamWriter} orders pushes with the writes of other threads.
  */
 final class GrpcPusher implements Pusher {
 
@@ -21,11 +21,6 @@ final class GrpcPusher implements Pusher {
     private final LongAdder sent;
     private final boolean changes;
 
-    /**
-     * Makes the way.
-     *
-     * @param changes whether the subscriber understands what has changed, in place of the whole
-     */
     GrpcPusher(StreamWriter stream, Pushes pushes, LongAdder sent, boolean changes) {
         this.stream = stream;
         this.pushes = pushes;

@@ -12,23 +12,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the connections whose client is not there any more although the transport still seems to be.
+ * Closes connections whose client is dead although the transport is still open, and transports without setup.
  *
- * <p>A client that has been silent is asked once for a sign of life. Any sign counts, except from one whose stream has
- * been unread for long: that one must answer the question, since requests do not show that it reads. Transports that
- * never become a client are ended too. Where what clients have not taken leaves no room for others, whoever has taken nothing for
- * a while is ended without a question, as if it had been told to go elsewhere.
+ * <p>An idle client is probed once, and any message counts as a reply. A client whose push stream has long been blocked
+ * must acknowledge the probe itself, because a request does not prove that it reads. While the {@link OutboundBudget}
+ * is exhausted, clients that do not read are closed without a probe and count as migrated.
  *
- * <p>Costs one look at each connection per round, and nothing per connection in between.
+ * <p>Each scan visits every connection once; there are no per-connection timers.
  *
- * <p><b>Threading</b>: rounds run where the timer runs them, one at a time.
+ * <p><b>Threading</b>: scans run on the timer, one at a time.
  */
 final class IdleWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(IdleWatch.class);
     private static final Duration FIRST_AFTER = Duration.ofSeconds(1);
 
-    /** How long a client may take nothing while others wait for the room that it takes. */
+    /** How long a client may leave messages unread while the outbound budget is exhausted. */
     private static final Duration TAKES_WITHIN = Duration.ofSeconds(10);
 
     private final GrpcConfig.Idle idle;
@@ -59,12 +58,10 @@ final class IdleWatch {
         this.nanos = nanos;
     }
 
-    /** Begins to look, in a second. */
     void start() {
         timer.after(FIRST_AFTER, this::round);
     }
 
-    /** Looks no more. */
     void stop() {
         stopped = true;
     }
@@ -82,7 +79,7 @@ final class IdleWatch {
                 look(connection, now, probes);
             }
         } finally {
-            // Whoever was asked is not asked again before it has been judged.
+            // A connection is not probed again until its probe is evaluated, so this must run after a failure too.
             if (!probes.isEmpty()) {
                 timer.after(idle.ackWithin(), () -> judge(probes));
             }
@@ -127,7 +124,7 @@ final class IdleWatch {
         long lateNanos =
                 nanos.getAsLong() - probes.get(0).sentNanos() - idle.ackWithin().toNanos();
         if (lateNanos > idle.ackWithin().toNanos()) {
-            // This process stood still, and the answers may not have been read yet.
+            // This process was paused, and the replies may still be unread.
             timer.after(idle.ackWithin(), () -> judgeNow(probes));
         } else {
             judgeNow(probes);

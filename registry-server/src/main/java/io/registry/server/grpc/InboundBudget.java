@@ -14,21 +14,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How much memory messages may take that are not complete: those of one connection, and all together.
+ * Limits the memory of incomplete inbound messages, per connection and in total.
  *
- * <p>gRPC bounds one message and the calls of one connection, and gives back to the sender's window what it has put
- * aside, so a client that begins many long messages and ends none would hold their product. Here what arrives is counted
- * piece by piece. A call that takes its connection over the bound ends with {@link Status#RESOURCE_EXHAUSTED}. Where
- * all together are too much, no call of a well-behaved client is refused for it: the connection that holds most is
- * closed.
+ * <p>gRPC limits message size and calls per connection, but reopens the flow-control window for bytes it has buffered.
+ * A client that starts many large messages and finishes none could hold the product of both limits, so this class
+ * counts every chunk. A call that exceeds its connection's limit ends with {@link Status#RESOURCE_EXHAUSTED}. If the
+ * total is exceeded, the connection that holds the most is closed, and other clients are not affected.
  *
- * <p><b>Threading</b>: any thread. A connection's own figures change on the thread of its transport.
+ * <p><b>Threading</b>: any thread. A connection's count changes on its transport's thread.
  */
 final class InboundBudget extends ServerStreamTracer.Factory {
 
     private static final Logger LOG = LoggerFactory.getLogger(InboundBudget.class);
 
-    /** What the books about one piece take beside its bytes: a client may send a long message in pieces of one byte. */
+    /** Overhead per chunk. It matters because a client may send a message in one-byte chunks. */
     private static final int PIECE_BYTES = 256;
 
     private final GrpcConfig.Unfinished limits;
@@ -37,7 +36,7 @@ final class InboundBudget extends ServerStreamTracer.Factory {
     private final RateLimitedLog log;
     private final AtomicLong allBytes = new AtomicLong();
 
-    /** The connection that was closed last to make room; what it holds is about to go. */
+    /** The connection that was last closed to free memory. */
     private final AtomicReference<@Nullable Connection> leaving = new AtomicReference<>();
 
     InboundBudget(GrpcConfig.Unfinished limits, ConnectionManager manager, GrpcCounters counters, LongSupplier nanos) {
@@ -47,16 +46,11 @@ final class InboundBudget extends ServerStreamTracer.Factory {
         this.log = new RateLimitedLog(nanos);
     }
 
-    /** Returns what unfinished messages take now, in bytes. */
     long bytes() {
         return allBytes.get();
     }
 
-    /**
-     * Counts bytes that a connection makes this node keep.
-     *
-     * @return why the call has to end, and nothing is counted then; null where it may go on
-     */
+    /** Reserves bytes and returns null, or reserves nothing and returns the status to close the call with. */
     private @Nullable Status take(Connection connection, long bytes) {
         long ofConnection = connection.addUnfinished(bytes);
         if (ofConnection > limits.connectionBytesMax()) {
@@ -81,7 +75,7 @@ final class InboundBudget extends ServerStreamTracer.Factory {
         return new Arriving(this);
     }
 
-    /** Closes the connection that holds most, unless what another one held is still on its way out. */
+    /** Closes the connection that holds the most, unless the previous one has yet to release its bytes. */
     private void makeRoom() {
         Connection last = leaving.get();
         if (last != null && last.unfinishedBytes() > 0) {
@@ -102,13 +96,10 @@ final class InboundBudget extends ServerStreamTracer.Factory {
         manager.evict(most, Status.RESOURCE_EXHAUSTED.withDescription(text));
     }
 
-    /**
-     * What one call has sent and not completed. That of a unary call is complete at its end only, for gRPC keeps its
-     * message until then.
-     */
+    /** Counts the buffered bytes of one call. A unary message stays buffered until the client half-closes. */
     static final class Arriving extends ServerStreamTracer {
 
-        /** Where the handler of a call finds this. */
+        /** Gives a call's handler access to its tracer. */
         static final Context.Key<Arriving> KEY = Context.key("registry-arriving");
 
         private final InboundBudget budget;
@@ -121,7 +112,7 @@ final class InboundBudget extends ServerStreamTracer.Factory {
             this.budget = budget;
         }
 
-        /** Counts nothing of this call any more: it is complete. */
+        /** Releases the call's bytes and stops counting. */
         void complete() {
             over = true;
             release();
@@ -146,7 +137,7 @@ final class InboundBudget extends ServerStreamTracer.Factory {
             }
             Status refusal = budget.take(of, size + PIECE_BYTES);
             if (refusal != null) {
-                // As for a message that is too long: gRPC drops what it has of the message and ends the call.
+                // gRPC drops the partial message and closes the call, as it does for an oversized message.
                 throw refusal.asRuntimeException();
             }
             bytes += size + PIECE_BYTES;

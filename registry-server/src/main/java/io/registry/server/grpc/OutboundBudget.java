@@ -11,20 +11,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How much memory long messages may take together that clients were sent and have not taken yet: gRPC copies what it is given,
- * and keeps it until they do. One message is always sent, however long. Who finds no room is told when there is some; where a client
- * keeps others waiting, {@link IdleWatch} ends its connection.
+ * Limits the total memory of large outbound messages. gRPC copies each message and buffers it until the client reads
+ * it.
  *
- * <p><b>Threading</b>: any thread; the lock keeps who waits, who are told outside it.
+ * <p>A message of any size is admitted while the total is below the limit. Otherwise the sender waits for a callback.
+ * {@link IdleWatch} closes connections that keep others waiting.
+ *
+ * <p><b>Threading</b>: any thread. The lock guards the waiters; callbacks run outside it.
  */
 final class OutboundBudget {
 
-    /** What is shorter, in bytes, is not counted: how many there are is bounded elsewhere. */
+    /** Messages up to this size in bytes are not counted; other limits bound their number. */
     static final int SHORT_MAX = 16 * 1024;
 
     private static final Logger LOG = LoggerFactory.getLogger(OutboundBudget.class);
 
-    /** How many are told when a message has left: one long message may take all the room that another has left. */
+    /** Waiters woken per release. Few, because one large message may use all the freed memory. */
     private static final int TOLD_AT_ONCE = 16;
 
     private final long bytesMax;
@@ -36,22 +38,19 @@ final class OutboundBudget {
         this.bytesMax = bytesMax;
     }
 
-    /** Returns what is counted now, in bytes. */
     long bytes() {
         return bytes.get();
     }
 
-    /** Returns whether another message may be sent. */
     boolean hasRoom() {
         return bytes.get() < bytesMax;
     }
 
-    /** Counts a message that is sent. */
     void take(long size) {
         bytes.addAndGet(size);
     }
 
-    /** Counts a message no more: its client has taken it, or has gone. */
+    /** Releases a message after the client has read it or disconnected. */
     void release(long size) {
         if (size != 0) {
             bytes.addAndGet(-size);
@@ -59,7 +58,7 @@ final class OutboundBudget {
         }
     }
 
-    /** Has somebody told once when there is room. */
+    /** Runs the callback once when memory is available. */
     void await(Runnable told) {
         lock.lock();
         try {
@@ -68,12 +67,12 @@ final class OutboundBudget {
             lock.unlock();
         }
         if (hasRoom()) {
-            // What was released meanwhile has told nobody.
+            // A concurrent release may have missed this waiter.
             tell(TOLD_AT_ONCE);
         }
     }
 
-    /** Tells all who wait where there is room: those who were told before may have needed none any more. */
+    /** Wakes all waiters if memory is available. Needed because a woken waiter may send, and so release, nothing. */
     void tellAll() {
         tell(Integer.MAX_VALUE);
     }
@@ -100,7 +99,7 @@ final class OutboundBudget {
         try {
             told.run();
         } catch (RuntimeException | Error e) {
-            // An error, too: Netty has one for want of memory outside the heap, and the others wait for their turn.
+            // Netty throws an Error when direct memory runs out. The other waiters must still run.
             LOG.error("a message that waited for room was not sent", e);
         }
     }

@@ -6,15 +6,16 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers of one connection, whose client may ask for much and read nothing. gRPC copies what it is given and keeps it
- * until the client takes it, so it is given only so much at a time, of this connection and of all. The rest waits here, where
- * answers about the same share their bytes.
+ * Applies backpressure to the unary responses of one connection, whose client may request a lot and read nothing.
  *
- * <p><b>Threading</b>: any thread; answers are written outside the lock.
+ * <p>gRPC copies each response and buffers it until the client reads it. Responses above the connection's limit or the
+ * {@link OutboundBudget} therefore queue here, where responses for the same service share their bytes.
+ *
+ * <p><b>Threading</b>: any thread; responses are written outside the lock.
  */
 final class OutboundResponses {
 
-    /** What gRPC is given at a time, in bytes; an answer that is alone leaves however long it is. */
+    /** Bytes in flight per connection. A single response may exceed this. */
     private static final int GIVEN_MAX = 1 << 20;
 
     private final OutboundBudget budget;
@@ -24,7 +25,7 @@ final class OutboundResponses {
     private long given;
     private long taken;
 
-    /** As {@link #taken} was at the last look; below 0 before the first. */
+    /** {@link #taken} at the last sample; negative before the first. */
     private long takenBefore = -1;
 
     private long lookedNanos;
@@ -33,7 +34,7 @@ final class OutboundResponses {
         this.budget = budget;
     }
 
-    /** Looks at the answers and returns for how long, by such looks, the client has taken none of those that were written. */
+    /** Takes a sample and returns how long the client has read none of the responses in flight. */
     long unreadNanos(long nowNanos) {
         lock.lock();
         try {
@@ -47,7 +48,6 @@ final class OutboundResponses {
         }
     }
 
-    /** Returns the place of a call's answer. */
     Leaving begin() {
         return new Leaving();
     }
@@ -79,7 +79,7 @@ final class OutboundResponses {
         return null;
     }
 
-    /** The answer of one call. */
+    /** The response to one call. */
     final class Leaving {
 
         private int bytes;
@@ -87,9 +87,9 @@ final class OutboundResponses {
         private boolean isGiven;
         private boolean over;
 
-        /** Has the answer written when it is its turn; never where the call is over before. */
+        /** Writes the response when the limits allow it, unless the call ends first. */
         void send(int size, Runnable writing) {
-            // So that a sign of life does not wait for a long list.
+            // Small responses skip the queue, so a health check does not wait behind a large list.
             if (size <= OutboundBudget.SHORT_MAX) {
                 writing.run();
                 return;
@@ -108,7 +108,7 @@ final class OutboundResponses {
             giveMore();
         }
 
-        /** Takes note that the client has taken the answer, or wants none any more. */
+        /** Releases the response after the call has completed or was cancelled. */
         void over() {
             long released = 0;
             lock.lock();

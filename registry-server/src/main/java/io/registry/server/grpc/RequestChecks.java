@@ -9,15 +9,14 @@ import io.registry.proto.payload.NamingRequest;
 import io.registry.proto.payload.WireInstance;
 import org.jspecify.annotations.Nullable;
 
-/** The checks that every naming request passes at the door, and what is assumed where a request leaves out. */
+/** Validates the parameters of naming requests and applies defaults. Invalid input throws {@link RegistryException}. */
 final class RequestChecks {
 
-    /** The longest id that an application may choose: an address, a cluster and the longest service fit. */
+    /** Long enough for an address, a cluster and the longest service name. */
     private static final int INSTANCE_ID_MAX = 1_024;
 
     private RequestChecks() {}
 
-    /** Returns the service that a request is about, or refuses its names. */
     static ServiceKey service(NamingRequest request) {
         check(Names.formatNamespace(request.namespace()));
         check(Names.formatService(request.serviceName()));
@@ -28,13 +27,12 @@ final class RequestChecks {
         return request.service();
     }
 
-    /** Refuses the namespace and group of a request about a group. */
     static void group(NamingRequest request) {
         check(Names.formatNamespace(request.namespace()));
         check(Names.formatGroup(request.groupName()));
     }
 
-    /** Returns a filter of clusters without the blanks around it, as over HTTP; empty for all; or refuses it. */
+    /** Returns the cluster filter, stripped as in the HTTP API. Empty means all clusters. */
     static String clusters(String filter) {
         String clusters = filter.strip();
         if (clusters.isEmpty()) {
@@ -55,13 +53,11 @@ final class RequestChecks {
         return clusters;
     }
 
-    /** Refuses the address of an instance that cannot be one. */
     static void address(WireInstance instance) {
         check(Names.formatIp(instance.ip()));
         check(Names.formatPort(instance.port()));
     }
 
-    /** Returns the instance as one of the given kind, or refuses it. */
     static Instance instance(@Nullable WireInstance instance, boolean ephemeral) {
         if (instance == null) {
             throw new RegistryException(ErrorCode.MISSING_PARAMETER, "Param 'instance' is required.");

@@ -20,13 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends connections whose user is gone, or has lost the right to something that goes on for them: instances, subscriptions
- * and watches last as long as their connection, and are not asked for again. The client may come again with what it still
- * may. Another password, and a token that ends, end no connection: that would take down what runs.
+ * Closes connections whose user was deleted or lost a permission in use. Instances, subscriptions and watches last as
+ * long as their connection and are authorized only once. The client may reconnect with its remaining permissions. A
+ * changed password or an expired token closes nothing, because that would take running applications down.
  *
- * <p>Costs one comparison per round, and two looks at what each connection holds after a change of the accounts.
+ * <p>A round costs one comparison. After accounts change, every connection is checked twice.
  *
- * <p><b>Threading</b>: rounds run where the timer runs them, one at a time.
+ * <p><b>Threading</b>: rounds run on the timer, one at a time.
  */
 final class RightsWatch {
 
@@ -39,10 +39,10 @@ final class RightsWatch {
     private final DistroTimer timer;
     private @Nullable Accounts seen;
 
-    /** Whether all are looked at once more: what was allowed just before a change may have begun after the first look. */
+    /** Whether a second pass is due. A request authorized just before the change may take effect after the first. */
     private boolean again;
 
-    /** The connections that have yet to be looked at. A look may fail, since the loop refuses what is too much for it. */
+    /** Connections still to check. An overloaded loop rejects a check, and the next round retries it. */
     private Set<Connection> left = Set.of();
 
     private volatile boolean stopped;
@@ -60,17 +60,15 @@ final class RightsWatch {
         this.timer = timer;
     }
 
-    /** Begins to look. */
     void start() {
         timer.after(every, this::round);
     }
 
-    /** Looks no more. */
     void stop() {
         stopped = true;
     }
 
-    // The same accounts are the same object until something about them changes.
+    // {@link Accounts} is immutable, so comparing references detects a change.
     @SuppressWarnings("ReferenceEquality")
     private void round() {
         if (stopped) {
@@ -119,7 +117,7 @@ final class RightsWatch {
         });
     }
 
-    /** What somebody has lost the right to; the service is null where it is a pattern. */
+    /** A revoked permission. The service is null for a fuzzy watch. */
     private record Loss(
             String what, Resource about, @Nullable ServiceKey service) {}
 

@@ -29,37 +29,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The port that SDKs connect to.
+ * The gRPC port for clients.
  *
- * <p>No handler blocks, so calls run on the threads that read them; there is no pool between the socket and the core.
+ * <p>No handler blocks, so calls run on the I/O threads, without an executor between the socket and the core.
  *
- * <p><b>Threading</b>: started and stopped by one thread; the rest from any.
+ * <p><b>Threading</b>: one thread starts and stops the server; other methods may be called from any thread.
  */
 public final class SdkServer {
 
     private static final Logger LOG = LoggerFactory.getLogger(SdkServer.class);
 
-    /** Clients ping every six minutes; more often is harmless down to this. */
+    /** The shortest keepalive interval allowed. Clients ping every six minutes. */
     private static final Duration PING_AT_MOST_EVERY = Duration.ofMinutes(1);
 
-    /** How long a socket may take to begin to speak HTTP/2. */
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** How many connections the system may hold for us to accept: a whole fleet may come at once after a restart. */
+    /** The accept queue is long because a whole fleet may reconnect at once after a restart. */
     private static final int BACKLOG = 4_096;
 
-    /** Netty's own switch, for whoever looks for a leak. */
+    /** Set this Netty property to turn buffer leak detection back on. */
     private static final String LEAK_DETECTION = "io.grpc.netty.shaded.io.netty.leakDetection.level";
 
     /**
-     * How much a connection may send that nobody has asked for yet. Fixed: gRPC would let it grow to 8 MiB for clients that
-     * send much, with a ping each time it measures, and clients of a registry send little.
+     * A fixed flow-control window. Auto-tuning would grow it to 8 MiB and send a ping for each measurement, although
+     * registry clients send little.
      */
     private static final int FLOW_WINDOW_BYTES = 1 << 20;
 
     /**
-     * The number before the first probe or reset. Pushes are numbered from 1 by the core, and acknowledgements name both;
-     * this is out of the reach of pushes, and still exact as a number of JavaScript.
+     * Ids of probes and resets start above this. Acknowledgements share one id space with pushes, which count from 1
+     * and never get this far. The ids are still exact as JavaScript numbers.
      */
     private static final long FIRST_REQUEST = 1L << 48;
 
@@ -95,17 +94,12 @@ public final class SdkServer {
     }
 
     /**
-     * Makes a port, closed yet, over a core.
+     * Creates the server without opening the port.
      *
-     * @param tls how the port speaks TLS; null where it does not
-     * @param door decides about every request
-     * @param calls serves requests about services
-     * @param configuration serves those about configuration
-     * @param counters counts what the port does
-     * @param pushes writes what clients are told
-     * @param timer runs a task later, one at a time
+     * @param tls null for plain text
+     * @param timer runs tasks one at a time
      * @param millis the wall clock
-     * @param nanos the clock that intervals are measured by
+     * @param nanos the monotonic clock
      */
     public static SdkServer over(
             GrpcConfig config,
@@ -158,17 +152,16 @@ public final class SdkServer {
                 unfinished);
     }
 
-    /** Opens the port. */
     public void start() throws IOException {
         if (System.getProperty(LEAK_DETECTION) == null) {
-            // Every 128th buffer would carry two stack traces, a fiftieth of what a push costs.
+            // Leak detection records two stack traces for every 128th buffer, 2 % of the cost of a push.
             ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
         }
         EventLoopGroup acceptors = sockets.loops(1, "registry-grpc-boss");
         EventLoopGroup readers = sockets.loops(config.transport().workers(), "registry-grpc");
         boss = acceptors;
         workers = readers;
-        // gzip is understood where a client uses it, and not asked for in every answer's header.
+        // Accept gzip, but do not advertise it in every response.
         DecompressorRegistry decompressors = DecompressorRegistry.emptyInstance()
                 .with(Codec.Identity.NONE, false)
                 .with(new Codec.Gzip(), false);
@@ -201,31 +194,26 @@ public final class SdkServer {
         LOG.info("gRPC port open: address={} port={}", config.address(), port());
     }
 
-    /** Returns the port that is open; 0 where none is. */
+    /** Returns the bound port, or 0 if the server is not running. */
     public int port() {
         return server == null ? 0 : server.getPort();
     }
 
-    /** Returns the connections of this port. */
     public ConnectionManager connections() {
         return manager;
     }
 
-    /** Returns what long messages take now that clients have not taken, in bytes. */
+    /** Returns the bytes of large outbound messages that clients have not read. */
     public long leavingBytes() {
         return manager.leaving().bytes();
     }
 
-    /** Returns what messages that are not complete take now, in bytes. */
+    /** Returns the bytes of incomplete inbound messages. */
     public long unfinishedBytes() {
         return unfinished.bytes();
     }
 
-    /**
-     * Tells every client to go elsewhere, waits until they have gone or the time is over, and closes the port.
-     *
-     * @param patience how long to wait; zero not to wait
-     */
+    /** Asks all clients to move, waits up to the timeout for them to disconnect, and closes the port. */
     public void stop(Duration patience) {
         Server running = server;
         if (running == null) {
@@ -238,7 +226,7 @@ public final class SdkServer {
         try {
             long deadline = System.nanoTime() + patience.toNanos();
             while (manager.count() > 0 && System.nanoTime() - deadline < 0) {
-                // Nobody wakes us: clients go when they have found another server, if they find one.
+                // Clients disconnect only after they have found another server, which may never happen.
                 TimeUnit.MILLISECONDS.sleep(20);
             }
             running.shutdownNow();

@@ -29,8 +29,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plays a first client of the port: connects, publishes, subscribes and asks. So a class archive that is made of the
- * process holds what real clients will need.
+ * Acts as a client that connects, registers, subscribes and queries, so that the class archive of this process contains
+ * the classes that real clients need.
  */
 public final class SdkTraining {
 
@@ -43,9 +43,9 @@ public final class SdkTraining {
     private SdkTraining() {}
 
     /**
-     * Plays the client.
+     * Runs the client.
      *
-     * @throws IOException where an answer is not what a client would expect
+     * @throws IOException if a request fails
      */
     public static void play(InetAddress address, int port) throws IOException, InterruptedException {
         ManagedChannel channel = NettyChannelBuilder.forAddress(new InetSocketAddress(address, port))

@@ -18,13 +18,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the streams of clients: their setup first, their acknowledgements afterwards, and their end.
+ * Handles the bidirectional stream of a client: its setup, its acknowledgements and its close.
  *
- * <p><b>Threading</b>: each stream's events come one after another, on the thread of its transport.
+ * <p><b>Threading</b>: the events of a stream arrive in order on its transport's thread.
  */
 final class StreamAcceptor implements ServerCallHandler<Envelope, OutboundEnvelope> {
 
-    /** The most digits of a number that a push can have. */
+    /** Any push id of this length fits a long. */
     private static final int DIGITS_MAX = 18;
 
     private final ConnectionSetup setup;
@@ -36,10 +36,10 @@ final class StreamAcceptor implements ServerCallHandler<Envelope, OutboundEnvelo
     private final int readyBytes;
 
     /**
-     * Makes the acceptor.
+     * Creates the acceptor.
      *
-     * @param transports gives what runs tasks on the thread of a transport, by its remote address
-     * @param readyBytes a stream takes no push while as many bytes wait in it
+     * @param transports maps a remote address to the executor of its transport's thread
+     * @param readyBytes pushes pause while a stream buffers this many bytes
      */
     StreamAcceptor(
             ConnectionSetup setup,
@@ -71,7 +71,7 @@ final class StreamAcceptor implements ServerCallHandler<Envelope, OutboundEnvelo
         return new Stream(call, connection);
     }
 
-    /** Takes what a client says about a push. Its type does not matter, and a number that nobody waits for is no news. */
+    /** Matches an acknowledgement by id, whatever its type. Unknown ids are ignored. */
     private void acknowledged(Connection connection, Envelope message) {
         if (!connection.registered()) {
             return;
@@ -137,7 +137,7 @@ final class StreamAcceptor implements ServerCallHandler<Envelope, OutboundEnvelo
             if (message.type().equals(ConnectionSetupRequest.TYPE)) {
                 setup.accept(connection, writer, message);
                 if (!writer.isReady()) {
-                    // Each setup is answered: a client that sends them and reads nothing is not read either.
+                    // Every setup gets a reply, so stop reading from a client that repeats it and reads nothing.
                     heldBack = true;
                     return;
                 }
@@ -178,7 +178,7 @@ final class StreamAcceptor implements ServerCallHandler<Envelope, OutboundEnvelo
         }
 
         private void ended() {
-            // A second stream of the same transport may come and go; the client lives on the one it was set up on.
+            // A transport may have more streams. Only the one that carried the setup ends the client.
             if (isTheStream()) {
                 manager.ended(connection);
             }

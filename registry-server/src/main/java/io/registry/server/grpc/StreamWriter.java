@@ -11,14 +11,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The one way onto a stream. Pushes, probes and acknowledgements come from different threads and a stream takes one
- * writer at a time, so each is queued and written on the transport's own thread: what is framed there is flushed and
- * freed there, and whoever pushes to a thousand streams waits for none.
+ * Serializes all writes to one stream. Pushes, probes and acknowledgements come from different threads, so they are
+ * queued and written on the transport's thread. Buffers are then allocated, flushed and freed on one thread, and a push
+ * to a thousand streams waits for none of them.
  *
- * <p>What waits here counts against {@link #isReady()} as what waits in the stream does, and long messages against what all
- * connections may hold, see {@link #hasRoom}.
+ * <p>Queued bytes count towards {@link #isReady()}. Large messages also count towards the {@link OutboundBudget}.
  *
- * <p><b>Threading</b>: all methods may be called from any thread and never block.
+ * <p><b>Threading</b>: any thread; no method blocks.
  */
 final class StreamWriter {
 
@@ -33,7 +32,7 @@ final class StreamWriter {
     private final AtomicInteger pending = new AtomicInteger();
     private final AtomicInteger waitingBytes = new AtomicInteger();
 
-    /** The long messages that were written and not taken yet. */
+    /** Bytes of large messages that the client has not read. */
     private final AtomicLong heldBytes = new AtomicLong();
 
     private volatile boolean over;
@@ -43,13 +42,12 @@ final class StreamWriter {
     private boolean closed;
 
     /**
-     * Makes the way.
+     * Creates the writer.
      *
-     * @param transport runs tasks one after another, in their order
-     * @param readyBytes it is not ready while as many bytes wait
-     * @param budget what all connections may hold
-     * @param onReady told, on the transport's thread, when it takes more after it was asked in vain; the stream's own
-     *     listener tells of its own readiness as well
+     * @param transport runs tasks one at a time, in order
+     * @param readyBytes the writer is not ready while this many bytes are queued
+     * @param onReady runs on the transport's thread when writing can resume after {@link #isReady} or {@link #hasRoom}
+     *     returned false; gRPC reports the call's own readiness to its listener
      */
     StreamWriter(
             ServerCall<?, OutboundEnvelope> call,
@@ -64,7 +62,7 @@ final class StreamWriter {
         this.onReady = onReady;
     }
 
-    /** Returns whether all connections leave room for a message of so many bytes. */
+    /** Returns whether the outbound budget admits a message of this many bytes. */
     boolean hasRoom(long size) {
         if (size <= OutboundBudget.SHORT_MAX || budget.hasRoom()) {
             return true;
@@ -74,37 +72,37 @@ final class StreamWriter {
         return false;
     }
 
-    /** Returns whether the client takes what it is sent: so little waits that a push may be added. */
+    /** Returns whether the backlog is small enough for another push. */
     boolean isReady() {
         if (takesMore()) {
             return true;
         }
         askedInVain = true;
-        // What waited may have been written before the mark was seen.
+        // The queue may have drained before the transport's thread saw the flag.
         return takesMore();
     }
 
-    /** Returns whether the client has not taken a long message. */
+    /** Returns whether a large message is unread. */
     boolean holdsMuch() {
         return heldBytes.get() > 0;
     }
 
-    /** Takes note that the stream takes more: the client has taken what was written. */
+    /** Releases the budget if the client has read everything. */
     void taken() {
         long held = heldBytes.get();
-        // A message that is written meanwhile changes one of the two.
+        // A concurrent write changes waitingBytes or heldBytes, so its bytes stay reserved.
         if (held != 0 && waitingBytes.get() == 0 && call.isReady() && heldBytes.compareAndSet(held, 0)) {
             budget.release(held);
         }
     }
 
-    /** Takes note that the stream has ended: nothing of it is held any more. */
+    /** Releases the budget after the stream has closed. */
     void over() {
         over = true;
         budget.release(heldBytes.getAndSet(0));
     }
 
-    /** Writes a message; one after the end of the stream is dropped. */
+    /** Queues a message. It is dropped if the stream has closed. */
     void write(OutboundEnvelope message) {
         waitingBytes.addAndGet(message.size());
         if (message.size() > OutboundBudget.SHORT_MAX) {
@@ -128,12 +126,12 @@ final class StreamWriter {
         }
     }
 
-    /** Ends the stream after what was written before; a second end is dropped. */
+    /** Closes the stream after the queued messages. A second call has no effect. */
     void end(Status status) {
         enter(status);
     }
 
-    /** Runs a task on the transport's thread after what was written before, to this stream and others, has left. */
+    /** Runs a task on the transport's thread after that thread has flushed all earlier writes, to any stream. */
     void whenWritten(Runnable task) {
         enter(task);
     }
@@ -169,7 +167,7 @@ final class StreamWriter {
             waitingBytes.addAndGet(-message.size());
         }
         if (item instanceof Runnable task) {
-            // What has been framed is flushed by a later task of the thread: this one comes behind it.
+            // gRPC flushes in a later task of this thread, so queue behind that task.
             transport.execute(task);
             return;
         }
@@ -184,7 +182,7 @@ final class StreamWriter {
                 call.close(status, new Metadata());
             }
         } catch (RuntimeException | Error e) {
-            // The stream has ended under us, or by this; its listener is told so and does what is to be done.
+            // The stream was closed already, or this failure closed it. Its listener cleans up.
             closed = true;
         }
     }

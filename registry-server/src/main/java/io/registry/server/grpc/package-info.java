@@ -1,9 +1,8 @@
 /**
- * The gRPC side of the server: the port that SDKs connect to, their connections, and the pushes to them.
+ * The gRPC port for clients: connections, requests and pushes.
  *
- * <p>Turns messages into calls of the core's operators and answers into bytes, nothing else: what a registration means
- * is not known here. The identity of a client is its transport; nothing in a message names it. A connection whose user may
- * no longer do what goes on by it is ended.
+ * <p>Translates messages into calls of the core's operators and results into bytes; the registry's rules are in the
+ * core. A client is identified by its transport, never by the content of a message.
  */
 @NullMarked
 package io.registry.server.grpc;

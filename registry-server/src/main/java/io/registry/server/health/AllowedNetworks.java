@@ -8,9 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where checks may go. What clients register decides which addresses this node connects to, so some are never asked:
- * link-local addresses and a few others, behind which clouds keep the secrets of their machines, multicast, and the
- * unspecified address.
+ * The addresses that health checks may connect to. Clients choose the targets by registering them, so link-local, cloud
+ * metadata, multicast and wildcard addresses are always denied.
  */
 public final class AllowedNetworks {
 
@@ -33,7 +32,7 @@ public final class AllowedNetworks {
         }
     }
 
-    /** Where some clouds have what others keep at link-local addresses. */
+    /** Cloud metadata services outside the link-local range. */
     private static final List<Network> METADATA = List.of(
             network("100.100.100.200"),
             network("168.63.129.16"),
@@ -48,10 +47,10 @@ public final class AllowedNetworks {
     }
 
     /**
-     * Reads networks.
+     * Parses an allowlist.
      *
-     * @param cidrs such as {@code 10.0.0.0/8} or {@code fd00::/8}; none for all
-     * @throws IllegalArgumentException for what is none, with the text and the rule
+     * @param cidrs such as {@code 10.0.0.0/8} or {@code fd00::/8}; empty to allow all networks
+     * @throws IllegalArgumentException if an entry is malformed
      */
     public static AllowedNetworks of(List<String> cidrs) {
         List<Network> networks = new ArrayList<>();
@@ -84,7 +83,7 @@ public final class AllowedNetworks {
                 "network: " + cidr + " (expected: an IP address and a number of bits, such as 10.0.0.0/8)", cause);
     }
 
-    /** Returns the IP address that a text is, whole; null for any other, which is a name to be looked up or nothing. */
+    /** Parses an IP literal without a DNS lookup. Returns null for any other text. */
     static @Nullable InetAddress literal(String host) {
         byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
         try {
@@ -94,7 +93,6 @@ public final class AllowedNetworks {
         }
     }
 
-    /** Returns whether a check may go there. */
     public boolean allows(InetAddress address) {
         if (address.isLinkLocalAddress() || address.isMulticastAddress() || address.isAnyLocalAddress()) {
             return false;

@@ -6,28 +6,27 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The headers that a check sends. Whoever may describe a cluster chooses them, so only those on a list are sent; the
- * others are kept and shown, and left out of the request.
+ * The allowlist for headers of HTTP health checks. Any user who can edit a cluster chooses its headers, so other
+ * headers are stored but not sent.
  *
- * @param allowed names in lower case; one that ends with an asterisk stands for all that begin so
+ * @param allowed header names, ignoring case; a trailing asterisk matches any suffix
  */
 public record CheckHeaders(List<String> allowed) {
 
-    /** What says who asks and what is accepted, and whatever applications made up themselves. */
+    /** Identity, content negotiation and custom headers. */
     public static final CheckHeaders DEFAULT =
             new CheckHeaders(List.of("accept", "accept-language", "authorization", "cookie", "user-agent", "x-*"));
 
-    /** The longest text of headers that is read. */
+    /** A longer header list is ignored. */
     private static final int TEXT_MAX = 4_096;
 
-    /** Keeps the names as they are now, in lower case. */
     public CheckHeaders {
         allowed = allowed.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
     }
 
     /**
-     * Reads headers as clusters have them: entries separated by bars, each a name and a value separated by the only
-     * colon. What is not of that form, or could end the header early, is left out.
+     * Parses {@code name:value|name:value}. Skips entries that are malformed, have a second colon, contain unsafe
+     * characters or are not allowed.
      */
     List<Map.Entry<String, String>> read(String text) {
         List<Map.Entry<String, String>> headers = new ArrayList<>();

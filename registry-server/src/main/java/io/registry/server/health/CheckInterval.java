@@ -4,18 +4,18 @@ import io.registry.server.core.persistent.HealthCheck;
 import java.util.random.RandomGenerator;
 
 /**
- * When a target is checked next: what answers slowly is asked less often, and what does not answer even less. The numbers
- * are those of the wire protocol's documentation of the check tasks.
+ * The adaptive interval between checks of one target. Slow targets are checked less often, and failing ones less often
+ * still. The constants come from the Nacos documentation.
  */
 final class CheckInterval {
 
-    /** The bounds of one kind of check, in milliseconds, and how much of the former delay stays. */
+    /** Interval bounds in milliseconds, and the weight of the previous interval in the moving average. */
     private record Kind(int min, int max, double factor) {}
 
     private static final Kind TCP = new Kind(1_000, 5_000, 0.75);
     private static final Kind HTTP = new Kind(500, 5_000, 0.85);
 
-    /** Nothing is checked sooner after it has been seen first. */
+    /** Minimum delay before the first check. */
     private static final int FIRST_MILLIS = 2_000;
 
     private final Kind kind;
@@ -23,16 +23,15 @@ final class CheckInterval {
 
     CheckInterval(HealthCheck check, RandomGenerator random) {
         this.kind = check.type() == HealthCheck.Type.HTTP ? HTTP : TCP;
-        // Most begin soon, and many that begin at once are spread all the same.
+        // The jitter favours short delays but still spreads checks that start together.
         this.delayMillis = FIRST_MILLIS + random.nextInt(1 + random.nextInt(kind.max));
     }
 
-    /** Returns the delay before the next check. */
     long delayMillis() {
         return Math.round(delayMillis);
     }
 
-    /** Takes in a result. */
+    /** Adjusts the interval after a check that took {@code millis}. */
     void took(HealthProbe.Result result, long millis) {
         double taken = switch (result) {
             case SUCCESS -> millis;

@@ -33,20 +33,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the persistent instances, where this node is the one of its group that does, and says through the log when one
- * has become healthy or unhealthy.
+ * Checks persistent instances while this member is responsible, and commits health changes to the Raft log.
  *
- * <p>Three successes in a row make an instance healthy; a refusal makes it unhealthy at once, three failures in a row
- * do so too ({@link Switches}, {@code healthCheckTimes}). Instances for which the same is asked share one check. An
- * instance whose cluster has no check keeps the health that was registered or set by hand.
+ * <p>Three consecutive successes make an instance healthy. One refusal or three consecutive failures make it unhealthy
+ * ({@link Switches}, {@code healthCheckTimes}). Instances with the same target share a check. If a cluster has no
+ * check, its instances keep the health that was registered or set by an operator.
  *
- * <p><b>Threading</b>: everything on the thread of the timer; {@link #accept} and {@link #checks} from any thread.
+ * <p><b>Threading</b>: on the timer's thread; {@link #accept} and {@link #checks} from any thread.
  */
 public final class HealthChecks implements Consumer<RegistryEvent> {
 
     private static final Logger LOG = LoggerFactory.getLogger(HealthChecks.class);
 
-    /** How long changes of services gather before it is looked at what is to be checked. */
+    /** Batching window for service changes. */
     private static final Duration GATHER = Duration.ofMillis(100);
 
     private static final int FLIP_AFTER = 3;
@@ -56,10 +55,9 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
 
     private static final Duration WARN_EVERY = Duration.ofSeconds(10);
 
-    /** One instance of one service. */
     private record Watched(ServiceKey service, String ip, int port) {}
 
-    /** One target, and who shares it. */
+    /** A target and the instances that share it. */
     private static final class Check {
         final HealthProbe.Target target;
         final CheckInterval rhythm;
@@ -92,10 +90,10 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
     /** The services that have checks, so that changes of others cost nothing here. */
     private final Set<ServiceKey> followed = ConcurrentHashMap.newKeySet();
 
-    /** The changes that are on their way, so that each is said once. */
+    /** Instances with an uncommitted health change, to avoid duplicate proposals. */
     private final Set<Watched> proposed = new LinkedHashSet<>();
 
-    /** How many results could not be kept since that was logged, and when it was. */
+    /** Failed proposals since the last warning. */
     private long unsaid;
 
     private long warnedMillis = Long.MIN_VALUE / 2;
@@ -104,10 +102,10 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
     private boolean closed;
 
     /**
-     * Makes it; nothing is checked before {@link #start}.
+     * Creates the checks, which run after {@link #start}.
      *
-     * @param timer its thread: runs tasks one after another
-     * @param responsible whether this node is the one that checks
+     * @param timer runs tasks one at a time
+     * @param responsible whether this member runs the checks
      */
     public HealthChecks(
             DistroTimer timer,
@@ -128,12 +126,11 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
         this.responsible = responsible;
     }
 
-    /** Begins with what is kept now. */
+    /** Starts to check the stored instances. */
     public void start() {
         timer.after(Duration.ZERO, () -> lookAtAll(store.state().services().keySet()));
     }
 
-    /** Ends all checks. */
     public void close() {
         timer.after(Duration.ZERO, () -> {
             closed = true;
@@ -169,12 +166,12 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
         changed.add(service);
     }
 
-    /** Looks at each in a task of its own: one that fails costs no other its checks. */
+    /** Uses one task per service, so a failure does not affect the others. */
     private void lookAtAll(Collection<ServiceKey> services) {
         services.forEach(service -> timer.after(Duration.ZERO, () -> look(service)));
     }
 
-    /** Makes the checks of a service what they should be. */
+    /** Starts and stops checks to match the service's stored instances. */
     private void look(ServiceKey service) {
         if (closed) {
             return;
@@ -239,7 +236,7 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
     }
 
     private void schedule(Check check) {
-        // Above so many, all are asked less often than they would be.
+        // Stretch all intervals to stay within the rate limit.
         long fair = checks.size() * 1_000L / CHECKS_PER_SECOND_MAX;
         long delay = Math.max(check.rhythm.delayMillis(), fair);
         check.next = timer.after(Duration.ofMillis(delay), () -> run(check));
@@ -293,7 +290,7 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
         }
     }
 
-    /** Says through the log what has become of those whose kept health is another. */
+    /** Proposes a change for each instance whose stored health differs. */
     private void say(Check check, boolean healthy) {
         for (Watched watched : new ArrayList<>(check.watched)) {
             Instance kept =
@@ -326,7 +323,7 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
                     healthy);
             return;
         }
-        // The next result says it again, and so do those of thousands of others.
+        // The next check retries. Thousands may fail together, so the warning is rate-limited.
         unsaid++;
         if (clock.monotonicMillis() - warnedMillis >= WARN_EVERY.toMillis()) {
             warnedMillis = clock.monotonicMillis();

@@ -8,27 +8,26 @@ public interface HealthProbe {
 
     /** How a check ended. */
     enum Result {
-        /** It is there. */
+        /** The target accepted the connection or returned the expected status. */
         SUCCESS,
-        /** It said no: nothing listens at the port, or the answer is an error. */
+        /** The target refused the connection or returned an unexpected status. */
         REFUSED,
-        /** Nothing is known for sure: no answer in time, a broken connection, an answer that asks for patience. */
+        /** Possibly transient: a timeout, a broken connection, or status 302 or 503. */
         FAILURE,
-        /** This node must not, or cannot, ask there; no judgement follows. */
+        /** The address is not allowed or the port is invalid. Health stays unchanged. */
         NOT_ASKED
     }
 
     /**
-     * What is asked. Instances for which the same is asked share one check.
+     * The target of a check. Instances with equal targets share one check.
      *
-     * @param host an IP address, or a name
-     * @param port the port
-     * @param check the kind, {@code TCP} or {@code HTTP}, and what belongs to it
+     * @param host an IP address or host name
+     * @param check of type {@code TCP} or {@code HTTP}
      */
     record Target(String host, int port, HealthCheck check) {}
 
     /**
-     * Checks a target. Never blocks and never throws; waits where too many checks are under way.
+     * Checks a target without blocking or throwing. The check is queued if too many are running.
      *
      * @param result called once, on the thread of {@link HealthChecks}
      */

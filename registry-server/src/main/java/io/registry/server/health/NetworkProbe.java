@@ -41,29 +41,28 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks over sockets that do not block, all on one thread, which is also the timer of those who ask.
+ * Runs health checks on non-blocking sockets. Its single thread is also the timer of {@link HealthChecks}.
  *
- * <p>A check connects to the address it was given and nowhere else: no redirect is followed, no proxy is used, and the
- * connection ends as soon as the first line of the answer is known. At most {@value #SOCKETS_MAX} sockets are open; more
- * checks wait for one.
+ * <p>A check connects only to the given address: it follows no redirects, uses no proxy, and closes once it has the
+ * status. At most {@value #SOCKETS_MAX} sockets are open; further checks queue.
  *
- * <p><b>Threading</b>: {@link #after} from any thread, {@link #check} on the thread of this.
+ * <p><b>Threading</b>: {@link #after} from any thread; {@link #check} on the probe's thread.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // closing a socket has no outcome that anybody could act on
+@SuppressWarnings("FutureReturnValueIgnored") // a failed close needs no handling
 public final class NetworkProbe implements HealthProbe, DistroTimer {
 
-    /** So many time-outs of half a second fit into the longest pause between checks of 10,000 silent hosts. */
+    /** Enough for 10,000 hosts that all time out after 500 ms, within the longest check interval. */
     static final int SOCKETS_MAX = 1_000;
 
-    /** How long a connection may take to come about, and an answer to come: the wire protocol's. */
+    /** The connect timeout and the response timeout, as in Nacos. */
     private static final Duration TIME_MAX = Duration.ofMillis(500);
 
-    /** The answer's first line and its headers. */
+    /** Limit for the status line and for the headers. */
     private static final int ANSWER_BYTES_MAX = 8_192;
 
     private record Waiting(Target target, InetSocketAddress address, Consumer<Result> result) {}
 
-    /** Where it is there: Java's own channels keep their sockets for a while after they are closed. */
+    /** Prefer epoll, because NIO channels release their sockets only some time after close. */
     private final boolean epoll = Epoll.isAvailable();
 
     private final MultiThreadIoEventLoopGroup group;
@@ -74,11 +73,7 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
     private final Queue<Waiting> waiting = new ArrayDeque<>();
     private int open;
 
-    /**
-     * Makes a probe with a thread of its own.
-     *
-     * @param resolving where names are looked up, which blocks
-     */
+    /** Creates a probe with its own thread. Blocking DNS lookups run on {@code resolving}. */
     public NetworkProbe(AllowedNetworks networks, CheckHeaders headers, Executor resolving) {
         this.group = new MultiThreadIoEventLoopGroup(
                 1,
@@ -90,7 +85,6 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
         this.resolving = resolving;
     }
 
-    /** Ends the thread and every check. */
     public void close() {
         group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
@@ -125,7 +119,7 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
         try {
             return InetAddress.getByName(host);
         } catch (UnknownHostException e) {
-            // Nobody of that name: an outcome like any other.
+            // An unknown host is an ordinary check failure.
             return null;
         }
     }
@@ -136,7 +130,7 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
         } else if (!networks.allows(address) || target.port() < 1 || target.port() > 65_535) {
             result.accept(Result.NOT_ASKED);
         } else {
-            // Only now: names may take long to look up, and are to hold up no check of an address.
+            // Queue only after the lookup, so slow DNS does not delay checks of IP addresses.
             waiting.add(new Waiting(target, new InetSocketAddress(address, target.port()), result));
             connectNext();
         }
@@ -156,9 +150,8 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
                 .group(loop)
                 .channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) TIME_MAX.toMillis())
-                // A connection that is only made says nothing, so it may end without a farewell. With one, checks that
-                // come
-                // every second would leave this node with a minute's worth of finished connections.
+                // A TCP check sends no data, so it can close with a reset. A normal close would leave a socket in
+                // TIME_WAIT for a minute after every check.
                 .option(ChannelOption.SO_LINGER, http ? -1 : 0)
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
@@ -197,7 +190,7 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
         });
     }
 
-    /** A connection that timed out, or a host that cannot be reached, is of the same class as one that was refused. */
+    /** Timeouts and unreachable hosts also throw {@link ConnectException}; only the message differs. */
     private static boolean isRefusal(ConnectException e) {
         return e.getMessage() != null && e.getMessage().contains("refused");
     }
@@ -216,7 +209,7 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
         return request;
     }
 
-    /** Whoever may describe a cluster chooses the path: whatever could end the line is encoded. */
+    /** Percent-encodes the user-supplied path, so it cannot break out of the request line. */
     private static String path(String text) {
         StringBuilder path = new StringBuilder(text.length() + 1);
         if (!text.startsWith("/")) {
@@ -240,7 +233,7 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
         result.accept(how);
     }
 
-    /** Takes the first of several ends. */
+    /** Reports only the first result. */
     private final class Once {
         private @Nullable Consumer<Result> result;
 
@@ -257,7 +250,7 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
         }
     }
 
-    /** Judges an answer by its status, and reads no further. */
+    /** Evaluates the response status and ignores the body. */
     private static final class FirstLine extends ChannelInboundHandlerAdapter {
         private final HealthCheck check;
         private final Once once;

@@ -11,14 +11,13 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What subscribers are sent of one service at one revision through one filter: the same bytes for all of them, which are
- * put together when the first of them is sent to.
+ * The UDP push for one service, revision and filter. It is encoded on first send and shared by all subscribers.
  *
  * <p><b>Threading</b>: on the loop; {@link #bytes} on the sender's thread only.
  */
 final class Datagram {
 
-    /** From this size on a datagram is compressed: the wire protocol's bound. */
+    /** Nacos compresses datagrams of at least this many bytes. */
     private static final int COMPRESS_FROM = 1024;
 
     /** The largest payload that a UDP datagram over IPv4 can carry. */
@@ -26,7 +25,7 @@ final class Datagram {
 
     private static final byte[] TOO_LONG = new byte[0];
 
-    /** What a datagram is about: a service through a filter. */
+    /** A service and a cluster filter. */
     record Topic(ServiceKey service, String clusters) {
 
         static Topic of(ServiceAnswer answer) {
@@ -34,30 +33,26 @@ final class Datagram {
         }
     }
 
-    /** The key by which acknowledgements name it; no two datagrams have the same. */
+    /** The unique id that acknowledgements echo. */
     final long reference;
 
     final Topic topic;
     final long revision;
 
-    /** When it was made, by the monotonic clock. */
+    /** Creation time on the monotonic clock. */
     final long madeMillis;
 
     /** How many subscribers have yet to acknowledge it. */
     int waits;
 
-    /** How long it is, 0 until that is known. */
+    /** Size in bytes; 0 until it is encoded. */
     int length;
 
     private final long cacheMillis;
     private @Nullable ServiceAnswer answer;
     private byte @Nullable [] bytes;
 
-    /**
-     * Makes a datagram.
-     *
-     * @param cacheMillis for how long clients cache the list
-     */
+    /** Creates a datagram whose list clients cache for {@code cacheMillis}. */
     Datagram(ServiceAnswer answer, long reference, long madeMillis, long cacheMillis) {
         this.answer = answer;
         this.reference = reference;
@@ -67,7 +62,7 @@ final class Datagram {
         this.cacheMillis = cacheMillis;
     }
 
-    /** Returns what is sent; empty where that would be longer than a datagram can be. */
+    /** Returns the encoded datagram, or an empty array if it is too large for UDP. */
     byte[] bytes() {
         ServiceAnswer said = answer;
         if (said != null) {

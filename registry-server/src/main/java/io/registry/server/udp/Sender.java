@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes work off the loop, to be done in order on a thread of its own. What is given within one turn changes threads
- * together. What waits is bounded in bytes: above that it says that it is not ready, and later that it is again.
+ * Runs send tasks in order on a separate thread. The tasks of one turn are handed over together. The backlog is limited
+ * in bytes, and {@link #isReady} applies backpressure.
  *
  * <p><b>Threading</b>: on the loop only.
  */
@@ -20,7 +20,7 @@ final class Sender {
 
     private static final Logger LOG = LoggerFactory.getLogger(Sender.class);
 
-    /** How many of those who waited go on in one turn, so that registrations do not wait for all of them. */
+    /** Keeps turns short, so resuming many subscribers does not delay registrations. */
     private static final int RESUMED_PER_TURN = 64;
 
     private final Executor thread;
@@ -30,32 +30,32 @@ final class Sender {
     private List<Runnable> given = new ArrayList<>();
     private long givenBytes;
 
-    /** What waits for the thread, in bytes: counted up on the loop, and down on the thread. */
+    /** Queued bytes. The loop adds and the sender's thread subtracts. */
     private final AtomicLong backlog = new AtomicLong();
 
-    /** Whether somebody is to be told when there is room. */
+    /** Whether a subscriber is waiting for the backlog to shrink. */
     private final AtomicBoolean awaited = new AtomicBoolean();
 
-    /** Makes a sender that takes up to {@code bytesMax} and what one turn adds. */
+    /** The backlog may exceed {@code bytesMax} by the tasks of one turn. */
     Sender(Executor thread, UdpEndpoint.Runnables onLoop, long bytesMax) {
         this.thread = thread;
         this.onLoop = onLoop;
         this.bytesMax = bytesMax;
     }
 
-    /** Returns whether there is room; where not, {@code ready} runs on the loop when there is. */
+    /** Returns whether the backlog is below the limit. If not, {@code ready} runs on the loop once it is. */
     boolean isReady(Runnable ready) {
         if (hasRoom()) {
             return true;
         }
         blocked.add(ready);
         awaited.set(true);
-        // The thread may have made room just before it could see that somebody waits.
+        // The sender's thread may have drained the backlog before it saw the flag.
         tellRoom();
         return false;
     }
 
-    /** Has something done after all that was given before; {@code bytes} are what it holds until then. */
+    /** Queues a task that retains {@code bytes} until it has run. */
     void give(long bytes, Runnable task) {
         if (given.isEmpty()) {
             onLoop.post(this::pass);

@@ -3,7 +3,7 @@ package io.registry.server.udp;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** The texts of the datagrams: what is sent around the data, and what comes back. */
+/** Encodes the wrapper of a UDP push and parses acknowledgements. */
 final class UdpAcknowledgement {
 
     /** No acknowledgement could be read. */
@@ -11,7 +11,7 @@ final class UdpAcknowledgement {
 
     private static final String FIELD = "\"lastRefTime\"";
 
-    /** The longest acknowledgement that is looked at: a client's has some 60 bytes. */
+    /** Longer datagrams are ignored. A real acknowledgement has about 60 bytes. */
     private static final int LENGTH_MAX = 512;
 
     private UdpAcknowledgement() {}
@@ -33,10 +33,7 @@ final class UdpAcknowledgement {
                 .toString();
     }
 
-    /**
-     * Reads the key of an acknowledgement, {@link #NONE} where there is none. Some clients write it as a number and
-     * some as a string; nothing else of the datagram matters.
-     */
+    /** Returns the acknowledged id, or {@link #NONE}. Clients send it as a number or as a string. */
     static long reference(ByteBuffer datagram) {
         if (datagram.remaining() == 0 || datagram.remaining() > LENGTH_MAX) {
             return NONE;

@@ -26,25 +26,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The UDP socket from which 1.x clients are pushed to, and on which their acknowledgements arrive.
+ * The UDP socket that pushes to 1.x clients and receives their acknowledgements.
  *
- * <p>A datagram that is not acknowledged within ten seconds is sent once more, the same bytes, and then given up, or when
- * a newer one about the same has followed: the client pulls every ten seconds anyway.
+ * <p>An unacknowledged datagram is resent once after ten seconds, unless a newer one has replaced it. More retries are
+ * pointless, because clients also poll every ten seconds.
  *
- * <p><b>Threading</b>: pushes are taken on the loop, and put together and sent on a thread of their own; receiving has
- * another one, which hands over to the loop.
+ * <p><b>Threading</b>: pushes are accepted on the loop, then encoded and sent on a sender thread. A receiver thread
+ * posts acknowledgements to the loop.
  */
 public final class UdpEndpoint implements HttpSubscriptions.Ways, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(UdpEndpoint.class);
 
-    /** What may wait to be sent, in bytes as it is before it is compressed; above that, subscribers are told later. */
+    /** Limit of the send queue in uncompressed bytes. Above it, pushes are deferred. */
     private static final int BACKLOG_MAX = 16 << 20;
 
-    /** What may wait for acknowledgements, in bytes. */
+    /** Memory limit for unacknowledged datagrams, in bytes. */
     private static final int UNACKNOWLEDGED_MAX = 16 << 20;
 
-    /** What one subscriber adds to what waits to be sent, in bytes. */
+    /** Estimated size of one queued send. */
     private static final int TASK_BYTES = 128;
 
     private final InetAddress address;
@@ -61,21 +61,20 @@ public final class UdpEndpoint implements HttpSubscriptions.Ways, AutoCloseable 
     private long lastReference;
     private volatile @Nullable DatagramChannel channel;
 
-    /** Runs something on the loop. */
+    /** Posts tasks to the loop. */
     public interface Runnables {
-        /** Gives a task to the loop. */
         void post(Runnable task);
     }
 
     /**
-     * Makes an endpoint.
+     * Creates the endpoint.
      *
-     * @param address where to bind; the port is any free one
-     * @param nanos a monotonic clock in nanoseconds, from which the keys of acknowledgements are made
-     * @param cacheMillis for how long clients cache a list
-     * @param settle how long after an answer a push may leave. For so long a datagram serves all who subscribe to the
-     *     same: the time that it carries is then not before that of an answer which any of them had
-     * @param thread puts datagrams together and sends them, one after another
+     * @param address the address to bind, on any free port
+     * @param nanos a monotonic clock, also the source of datagram ids
+     * @param cacheMillis how long clients cache a list
+     * @param settle the delay between a response and a push. A datagram is reused only this long, so its time is never
+     *     older than a response that its receiver got
+     * @param thread encodes and sends datagrams in order
      */
     public UdpEndpoint(
             InetAddress address,
@@ -100,14 +99,13 @@ public final class UdpEndpoint implements HttpSubscriptions.Ways, AutoCloseable 
                 failed::increment);
     }
 
-    /** Opens the socket. */
     public void open() throws IOException {
         DatagramChannel open = DatagramChannel.open();
         open.bind(new InetSocketAddress(address, 0));
         channel = open;
     }
 
-    /** Receives acknowledgements until the socket is closed. Blocks: for a thread of its own. */
+    /** Receives acknowledgements until the socket is closed. Blocks, so it needs its own thread. */
     public void receive() {
         DatagramChannel open = channel;
         if (open == null) {
@@ -126,7 +124,7 @@ public final class UdpEndpoint implements HttpSubscriptions.Ways, AutoCloseable 
             } catch (ClosedChannelException e) {
                 return;
             } catch (SocketException e) {
-                // A former datagram met a closed port; the next call works again.
+                // An earlier datagram hit a closed port. The socket still works.
                 LOG.debug("udp receive", e);
             } catch (IOException e) {
                 LOG.warn("udp acknowledgements are not received any more: cause={}", e.toString());
@@ -168,12 +166,11 @@ public final class UdpEndpoint implements HttpSubscriptions.Ways, AutoCloseable 
         };
     }
 
-    /** Returns how many datagrams were sent. */
     public long sent() {
         return sent.sum();
     }
 
-    /** Returns how many were given up. */
+    /** Returns the number of datagrams that could not be sent or were never acknowledged. */
     public long failed() {
         return failed.sum();
     }

@@ -12,21 +12,20 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The datagrams that may be sent once more: of each subscriber and topic the newest one, until it is acknowledged. What
- * is kept is bounded in bytes; at the bound those that were sent first are forgotten first, and their subscribers learn
- * the state when they ask next.
+ * Stores the latest unacknowledged datagram per subscriber and topic, for one retry. At the memory limit the oldest are
+ * dropped, and their subscribers catch up with their next poll.
  *
  * <p><b>Threading</b>: on the loop only.
  */
 final class Unacknowledged {
 
-    /** The wire protocol's time to wait for an acknowledgement. */
+    /** The acknowledgement timeout of Nacos. */
     private static final Duration WITHIN = Duration.ofSeconds(10);
 
-    /** What one wait takes beside its datagram, in bytes. */
+    /** Estimated size of an entry, excluding its datagram. */
     private static final int WAIT_BYTES = 256;
 
-    /** How many run out in one turn, so that registrations do not wait for all of them. */
+    /** Keeps turns short, so many timeouts do not delay registrations. */
     private static final int PER_TURN = 256;
 
     private record Subscription(InetSocketAddress to, Datagram.Topic topic) {}
@@ -39,22 +38,21 @@ final class Unacknowledged {
     private final BiConsumer<InetSocketAddress, Datagram> again;
     private final Runnable givenUp;
 
-    /** Whose time is over first comes first: all wait equally long. */
+    /** All entries have the same timeout, so insertion order is expiry order. */
     private final Map<Subscription, Wait> waits = new LinkedHashMap<>();
 
-    /** The datagrams that are waited for, by their references. */
+    /** Unacknowledged datagrams by id. */
     private final Map<Long, Datagram> kept = new HashMap<>();
 
     private @Nullable Cancellable armed;
     private long bytes;
 
     /**
-     * Makes an empty register.
+     * Creates an empty table.
      *
      * @param millis the monotonic clock
-     * @param bytesMax how much may be kept
-     * @param again sends a datagram once more
-     * @param givenUp is told of each that is not waited for any more
+     * @param again resends a datagram
+     * @param givenUp runs for each entry that times out twice or is evicted
      */
     Unacknowledged(
             DistroTimer timer,
@@ -69,7 +67,7 @@ final class Unacknowledged {
         this.givenUp = givenUp;
     }
 
-    /** Begins to wait for a subscriber's acknowledgement, in place of what it was sent before about the same. */
+    /** Waits for an acknowledgement, replacing the subscriber's previous datagram for the topic. */
     void await(InetSocketAddress to, Datagram datagram) {
         Subscription subscription = new Subscription(to, datagram.topic);
         end(subscription);
@@ -77,7 +75,7 @@ final class Unacknowledged {
         bound();
     }
 
-    /** Takes in how long a datagram has become. */
+    /** Records the size of a datagram after it is encoded. */
     void made(Datagram datagram, int length) {
         if (datagram.waits > 0) {
             bytes += length - datagram.length;
@@ -86,7 +84,7 @@ final class Unacknowledged {
         bound();
     }
 
-    /** Takes in an acknowledgement; it may be late, repeated, or nobody's. */
+    /** Ignores late, duplicate and unknown acknowledgements. */
     void acknowledged(InetSocketAddress from, long reference) {
         Datagram datagram = kept.get(reference);
         if (datagram != null) {
@@ -98,7 +96,6 @@ final class Unacknowledged {
         }
     }
 
-    /** Returns how much is kept, in bytes. */
     long bytes() {
         return bytes;
     }
@@ -161,7 +158,7 @@ final class Unacknowledged {
         if (wait.last()) {
             givenUp.run();
         } else if (datagram.length > 0) {
-            // Else it was too long to be sent.
+            // Length 0 means that the datagram was too large to send.
             begin(subscription, datagram, true);
             again.accept(subscription.to(), datagram);
         }

@@ -1,6 +1,4 @@
-/**
- * Pushes to clients of the 1.x generation, over UDP, with their acknowledgements and one repetition.
- */
+/** UDP pushes to Nacos 1.x clients, with acknowledgements and one retry. */
 @NullMarked
 package io.registry.server.udp;
 

@@ -9,11 +9,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers events to the subscribers, in the order of publication, at the end of the turn that published them. An event
- * published while one is delivered comes after it. One subscriber's exception is logged and counted, and the others still
- * get the event.
+ * Delivers events in publication order at the end of the turn that published them. An event published during a delivery
+ * is queued behind it. If a subscriber throws, the failure is logged and counted, and the other subscribers still get
+ * the event.
  *
- * <p><b>Threading</b>: on the loop only, but for {@link #failures}. Subscribers are fixed when the node is wired.
+ * <p><b>Threading</b>: on the loop, except {@link #failures}. Subscribers are fixed at startup.
  */
 public final class EventBus {
 
@@ -33,12 +33,10 @@ public final class EventBus {
         return failures.sum();
     }
 
-    /** Publishes a fact. */
     public void publish(RegistryEvent event) {
         waiting.add(event);
     }
 
-    /** Delivers all that waits. */
     public void deliver() {
         RegistryEvent event = waiting.poll();
         while (event != null) {

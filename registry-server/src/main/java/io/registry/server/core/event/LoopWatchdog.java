@@ -6,13 +6,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices when the loop goes on no more, since a turn does not end: asks it for a turn now and then, and waits for that.
+ * Detects a stuck loop by posting a probe and checking that it runs.
  *
- * <p><b>Threading</b>: from any thread.
+ * <p><b>Threading</b>: any thread.
  */
 public final class LoopWatchdog {
 
-    /** How long a turn may take: with the longest pause of the garbage collector, and a disk that is slow. */
+    /** Allows for a long GC pause or a slow disk. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private static final Duration ASKS_EVERY = Duration.ofSeconds(1);
@@ -34,7 +34,6 @@ public final class LoopWatchdog {
     private final DistroClock clock;
     private volatile Question last;
 
-    /** Makes a watch that has asked nothing yet. */
     public LoopWatchdog(RegistryLoop loop, DistroClock clock) {
         this.loop = loop;
         this.clock = clock;
@@ -42,7 +41,9 @@ public final class LoopWatchdog {
         last.answered = true;
     }
 
-    /** Returns whether the loop has not got to a turn for longer than turns take. Has to be asked twice to notice. */
+    /**
+     * Returns whether the last probe has timed out. Poll this method: one call posts the probe, a later one checks it.
+     */
     public boolean isStuck() {
         Question question = last;
         long agoMillis = clock.monotonicMillis() - question.askedMillis;

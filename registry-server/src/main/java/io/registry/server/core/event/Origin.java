@@ -5,12 +5,11 @@ import io.registry.server.core.persistent.Account;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who asked for something, and how it came in. For the record only: nothing is decided by it.
+ * The caller of a request, for the audit log. It never affects a decision.
  *
- * @param protocol how it came in
- * @param address the other end of the connection, an IP; empty where it is not known
- * @param user the name of who has logged in, or, of who was refused, the name that was given; null where there is none
- * @param via the node at which it came in; null where that is this one
+ * @param address the remote IP address; empty if unknown
+ * @param user the authenticated user, or the name given in a denied request; null if there is none
+ * @param via the member that received the request; null for this one
  */
 public record Origin(
         Protocol protocol,
@@ -18,14 +17,13 @@ public record Origin(
         @Nullable String user,
         @Nullable NodeId via) {
 
-    /** Cuts a name that nobody has. */
+    /** Truncates a name that is longer than any account's. */
     public Origin {
         if (user != null && user.length() > Account.NAME_MAX) {
             user = user.substring(0, Account.NAME_MAX) + "...";
         }
     }
 
-    /** The ways in. */
     public enum Protocol {
         HTTP(0, "http"),
         GRPC(1, "grpc"),
@@ -40,33 +38,33 @@ public record Origin(
             this.word = word;
         }
 
-        /** Returns what it is called in answers. */
+        /** Returns the name used in API responses. */
         public String word() {
             return word;
         }
 
-        /** Returns the number under which it travels. */
+        /** Returns the number used between members. */
         public int number() {
             return number;
         }
 
-        /** Returns the one that travels under a number; of one that is not known, {@link #PEER}, since a member says it. */
+        /** Decodes a number. Only members send numbers, so an unknown one maps to {@link #PEER}. */
         public static Protocol of(int number) {
             return number == HTTP.number ? HTTP : number == GRPC.number ? GRPC : PEER;
         }
     }
 
-    /** Returns the origin of what comes from an address to this node, from nobody who has logged in. */
+    /** Returns an anonymous caller of this member. */
     public static Origin of(Protocol protocol, String address) {
         return new Origin(protocol, address, null, null);
     }
 
-    /** Returns this, as of a user; null for nobody. */
+    /** Returns a copy with the given user; null for anonymous. */
     public Origin as(@Nullable String name) {
         return new Origin(protocol, address, name, via);
     }
 
-    /** Returns this, as another node sees it. */
+    /** Returns a copy that names the forwarding member, unless one is named already. */
     public Origin through(NodeId node) {
         return via == null ? new Origin(protocol, address, user, node) : this;
     }

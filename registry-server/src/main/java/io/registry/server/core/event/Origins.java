@@ -8,16 +8,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows who asked for what is being written, so that the stores need not carry it: in a turn of the loop, and for
- * commands of this node that are on their way through the log.
+ * Tracks the caller of the current turn and of this member's pending Raft proposals, so that the stores need not pass
+ * callers along.
  *
- * <p><b>Threading</b>: a turn's on the loop only; commands from any thread.
+ * <p><b>Threading</b>: the current caller on the loop only; proposals from any thread.
  */
 public final class Origins {
 
     private record Target(ServiceKey service, String address) {}
 
-    /** One command of somebody, and equal to none but itself: one that is done must not take away the next of the same. */
+    /** Compared by identity, so a completed proposal does not remove the next one of the same caller. */
     private static final class Proposal {
         final Origin origin;
 
@@ -26,12 +26,12 @@ public final class Origins {
         }
     }
 
-    /** As many commands as the log takes at once; each is removed when its stage completes. */
+    /** Bounded by the Raft log's limit on pending commands. An entry is removed when its stage completes. */
     private final ConcurrentMap<Target, Proposal> proposed = new ConcurrentHashMap<>();
 
     private @Nullable Origin present;
 
-    /** Does a part of a turn on behalf of somebody, and returns what it returns. On the loop. */
+    /** Runs part of a turn on behalf of a caller. On the loop. */
     public <T> T during(Origin origin, Supplier<T> part) {
         present = origin;
         try {
@@ -41,16 +41,16 @@ public final class Origins {
         }
     }
 
-    /** Returns on whose behalf the turn writes at present; null for nobody. On the loop. */
+    /** Returns the caller of the current turn, or null. On the loop. */
     public @Nullable Origin present() {
         return present;
     }
 
     /**
-     * Proposes a command about one instance on behalf of somebody. Where two do so at once about the same address, the
-     * later one passes for both.
+     * Proposes a command for one instance on behalf of a caller. Concurrent proposals for the same instance are both
+     * attributed to the later caller.
      *
-     * @param address the instance, {@code ip:port}
+     * @param address {@code ip:port}
      */
     public <T> CompletionStage<T> proposing(
             Origin origin, ServiceKey service, String address, Supplier<CompletionStage<T>> proposal) {
@@ -67,7 +67,7 @@ public final class Origins {
         return stage.whenComplete((done, failure) -> proposed.remove(target, mine));
     }
 
-    /** Returns who has proposed the command that is applied to an instance; null where another node has. */
+    /** Returns the caller of the pending command for an instance, or null if another member proposed it. */
     public @Nullable Origin proposed(ServiceKey service, String address) {
         Proposal last = proposed.isEmpty() ? null : proposed.get(new Target(service, address));
         return last == null ? null : last.origin;

@@ -7,63 +7,37 @@ import io.registry.server.core.persistent.ConfigChange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A fact that has happened on this node. The state has changed, and is visible, before the event is published. */
+/** An event on this node. The state change is visible before the event is published. */
 public sealed interface RegistryEvent {
 
-    /**
-     * A service has a new revision.
-     *
-     * @param service which
-     * @param revision its revision now
-     */
+    /** A service has a new revision. */
     record ServiceChanged(ServiceKey service, long revision) implements RegistryEvent {}
 
-    /**
-     * A service has its first publication, or has lost its last.
-     *
-     * @param service which
-     * @param present whether it has instances now
-     */
+    /** A service gained its first instance ({@code present}) or lost its last. */
     record ServicePresence(ServiceKey service, boolean present) implements RegistryEvent {}
 
-    /**
-     * An instance has come, or has gone.
-     *
-     * @param service its service
-     * @param instance the instance
-     * @param came true where it has come
-     * @param source who publishes or published it, and why it moved
-     */
+    /** An instance was added ({@code came}) or removed. */
     record InstanceMoved(ServiceKey service, Instance instance, boolean came, Source source) implements RegistryEvent {}
 
-    /**
-     * What is said of an instance has changed: its weight, its health, its metadata.
-     *
-     * @param service its service
-     * @param before what was said
-     * @param now what is said, of the same address and cluster
-     * @param source who says it, and why
-     */
+    /** An instance changed, for example its weight, health or metadata. Address and cluster are the same. */
     record InstanceChanged(ServiceKey service, Instance before, Instance now, Source source) implements RegistryEvent {}
 
     /**
-     * So much of a service was lost at once that what was lost is still shown.
+     * Mass-loss protection started to retain the lost instances of a service.
      *
-     * @param service which
-     * @param lost how many instances are shown that nobody publishes any more
-     * @param living how many are published
-     * @param addresses from how many addresses the lost ones are
-     * @param cause how the last of them was lost, in a word for the log
+     * @param lost number of retained instances
+     * @param living number of published instances
+     * @param addresses number of distinct addresses among the lost clients
+     * @param cause cause of the last loss, for the log
      */
     record LossHeld(ServiceKey service, int lost, int living, int addresses, String cause) implements RegistryEvent {}
 
     /**
-     * What was lost of a service, and had been shown further, is shown no longer: all of it, or some.
+     * Mass-loss protection released some or all retained instances of a service.
      *
-     * @param service which
-     * @param gone what goes; empty where all of it has come back
-     * @param why in some words for the log
-     * @param origin who has deregistered it; null where nobody has, or another node was asked
+     * @param gone the removed instances; empty if all of them registered again
+     * @param why the reason, for the log
+     * @param origin the caller that deregistered them on this member, or null
      */
     record LossReleased(
             ServiceKey service,
@@ -71,64 +45,52 @@ public sealed interface RegistryEvent {
             String why,
             @Nullable Origin origin) implements RegistryEvent {}
 
-    /**
-     * What operators have set about the instances of a service has changed; the service need not be there.
-     *
-     * @param service which
-     */
+    /** The operator overrides of a service changed. The service need not exist. */
     record OverridesChanged(ServiceKey service) implements RegistryEvent {}
 
     /**
-     * What operators had set about the instances of a service, and was shown, is shown no longer.
+     * An operator override no longer applies.
      *
-     * @param service which
-     * @param scope for whom it held, in a word
-     * @param ip the IP of the instance, or the empty string where it held for the whole service
-     * @param port its port, or 0
-     * @param cluster its cluster, or the empty string
-     * @param why in a word for the log
+     * @param ip empty if the override applied to the whole service
+     * @param port the instance's port, or 0
+     * @param cluster the instance's cluster, or empty
+     * @param why the reason, for the log
      */
     record OverrideEnded(ServiceKey service, String scope, String ip, int port, String cluster, String why)
             implements RegistryEvent {}
 
-    /**
-     * An entry of the configuration has another text than before, or none.
-     *
-     * @param change what has become of it
-     */
+    /** A configuration entry was published or removed. */
     record ConfigChanged(ConfigChange change) implements RegistryEvent {}
 
     /**
-     * What was asked of this node as an operator does has been done.
+     * This node completed an operator's request.
      *
-     * @param origin who asked
-     * @param action what, such as {@code PUT /v3/admin/ns/override}
-     * @param service the service that it was about; null where it was about none, or more than one
-     * @param ip the instance's IP, or the empty string
+     * @param action for example {@code PUT /v3/admin/ns/override}
+     * @param service null unless the request concerned exactly one service
+     * @param ip the instance's IP address, or empty
      * @param port the instance's port, or 0
-     * @param detail what was said, without secrets; may be cut off
+     * @param detail the parameters, without secrets; may be truncated
      */
     record Operated(Origin origin, String action, @Nullable ServiceKey service, String ip, int port, String detail)
             implements RegistryEvent {
 
-        /** Leaves out names that no service has. */
+        /** Drops a service name that is too long to be valid. */
         public Operated {
             service = possible(service);
         }
     }
 
     /**
-     * What was asked of this node was refused, since whoever asked may not.
+     * This node denied a request.
      *
-     * @param origin who asked; the user is the name that was given, whether or not it is of anybody
-     * @param action what, such as {@code POST /v1/ns/instance} or {@code InstanceRequest}
-     * @param service the service that it was about; null where it was about none that there could be, or
-     *     that was not looked at
-     * @param reason why, without secrets
+     * @param origin the caller; its user name need not belong to an account
+     * @param action for example {@code POST /v1/ns/instance} or {@code InstanceRequest}
+     * @param service null if the request named no valid service or was denied before it was parsed
+     * @param reason contains no secrets
      */
     record Refused(Origin origin, String action, @Nullable ServiceKey service, String reason) implements RegistryEvent {
 
-        /** Leaves out names that no service has: whoever is refused may send any, and they are kept for a while. */
+        /** Drops a service name that is too long to be valid: the name is untrusted, and the event stays in memory. */
         public Refused {
             service = possible(service);
         }

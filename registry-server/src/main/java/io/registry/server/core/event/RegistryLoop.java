@@ -22,19 +22,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one loop of a node: runs turns one after another, in the order in which they were given, never two at a time.
+ * The node's event loop. It runs tasks, called turns, one at a time in submission order.
  *
- * <p>A turn runs on the thread that gives it when nothing else runs, so that a call costs no change of thread; what is
- * given meanwhile is run by the thread that is running already, which hands over to the loop's own thread when it has
- * done its share. Between two turns there is a happens-before edge, whatever threads ran them.
+ * <p>If the loop is idle, the submitting thread runs the turn itself, which saves a thread switch. That thread also
+ * runs turns submitted in the meantime, up to a limit, and then hands over to the loop's own thread. Each turn
+ * happens-before the next, whichever threads run them.
  *
- * <p><b>Commands may be refused, facts never.</b> {@link #call} refuses above the bound; {@link #post} does not, since
- * a node that drops a fact diverges for ever. Facts are bounded at their sources.
+ * <p>{@link #call} rejects commands when the queue is full. {@link #post} never rejects, because a node that drops a
+ * state update diverges permanently. Callers of {@code post} must bound their own submissions.
  *
- * <p><b>Errors</b>: a turn that throws is logged and counted, whoever waits for it is answered, and the next one runs.
- * Where the JVM itself has failed, such as for want of memory, nobody knows what the state is like: the node is to end.
+ * <p><b>Errors</b>: a turn that throws is logged and counted, its future fails, and the loop continues. After a JVM
+ * error such as {@link OutOfMemoryError} the state is undefined, and the node stops.
  *
- * <p><b>Threading</b>: every method may be called from any thread, also from a turn; what a turn gives runs after it.
+ * <p><b>Threading</b>: any thread. A task submitted from a turn runs after that turn.
  */
 public final class RegistryLoop implements DistroTimer {
 
@@ -56,27 +56,27 @@ public final class RegistryLoop implements DistroTimer {
     private Runnable end = () -> {};
 
     /**
-     * Makes a loop.
+     * Creates the loop.
      *
-     * @param thread the loop's own thread, for timers and for what callers hand over; not closed by the loop
-     * @param commandsMax how many turns may wait before commands are refused
+     * @param thread runs timers and handed-over turns; the caller closes it
+     * @param commandsMax the queue length at which commands are rejected
      */
     public RegistryLoop(ScheduledExecutorService thread, int commandsMax) {
         this.thread = thread;
         this.commandsMax = commandsMax;
     }
 
-    /** Sets what runs at the end of each turn, such as the delivery of events. Called once, before the first turn. */
+    /** Sets the task that ends each turn, such as event delivery. Call once, before the first turn. */
     public void afterEachTurn(Runnable task) {
         this.afterTurn = task;
     }
 
-    /** Sets what ends the node where the JVM has failed in a turn. Called once, before the first turn. */
+    /** Sets the task that stops the node after a JVM error. Call once, before the first turn. */
     public void onEnd(Runnable task) {
         this.end = task;
     }
 
-    /** Gives a fact: runs the task in a turn of its own. A task that throws is logged and counted. */
+    /** Runs a task in its own turn. Never rejects it. */
     public void post(Runnable task) {
         give(() -> {
             try {
@@ -89,10 +89,10 @@ public final class RegistryLoop implements DistroTimer {
     }
 
     /**
-     * Gives a command: runs it in a turn of its own and answers after the turn.
+     * Runs a command in its own turn and completes after that turn.
      *
-     * @return what the command returned; or failed with its {@link RegistryException}, or with {@link
-     *     ErrorCode#OVERLOADED} where too much is waiting
+     * @return the result; fails with the command's {@link RegistryException}, or with {@link ErrorCode#OVERLOADED} if
+     *     the queue is full
      */
     public <T extends @Nullable Object> CompletableFuture<T> call(Supplier<T> command) {
         CompletableFuture<T> answer = new CompletableFuture<>();
@@ -122,7 +122,6 @@ public final class RegistryLoop implements DistroTimer {
         return answer;
     }
 
-    /** Runs a task on the loop after a delay. */
     @Override
     public Cancellable after(Duration delay, Runnable task) {
         ScheduledFuture<?> future =
@@ -130,25 +129,22 @@ public final class RegistryLoop implements DistroTimer {
         return () -> future.cancel(false);
     }
 
-    /** Fails where the caller is not in a turn. */
     public void assertInLoop() {
         if (runner != Thread.currentThread()) {
             throw new IllegalStateException("not on the registry loop: " + Thread.currentThread());
         }
     }
 
-    /** Returns what the thread that runs turns now is doing, the innermost call first; empty where none does. */
+    /** Returns the stack of the thread that is running a turn; empty if the loop is idle. */
     List<StackTraceElement> whereItIs() {
         Thread running = runner;
         return running == null ? List.of() : List.of(running.getStackTrace());
     }
 
-    /** Returns how many turns wait. */
     public int waiting() {
         return waiting.get();
     }
 
-    /** Returns how many turns have run. */
     public long turns() {
         return done.sum();
     }
@@ -158,12 +154,11 @@ public final class RegistryLoop implements DistroTimer {
         return failures.sum();
     }
 
-    /** Returns how many commands were refused because too much was waiting. */
+    /** Returns the number of commands rejected because the queue was full. */
     public long refused() {
         return refused.sum();
     }
 
-    /** Returns the time spent in turns, in nanoseconds. */
     public long busyNanos() {
         return busyNanos.sum();
     }
@@ -182,14 +177,14 @@ public final class RegistryLoop implements DistroTimer {
         while (true) {
             Runnable turn = turns.poll();
             if (turn == null) {
-                // Given but not yet visible: the giver has counted it only after adding it, so this cannot last.
+                // A turn is queued before it is counted, so it is about to become visible.
                 Thread.onSpinWait();
                 continue;
             }
             try {
                 turn.run();
             } catch (RuntimeException | Error e) {
-                // Of those who wait for an answer: the turn itself throws nothing.
+                // Turns catch their own failures, so this one came from completing a future.
                 failed(e);
             }
             done.increment();
@@ -206,7 +201,7 @@ public final class RegistryLoop implements DistroTimer {
                 continue;
             }
             if (waiting.get() == 1) {
-                // The last one known: give the place up before it becomes possible for another thread to take it.
+                // Probably the last turn. Clear the runner before another thread can take over.
                 runner = null;
                 busyNanos.add(System.nanoTime() - begun);
                 if (waiting.decrementAndGet() == 0) {
@@ -221,8 +216,8 @@ public final class RegistryLoop implements DistroTimer {
     }
 
     /**
-     * Hands what waits over to the loop's own thread. Where that takes nothing any more, or no thread can be made, the caller
-     * has to go on: otherwise nobody would.
+     * Hands the queue over to the loop's own thread. Returns false if that executor is shut down or cannot start a
+     * thread; the caller must then continue to drain.
      */
     private boolean isHandedOver() {
         AtomicBoolean taken = new AtomicBoolean();
@@ -254,14 +249,14 @@ public final class RegistryLoop implements DistroTimer {
         try {
             LOG.error("a turn of the loop failed; the state is as the last completed step left it", e);
         } catch (RuntimeException | Error unsaid) {
-            // A line takes memory, too. It is counted; that the loop goes on matters more.
+            // Logging can run out of memory too. Count that and keep the loop running.
             failures.increment();
         }
         if (e instanceof VirtualMachineError && !(e instanceof StackOverflowError)) {
             try {
                 end.run();
             } catch (RuntimeException | Error undone) {
-                // It is asked for again with the next turn that fails for it.
+                // The next JVM error retries the shutdown.
                 failures.increment();
             }
         }

@@ -5,12 +5,12 @@ import io.registry.distro.model.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a change of instances comes from.
+ * The source of an instance change.
  *
- * @param client who publishes or published them
- * @param cause why they changed, in a word for the log
- * @param node the node that wrote the change, of an ephemeral instance; null where the log of all nodes did
- * @param origin who asked for it; null where nobody did, or another node was asked
+ * @param client the publisher
+ * @param cause the reason, for the log
+ * @param node the member that wrote an ephemeral change; null for a change from the Raft log
+ * @param origin the caller, if the change came from a request to this member
  */
 public record Source(
         ClientId client,

@@ -4,14 +4,13 @@ import io.registry.distro.model.ClientId;
 import java.util.List;
 
 /**
- * Who has been told of a state of a service.
+ * The result of waiting for subscribers to acknowledge a revision.
  *
- * @param subscribers how many clients subscribed when the wait began
- * @param missing those of them that still subscribe and have not acknowledged that state, in order
+ * @param subscribers number of subscribed clients when the wait began
+ * @param missing those that are still subscribed and have not acknowledged, sorted
  */
 public record AckStatus(int subscribers, List<ClientId> missing) {
 
-    /** Keeps the list as it is now. */
     public AckStatus {
         missing = List.copyOf(missing);
     }

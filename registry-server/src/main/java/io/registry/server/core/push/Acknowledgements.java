@@ -10,20 +10,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pushes that wait for their acknowledgement. All wait equally long, so the oldest is always the next to run out:
- * one timer serves them all, and costs nothing while none is out.
+ * Tracks unacknowledged pushes. All have the same timeout, so the oldest expires first and one timer is enough. The
+ * timer stops when no push is outstanding.
  *
  * <p><b>Threading</b>: on the loop only.
  */
 final class Acknowledgements {
 
-    /** What is told when a push is over. */
+    /** Receives the outcome of a push. */
     interface Waiter {
-        /** Says how a push has ended: acknowledged, refused, or not answered in time. */
         void over(Outcome outcome);
     }
 
-    /** How a push ended. */
     enum Outcome {
         ACKNOWLEDGED,
         REFUSED,
@@ -58,7 +56,7 @@ final class Acknowledgements {
 
     void acknowledged(ClientId client, long id, boolean success) {
         Waiting found = waiting.get(id);
-        // An acknowledgement may arrive twice, late, or on the connection that has followed: each is no news.
+        // Ignore acknowledgements that are duplicated, late, or sent on the client's next connection.
         if (found != null && found.client().equals(client)) {
             waiting.remove(id);
             found.waiter().over(success ? Outcome.ACKNOWLEDGED : Outcome.REFUSED);

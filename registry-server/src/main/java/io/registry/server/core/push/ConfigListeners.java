@@ -13,25 +13,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients on connections that listen to entries of the configuration. They are told that one has changed, and ask for the
- * text themselves; then they listen anew. So a client that misses all that it is told has the newest text some minutes later.
+ * Notifies gRPC clients of configuration changes. A notification names only the entry; the client then fetches the
+ * content and listens again. A client that misses every notification catches up with its next listen request, some
+ * minutes later.
  *
- * <p><b>Threading</b>: on the loop, but for {@link #listen} and {@link #cancel}.
+ * <p><b>Threading</b>: on the loop, except {@link #listen} and {@link #cancel}.
  */
 public final class ConfigListeners implements Consumer<RegistryEvent> {
 
-    /** When a client is told again that has not acknowledged. */
+    /** Delay before an unacknowledged notification is resent. */
     private static final Duration AGAIN = Duration.ofSeconds(4);
 
     private static final int TIMES_MAX = 3;
 
-    /** How many are told in one turn, so that registrations do not wait for all. */
+    /** Keeps turns short, so a large fan-out does not delay registrations. */
     private static final int TOLD_PER_TURN = 64;
 
     /**
-     * An entry as a client calls it: the default namespace has several names, and clients know it by theirs only.
-     *
-     * @param tenant the namespace, as the client writes it
+     * An entry with the client's spelling of its namespace ({@code tenant}). The default namespace has several names,
+     * and a client recognizes only the one it sent.
      */
     public record Named(ConfigKey key, String tenant) {}
 
@@ -39,7 +39,7 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         final Subscribed client;
         final Named named;
 
-        /** The last push that is not acknowledged; 0 where all are. */
+        /** Id of the last unacknowledged push, or 0. */
         long outstanding;
 
         int times;
@@ -51,7 +51,6 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         }
     }
 
-    /** A client with all that it listens to. */
     private static final class Subscribed {
         final ClientId id;
         final Map<ConfigKey, Listener> entries = new LinkedHashMap<>();
@@ -66,17 +65,12 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
     private final Map<ClientId, Subscribed> clients = new LinkedHashMap<>();
     private final Map<ConfigKey, Map<ClientId, Listener>> byKey = new LinkedHashMap<>();
 
-    /** Makes the register of listeners. */
     public ConfigListeners(RegistryLoop loop, PushService pushes) {
         this.loop = loop;
         this.pushes = pushes;
     }
 
-    /**
-     * Begins to tell a client of changes of entries.
-     *
-     * @return completes when every change from then on is told
-     */
+    /** Adds listeners. Every change after the stage completes is notified. */
     public CompletionStage<Boolean> listen(ClientId client, List<Named> entries) {
         return loop.call(() -> {
             if (pushes.pusher(client) != null) {
@@ -90,7 +84,7 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         Subscribed subscribed = clients.get(client);
         Listener known = subscribed == null ? null : subscribed.entries.get(named.key());
         if (known != null && known.named.equals(named)) {
-            // It has asked, so it knows; what it was told before needs no repetition.
+            // The response to this request reports any change, so stop resending.
             known.outstanding = 0;
             return;
         }
@@ -106,7 +100,6 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         return SubscriptionBytes.of(named.key().toString());
     }
 
-    /** Ends what {@link #listen} has begun; no effect where it has not. */
     public CompletionStage<Boolean> cancel(ClientId client, List<Named> entries) {
         return loop.call(() -> {
             Subscribed subscribed = clients.get(client);
@@ -126,7 +119,6 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         });
     }
 
-    /** Forgets a client that has gone. */
     public void detach(ClientId client) {
         Subscribed gone = clients.remove(client);
         if (gone != null) {
@@ -145,12 +137,12 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         }
     }
 
-    /** Tells everybody what could not be said while nothing might be. */
+    /** Sends the notifications that were deferred while pushes were paused. */
     public void resume() {
         List.copyOf(clients.keySet()).forEach(client -> loop.post(() -> ready(client)));
     }
 
-    /** Says that a client takes more again. */
+    /** Sends deferred notifications after the client's stream has become writable. */
     public void ready(ClientId client) {
         Subscribed subscribed = clients.get(client);
         if (subscribed != null) {
@@ -214,7 +206,7 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         }
     }
 
-    /** Returns the way to a client; null where it has gone, or listens no longer. */
+    /** Returns null if the client has disconnected or cancelled this listener. */
     private @Nullable Pusher pusherOf(Listener listener) {
         return listener.client.entries.get(listener.named.key()) == listener ? pushes.pusher(listener.client.id) : null;
     }

@@ -8,19 +8,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deltas of a service to its newest lists, each found once however many subscribers are told it.
+ * Caches the deltas to a service's latest revision, so each is computed once for all subscribers.
  *
  * <p><b>Threading</b>: on the loop only.
  */
 final class Deltas {
 
-    /** How many are kept at once: one for each filter and each revision that somebody was left behind at. */
+    /** There is one delta per filter and base revision. Those above this limit are not cached. */
     private static final int MAX = 32;
 
     private final IdentityHashMap<InstanceSnapshot, Optional<ServiceDelta>> found = new IdentityHashMap<>();
     private long revision = -1;
 
-    /** Returns the delta; null where the newer list is better sent as it is. */
+    /** Returns the delta, or null if the full list should be sent. */
     @Nullable
     ServiceDelta between(InstanceSnapshot before, ServicePayload now) {
         if (revision != now.revision()) {

@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The subscriptions whose last push was refused or not answered, and since when that is so. On the loop. */
+/** Tracks subscriptions whose last push was rejected or timed out, with the time of the first failure. On the loop. */
 final class FailedPushes {
 
     private final DistroClock clock;

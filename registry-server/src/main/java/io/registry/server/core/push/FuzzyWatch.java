@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that watch which services exist. Each watch knows what its client has been told; what is told is always the
- * difference to what matches now.
+ * Notifies clients when services that match a pattern appear or disappear. Each watch tracks the services that its
+ * client knows and sends only the difference.
  *
  * <p><b>Threading</b>: on the loop only.
  */
@@ -41,14 +41,14 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
     private static final int NAME_MAX =
             Names.NAMESPACE_MAX + Names.GROUP_MAX + Names.SERVICE_MAX + 2 * ServiceKey.SEPARATOR.length();
 
-    /** What it takes to know that a client knows a service, without the name, in bytes. */
+    /** Estimated memory per known service, excluding its name. */
     private static final long TOLD_BYTES = 128;
 
     private static final String INIT = "FUZZY_WATCH_INIT_NOTIFY";
     private static final String INIT_FINISHED = "FINISH_FUZZY_WATCH_INIT_NOTIFY";
     private static final String DIFF = "FUZZY_WATCH_DIFF_SYNC_NOTIFY";
 
-    /** A synchronisation at whose end the client is told so. */
+    /** Progress of the initial sync, which ends with a finish message. */
     private static final class Initial {
         int unacknowledged;
 
@@ -61,10 +61,10 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
         final ClientId client;
         final FuzzyPattern pattern;
 
-        /** What the client knows, or will know when it reads what was sent. */
+        /** The services that the client knows once it has read all pushes. */
         final Set<ServiceKey> told = new TreeSet<>();
 
-        /** The initial synchronisation; null where none is under way. */
+        /** Null unless the initial sync is running. */
         @Nullable
         Initial initial;
 
@@ -78,12 +78,12 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
     }
 
     /**
-     * Something that a client is told until it acknowledges it.
+     * A push that is retried until the client acknowledges it.
      *
-     * @param services the services that come or go with it; none where it only says that a synchronisation is over
-     * @param present whether they come
-     * @param form makes the push of its number and the full names of the services
-     * @param acknowledged runs when the client has it
+     * @param services the added or removed services; empty in a finish message
+     * @param present true if they were added
+     * @param factory builds the push from its id and the full service names
+     * @param acknowledged runs on acknowledgement
      */
     private record Message(
             List<ServiceKey> services,
@@ -107,7 +107,6 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
     private final Map<ClientId, Map<String, Watch>> byClient = new LinkedHashMap<>();
     private final WatchedPatterns<Watch> patterns;
 
-    /** Makes the register of watches. */
     public FuzzyWatch(RegistryLoop loop, ServiceManager services, PushService pushes, PushConfig config) {
         this.loop = loop;
         this.services = services;
@@ -117,10 +116,10 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
     }
 
     /**
-     * Begins or renews a watch.
+     * Starts or renews a watch.
      *
-     * @param initial whether the client knows nothing yet and waits for the end of the first synchronisation
-     * @param known the full names that the client knows; what cannot be one is left out
+     * @param initial whether the client waits for an initial sync
+     * @param known full names of the services that the client knows; malformed ones are ignored
      */
     public void watch(ClientId client, FuzzyPattern pattern, boolean initial, Collection<String> known) {
         Map<String, Watch> ofClient = byClient.getOrDefault(client, Map.of());
@@ -142,7 +141,7 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
         }
         byClient.computeIfAbsent(client, c -> new LinkedHashMap<>()).put(pattern.text(), watch);
         patterns.add(pattern, watch);
-        // After the answer to this very call, which travels on another stream.
+        // The push must not overtake the response, which uses another stream.
         loop.after(config.settle(), () -> {
             if (initial) {
                 begin(watch);
@@ -152,7 +151,7 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
         });
     }
 
-    /** Returns the service of a full name; null where no service can have it. */
+    /** Parses a full name; returns null if it is malformed. */
     private @Nullable ServiceKey service(String fullName) {
         String[] parts = fullName.length() > NAME_MAX ? new String[0] : fullName.split(ServiceKey.SEPARATOR, 3);
         return parts.length < 3 ? null : services.known(new ServiceKey(parts[0], parts[1], parts[2]));
@@ -170,19 +169,17 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
                 + watch.told.stream().mapToLong(FuzzyWatch::bytes).sum();
     }
 
-    /** Returns the patterns that a client watches. */
     public List<FuzzyPattern> patterns(ClientId client) {
         return byClient.getOrDefault(client, Map.of()).values().stream()
                 .map(watch -> watch.pattern)
                 .toList();
     }
 
-    /** Returns how many services match a pattern now, at most one more than may match. */
+    /** Returns the number of matching services, capped at {@link #MATCHES_MAX} + 1. */
     public int matching(FuzzyPattern pattern) {
         return patterns.matching(pattern).size();
     }
 
-    /** Ends a watch; no effect where there is none. */
     public void cancel(ClientId client, FuzzyPattern pattern) {
         Map<String, Watch> ofClient = byClient.get(client);
         Watch watch = ofClient == null ? null : ofClient.remove(pattern.text());
@@ -195,7 +192,6 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
         }
     }
 
-    /** Ends all watches of a client that has gone. */
     public void detach(ClientId client) {
         Map<String, Watch> gone = byClient.remove(client);
         if (gone != null) {
@@ -203,7 +199,7 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
         }
     }
 
-    /** Tells everybody what could not be said while nothing might be. */
+    /** Sends the changes that were deferred while pushes were paused. */
     public void resume() {
         List.copyOf(byClient.keySet()).forEach(client -> loop.post(() -> ready(client)));
     }
@@ -213,7 +209,7 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
         patterns.remove(watch.pattern, watch);
     }
 
-    /** Says that a client takes more again. */
+    /** Sends deferred changes after the client's stream has become writable. */
     public void ready(ClientId client) {
         for (Watch watch : List.copyOf(byClient.getOrDefault(client, Map.of()).values())) {
             if (watch.behind) {
@@ -281,12 +277,12 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
         }
     }
 
-    /** Tells a client the difference between what it knows and what is. */
+    /** Sends the difference between the client's services and the current matches. */
     private void catchUp(Watch watch) {
         if (watch.over) {
             return;
         }
-        // Clients pay no heed to removals inside a synchronisation, so each goes as a change of its own.
+        // Clients ignore removals in a sync message, so send each as a change.
         for (ServiceKey known : List.copyOf(watch.told)) {
             if (!watch.pattern.matches(known) || !services.viewOrAbsent(known).hasInstances()) {
                 change(watch, known, false);
@@ -318,7 +314,7 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
         }
     }
 
-    /** Sends a message until it is acknowledged; returns false where the client takes no more at the moment. */
+    /** Sends a message and retries until it is acknowledged. Returns false if it cannot be sent now. */
     private boolean tell(Watch watch, Message message) {
         Pusher pusher = pushes.pusher(watch.client);
         if (watch.over || pusher == null) {
@@ -351,7 +347,7 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
         return true;
     }
 
-    /** Repeats what still holds of a message: of the rest the client has been told otherwise since. */
+    /** Resends the part of a message that later messages have not superseded. */
     private void again(Watch watch, Message message) {
         List<ServiceKey> held = message.services().stream()
                 .filter(service -> watch.told.contains(service) == message.present())
@@ -359,7 +355,7 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
         if (held.isEmpty() && !message.services().isEmpty()) {
             message.acknowledged().run();
         } else if (!tell(watch, message.about(held)) && !watch.over) {
-            // Told anew when the client takes more.
+            // Mark the services as unsent, so the next catch-up includes them.
             held.forEach(service -> note(watch, service, !message.present()));
             if (held.isEmpty()) {
                 watch.initial = new Initial(0);
@@ -367,7 +363,7 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
         }
     }
 
-    /** Takes note that a client knows a service, or does not. */
+    /** Updates the client's known services and their memory charge. */
     private void note(Watch watch, ServiceKey service, boolean known) {
         if (known ? watch.told.add(service) : watch.told.remove(service)) {
             pushes.grown(watch.client, known ? bytes(service) : -bytes(service));

@@ -13,28 +13,25 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Subscribers that pull over HTTP and are pushed to over another way. Each pull renews the subscription; without pulls it
- * ends.
+ * Subscriptions of clients that poll over HTTP and receive pushes over UDP. Each poll renews the subscription.
  *
- * <p><b>Threading</b>: changes on the loop; {@link #renew} and the reads from any thread.
+ * <p><b>Threading</b>: writes on the loop; {@link #renew} and reads from any thread.
  */
 public final class HttpSubscriptions {
 
-    /** How long a subscription lives without a pull: three pulls of the wire protocol's clients. */
+    /** A subscription expires after three missed polls of a Nacos client. */
     private static final Duration LIFE = Duration.ofSeconds(30);
 
     private static final Duration SWEEP = Duration.ofSeconds(5);
 
-    /** What is kept of one such subscription without its texts, beside what any subscription takes, in bytes. */
+    /** Estimated memory on top of an ordinary subscription, excluding strings. */
     private static final long HELD_BYTES = 256;
 
     /**
-     * Who subscribes.
+     * A subscriber and its push address.
      *
-     * @param ip where pushes go
-     * @param port the port there
      * @param agent the client's name and version
-     * @param app the application's name, or empty
+     * @param app the application name, or empty
      */
     public record Endpoint(String ip, int port, String agent, String app) {
 
@@ -48,22 +45,12 @@ public final class HttpSubscriptions {
         }
     }
 
-    /**
-     * A subscription, for operators.
-     *
-     * @param service the service
-     * @param clusters the filter
-     * @param endpoint who
-     */
+    /** A subscription as the admin API lists it. */
     public record Subscription(ServiceKey service, String clusters, Endpoint endpoint) {}
 
-    /** Makes the way to an endpoint. */
+    /** Creates pushers for endpoints. */
     public interface Ways {
-        /**
-         * Returns the way to an endpoint.
-         *
-         * @param ready runs on the loop when the way takes more again, after it has said that it does not
-         */
+        /** Returns a pusher. {@code ready} runs on the loop when it becomes ready after it has reported otherwise. */
         Pusher to(Endpoint endpoint, Runnable ready);
     }
 
@@ -85,7 +72,6 @@ public final class HttpSubscriptions {
     private final Ways ways;
     private final Map<Key, Held> held = new ConcurrentHashMap<>();
 
-    /** Makes the register. */
     public HttpSubscriptions(RegistryLoop loop, DistroClock clock, PushService pushes, Ways ways) {
         this.loop = loop;
         this.clock = clock;
@@ -93,7 +79,7 @@ public final class HttpSubscriptions {
         this.ways = ways;
     }
 
-    /** Begins to end subscriptions whose clients no longer pull. */
+    /** Starts to expire subscriptions. */
     public void start() {
         loop.after(SWEEP, () -> {
             start();
@@ -102,8 +88,8 @@ public final class HttpSubscriptions {
     }
 
     /**
-     * Subscribes or renews, and answers with the state as of now. A subscriber that is new is also pushed that state,
-     * from which it learns that pushes reach it.
+     * Subscribes or renews, and returns the current state. A new subscriber also gets a push, which shows it that
+     * pushes arrive.
      */
     public CompletionStage<ServiceAnswer> renew(ServiceKey service, String clusters, Endpoint endpoint) {
         ClientId client = new ClientId("udp:" + endpoint.address());
@@ -127,12 +113,11 @@ public final class HttpSubscriptions {
             pushes.grown(client, endpoint.bytes());
             return answer;
         } finally {
-            // Where the subscription was refused and is the only one.
+            // Cleans up if the client's only subscription was rejected.
             pushes.detachIdle(client);
         }
     }
 
-    /** Returns all subscriptions. */
     public List<Subscription> all() {
         List<Subscription> all = new ArrayList<>();
         held.forEach(
@@ -140,7 +125,6 @@ public final class HttpSubscriptions {
         return all;
     }
 
-    /** Returns how many there are. */
     public int size() {
         return held.size();
     }

@@ -4,10 +4,8 @@ import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
 
 /**
- * A subscription that may have an old list.
+ * A subscription whose list may be stale.
  *
- * @param client who subscribes
- * @param service to what
- * @param sinceMillis since when pushes are refused or not answered, in milliseconds since 1970
+ * @param sinceMillis when its pushes began to fail, in epoch milliseconds
  */
 public record LaggingSubscription(ClientId client, ServiceKey service, long sinceMillis) {}

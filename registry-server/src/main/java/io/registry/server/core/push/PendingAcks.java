@@ -18,13 +18,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who waits until all subscribers of a service have acknowledged it.
+ * Tracks callers that wait until all subscribers of a service have acknowledged a revision.
  *
  * <p><b>Threading</b>: on the loop only.
  */
 final class PendingAcks {
 
-    /** How many may wait at once on a node: every client of a large one that leaves with its whole rack. */
+    /** Enough for a whole rack of clients that shut down together. */
     private static final int WAITS_MAX = 10_000;
 
     private final DistroTimer timer;
@@ -58,7 +58,7 @@ final class PendingAcks {
         this.timer = timer;
     }
 
-    /** Has something done when all slots have acknowledged a revision, or when the time is over. */
+    /** Calls back when all slots have acknowledged the revision or the timeout expires. */
     void await(ServiceKey service, long revision, Set<PushSlot> slots, Duration timeout, Consumer<AckStatus> then) {
         Set<PushSlot> missing = new LinkedHashSet<>();
         for (PushSlot slot : slots) {
@@ -81,7 +81,6 @@ final class PendingAcks {
         wait.timeout = timer.after(timeout, () -> end(wait));
     }
 
-    /** Takes in that a slot has acknowledged more than before. */
     void acknowledged(PushSlot slot) {
         for (Wait wait : of(slot)) {
             if (slot.acknowledgedRevision >= wait.revision) {
@@ -90,7 +89,6 @@ final class PendingAcks {
         }
     }
 
-    /** Takes in that a slot is no more. */
     void gone(PushSlot slot) {
         of(slot).forEach(wait -> without(wait, slot));
     }

@@ -1,25 +1,25 @@
 package io.registry.server.core.push;
 
 /**
- * One round of pushes about one service, and when the next one may begin. What was pushed is written to the sockets by
- * other threads: only when that is done is it known what the round cost.
+ * Times one round of pushes for a service, to pace the next. Other threads write to the sockets, so the duration is
+ * known only when they finish.
  *
  * <p><b>Threading</b>: on the loop only.
  */
 final class PushBatch {
 
-    /** How many times as long as a wave the time from its beginning to that of the next is: pushing takes half a node. */
+    /** Batches start at least this many batch durations apart, so pushing uses at most half the time. */
     private static final int PAUSE = 2;
 
-    /** How long to wait for the word that a wave has been written: a transport may have ended with all it should say. */
+    /** A transport that closes may never report that the batch was written. */
     private static final long PATIENCE_MILLIS = 1_000;
 
-    /** Before the first. */
+    /** Stands in for the previous batch before the first. */
     static final PushBatch NONE = new PushBatch(Long.MIN_VALUE / 2, 0);
 
     private final long begunMillis;
 
-    /** Below 0 until all of it has been written. */
+    /** Negative until the whole batch is written. */
     private long tookMillis;
 
     private PushBatch(long begunMillis, long tookMillis) {
@@ -31,12 +31,11 @@ final class PushBatch {
         return new PushBatch(nowMillis, -1);
     }
 
-    /** Says that all of it has been written. */
     void written(long nowMillis) {
         tookMillis = nowMillis - begunMillis;
     }
 
-    /** Returns how long the next wave has to wait, in milliseconds from now; 0 where it need not. */
+    /** Returns the milliseconds until the next batch may start, or 0. */
     long wait(long nowMillis, long gatherMillis) {
         long since = nowMillis - begunMillis;
         if (tookMillis >= 0) {

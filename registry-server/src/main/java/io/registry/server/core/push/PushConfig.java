@@ -3,19 +3,18 @@ package io.registry.server.core.push;
 import java.time.Duration;
 
 /**
- * The times of pushing, and what it may keep.
+ * Push timing and memory limit.
  *
- * @param gather how long changes gather at least after a wave of pushes has begun; the first change after a quiet time
- *     leaves at once
- * @param settle how long after an answer a push may leave, so that it cannot overtake the answer
- * @param ackTimeout how long to wait for an acknowledgement before pushing again
- * @param retryDelay how long to wait after a refused push
- * @param subscriptionBytes what the subscriptions and watches of all clients may take, in bytes
+ * @param gather minimum interval between batches; the first change after a quiet period is pushed at once
+ * @param settle delay between a response and the next push, so the push cannot overtake it
+ * @param ackTimeout how long to wait for an acknowledgement before resending
+ * @param retryDelay delay after a rejected push
+ * @param subscriptionBytes memory limit for all subscriptions and watches
  */
 public record PushConfig(
         Duration gather, Duration settle, Duration ackTimeout, Duration retryDelay, long subscriptionBytes) {
 
-    /** The defaults; the last two are those of the wire protocol. */
+    /** Returns the defaults. {@code ackTimeout} and {@code retryDelay} match Nacos. */
     public static PushConfig defaults() {
         return new PushConfig(
                 Duration.ofMillis(20), Duration.ofMillis(50), Duration.ofSeconds(5), Duration.ofSeconds(1), 256 << 20);

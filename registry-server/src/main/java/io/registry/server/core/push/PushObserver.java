@@ -1,21 +1,11 @@
 package io.registry.server.core.push;
 
-/** Is told what pushing does, for figures. On the loop; neither blocks nor throws. */
+/** Records push metrics. Called on the loop; must not block or throw. */
 public interface PushObserver {
 
-    /**
-     * A push was handed to a subscriber.
-     *
-     * @param sinceChangeNanos the time since the change that it carries
-     * @param empty whether the list is empty
-     */
+    /** A push was handed to the transport; {@code empty} if it lists no instances. */
     void sent(long sinceChangeNanos, boolean empty);
 
-    /**
-     * A push is over.
-     *
-     * @param sinceChangeNanos the time since the change that it carried
-     * @param acknowledged false where it was refused, not answered, or could not be handed over
-     */
+    /** A push completed. It is not {@code acknowledged} if it was rejected, timed out or could not be sent. */
     void over(long sinceChangeNanos, boolean acknowledged);
 }

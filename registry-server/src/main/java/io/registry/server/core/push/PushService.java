@@ -29,31 +29,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells subscribers the newest state of their services.
+ * Pushes the latest state of services to their subscribers.
  *
- * <p>There is one slot for each subscriber, service and filter, and it is either behind or not: no queue of states. The
- * first change after a quiet time leaves at once; what changes while a wave of pushes is under way gathers for the next
- * one. A subscriber whose stream is blocked is told the newest state when it takes more. A push that would follow an
- * answer to the same subscriber too closely waits, since the two travel on different streams and the subscriber keeps
- * what arrives last. A push that fails on this node costs no other subscriber its turn, and is made up for later.
+ * <p>Each subscriber, service and filter has one slot, which is either current or behind; states are never queued. The
+ * first change after a quiet period is pushed at once, and changes during a batch go into the next batch. A blocked
+ * subscriber gets the latest state when its stream becomes writable. A push is delayed briefly after a response to the
+ * same subscriber, because the two use different streams and the client keeps whichever arrives last. A push that fails
+ * locally is retried and does not affect other subscribers.
  *
- * <p><b>Threading</b>: on the loop, except {@link #answering} and {@link #answered}.
+ * <p><b>Threading</b>: on the loop, unless a method states otherwise.
  */
 public final class PushService implements Consumer<RegistryEvent> {
 
-    /** How many pushes leave in one turn, so that registrations do not wait for a large wave to end. */
+    /** Keeps turns short, so a large batch does not delay registrations. */
     private static final int PUSHES_PER_TURN = 64;
 
     /** How many filters one client may have for one service: far more than a service has clusters. */
     private static final int FILTERS_MAX = 500;
 
-    /** When a new subscriber is told that nobody is there: clients publish again within 3 s of a new connection. */
+    /** Delay before an empty list is pushed to a new subscriber. Providers re-register within 3 s of reconnecting. */
     private static final Duration EMPTY_AFTER = Duration.ofSeconds(6);
 
-    /** The pause between two looks at whether pushes are switched on again. */
+    /** How often to check whether pushes are enabled again. */
     private static final Duration LOOK = Duration.ofSeconds(1);
 
-    /** The pause between two lines about pushes that failed here: there may be thousands, for one reason. */
+    /** One cause can fail thousands of pushes, so the log line is rate-limited. */
     private static final Duration SAY_EVERY = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(PushService.class);
@@ -74,22 +74,22 @@ public final class PushService implements Consumer<RegistryEvent> {
     private final Map<ClientId, Subscriber> subscribers = new ConcurrentHashMap<>();
     private final Map<ServiceKey, Topic> topics = new LinkedHashMap<>();
 
-    /** The services that have changed while pushes were switched off. */
+    /** Services that changed while pushes were disabled. */
     private final Set<ServiceKey> untold = new LinkedHashSet<>();
 
     private volatile int slots;
 
-    /** How many pushes have failed here since that was logged, and when it was. */
+    /** Failures since the last log line. */
     private long unsaid;
 
     private long saidMillis = Long.MIN_VALUE / 2;
 
     /**
-     * Makes the service.
+     * Creates the service.
      *
-     * @param nanos a monotonic clock in nanoseconds, for figures only
-     * @param enabled whether pushes are switched on
-     * @param held whether nothing may be said now, until {@link #resume}
+     * @param nanos a monotonic clock, for metrics only
+     * @param enabled the operator's push switch
+     * @param paused whether pushes are deferred until {@link #resume}
      */
     public PushService(
             RegistryLoop loop,
@@ -116,17 +116,17 @@ public final class PushService implements Consumer<RegistryEvent> {
         this.acknowledgements = new Acknowledgements(loop, clock, config.ackTimeout());
     }
 
-    /** Returns what all kinds of push share to wait for acknowledgements. */
+    /** Returns the tracker that all kinds of push share. */
     Acknowledgements acknowledgements() {
         return acknowledgements;
     }
 
-    /** Takes in somebody who may subscribe. */
+    /** Adds a client, which can then subscribe. */
     public void attach(ClientId client, Pusher pusher) {
         subscribers.putIfAbsent(client, new Subscriber(client, pusher));
     }
 
-    /** Forgets a subscriber and all its subscriptions. */
+    /** Removes a client and its subscriptions. */
     public void detach(ClientId client) {
         Subscriber gone = subscribers.remove(client);
         if (gone == null) {
@@ -139,7 +139,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         bytes.gone(gone);
     }
 
-    /** Forgets a subscriber that subscribes to nothing; no effect where it does. */
+    /** Removes a client if it has no subscriptions. */
     void detachIdle(ClientId client) {
         Subscriber subscriber = subscribers.get(client);
         if (subscriber != null && subscriber.slots.isEmpty()) {
@@ -148,10 +148,10 @@ public final class PushService implements Consumer<RegistryEvent> {
     }
 
     /**
-     * Takes note of what others keep about what a client is told, or keep no more.
+     * Charges a client for the memory of a watch or listener.
      *
-     * @param more how many bytes; below 0 where they are given back
-     * @throws RegistryException where the client asks for more than there is room for, and nothing is noted then
+     * @param more bytes; negative to release them
+     * @throws RegistryException if a limit would be exceeded; nothing is charged then
      */
     void keep(ClientId client, long more) {
         Subscriber subscriber = subscribers.get(client);
@@ -161,7 +161,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         }
     }
 
-    /** As {@link #keep}, for what is kept without the client's asking: never refused. */
+    /** Like {@link #keep}, but without a limit, for memory that the client did not request. */
     void grown(ClientId client, long more) {
         Subscriber subscriber = subscribers.get(client);
         if (subscriber != null) {
@@ -169,7 +169,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         }
     }
 
-    /** Returns the way to a subscriber, or null where it is not attached. */
+    /** Returns null if the client is not attached. */
     @Nullable
     Pusher pusher(ClientId client) {
         Subscriber subscriber = subscribers.get(client);
@@ -177,8 +177,8 @@ public final class PushService implements Consumer<RegistryEvent> {
     }
 
     /**
-     * Subscribes, and returns the state as of now. A new subscription is told that state by a push too; after a further
-     * one the next push carries what comes after.
+     * Subscribes and returns the current state. A new subscription also gets that state as a push; a repeated one gets
+     * only later changes.
      */
     public ServiceAnswer subscribe(ClientId client, ServiceKey service, String clusters) {
         Subscriber subscriber = subscribers.get(client);
@@ -226,7 +226,6 @@ public final class PushService implements Consumer<RegistryEvent> {
         return view.answer(clusters, false, time);
     }
 
-    /** Ends a subscription; no effect where there is none. */
     public void unsubscribe(ClientId client, ServiceKey service, String clusters) {
         Subscriber subscriber = subscribers.get(client);
         List<PushSlot> before = subscriber == null ? null : subscriber.slots.get(service);
@@ -248,7 +247,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         }
     }
 
-    /** Says that a query is about to be answered: pushes of that service wait a moment. From any thread. */
+    /** Delays pushes of a service because the client is about to get a query response. From any thread. */
     public void answering(ClientId client, ServiceKey service) {
         Subscriber subscriber = subscribers.get(client);
         List<PushSlot> ofService = subscriber == null ? null : subscriber.slots.get(service);
@@ -260,14 +259,14 @@ public final class PushService implements Consumer<RegistryEvent> {
         }
     }
 
-    /** Says which revision a query was answered with, after {@link #answering}. From any thread. */
+    /** Reports the revision of the query response, after {@link #answering}. From any thread. */
     public void answered(ClientId client, ServiceKey service, long revision) {
         Subscriber subscriber = subscribers.get(client);
         List<PushSlot> ofService = subscriber == null ? null : subscriber.slots.get(service);
         if (ofService == null || services.revision(service) == revision) {
             return;
         }
-        // The service has changed meanwhile, and a push may have left before the answer: say it once more.
+        // The service changed in between, and its push may have overtaken the response. Push again.
         loop.post(() -> {
             for (PushSlot slot : ofService) {
                 slot.sentRevision = Math.min(slot.sentRevision, revision);
@@ -276,28 +275,26 @@ public final class PushService implements Consumer<RegistryEvent> {
         });
     }
 
-    /** Has something done when those who subscribe to a service now have acknowledged it as it is now, or in time. */
+    /** Calls back when the current subscribers have acknowledged the current revision or the timeout expires. */
     public void awaitSeen(ServiceKey service, Duration timeout, Consumer<AckStatus> then) {
         Topic topic = topics.get(service);
         waits.await(service, services.revision(service), topic == null ? Set.of() : topic.slots, timeout, then);
     }
 
-    /** Takes in an acknowledgement. */
     public void acknowledged(ClientId client, long id, boolean success) {
         acknowledgements.acknowledged(client, id, success);
     }
 
-    /** Returns whether a subscriber may be told something now. */
     boolean mayTell(Pusher pusher) {
         return pusher.isReady() && !held.getAsBoolean();
     }
 
-    /** Tells everybody what could not be said while nothing might be. */
+    /** Sends the pushes that were deferred during a pause. */
     public void resume() {
         subscribers.keySet().stream().sorted().forEach(client -> loop.post(() -> ready(client)));
     }
 
-    /** Says that a subscriber takes more again. */
+    /** Sends deferred pushes after the subscriber has become writable. */
     public void ready(ClientId client) {
         Subscriber subscriber = subscribers.get(client);
         if (subscriber == null) {
@@ -310,10 +307,10 @@ public final class PushService implements Consumer<RegistryEvent> {
         }
     }
 
-    /** Tells slots that wait while there is room for as many bytes; returns how many pushes are left of those allowed. */
+    /** Pushes to waiting slots while {@code bytesOfOne} fit, and returns the unused part of {@code allowed}. */
     private int tellWaiting(Subscriber subscriber, Set<PushSlot> waiting, long bytesOfOne, int allowed) {
         int left = allowed;
-        // Whoever takes little at a time says so often: what does not fit stays where it is, and is not looked at.
+        // A slow reader becomes ready often, so stop at the first slot that does not fit instead of scanning all.
         while (left > 0 && !waiting.isEmpty() && mayTell(subscriber.pusher) && subscriber.pusher.hasRoom(bytesOfOne)) {
             PushSlot next = waiting.iterator().next();
             waiting.remove(next);
@@ -339,7 +336,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         return slots;
     }
 
-    /** Returns what subscriptions and watches take, in bytes. From any thread. */
+    /** Returns the estimated memory of subscriptions and watches. From any thread. */
     public long subscriptionBytes() {
         return bytes.held();
     }
@@ -349,7 +346,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         return acknowledgements.size();
     }
 
-    /** Returns the subscriptions that may have an old list, since pushes are not acknowledged. On the loop. */
+    /** Returns the subscriptions whose pushes fail. */
     public List<LaggingSubscription> behind() {
         return unheard.list();
     }
@@ -378,9 +375,9 @@ public final class PushService implements Consumer<RegistryEvent> {
     }
 
     /**
-     * Pushes what a new subscriber was answered with: a client that subscribes again after its connection broke looks
-     * at pushes only. That nobody is there is said late, and only if it is still so, since providers that were cut off
-     * together with the subscriber come back as it does.
+     * Repeats the subscribe response as a push, because a client that resubscribes after a reconnect reads only pushes.
+     * An empty list is delayed, and dropped if the service changes: providers that lost their connection together with
+     * the subscriber are probably reconnecting too.
      */
     private void repeat(PushSlot slot, ServiceView view) {
         if (view.hasInstances()) {
@@ -409,7 +406,7 @@ public final class PushService implements Consumer<RegistryEvent> {
     }
 
     private void tellUntold() {
-        // To which nobody subscribes any more.
+        // Drop services without subscribers.
         untold.retainAll(topics.keySet());
         if (!untold.isEmpty() && !enabled.getAsBoolean()) {
             loop.after(LOOK, this::tellUntold);
@@ -424,7 +421,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         untold.clear();
     }
 
-    /** Tells some of the slots, and the rest in further turns, so that other turns come in between. */
+    /** Pushes to some slots and posts the rest as another turn, so other work can run in between. */
     private void wave(PushBatch wave, PushSlot[] all, int from, @Nullable PushSlot toldBefore, long dirtySince) {
         PushSlot told = toldBefore;
         int sent = 0;
@@ -446,12 +443,12 @@ public final class PushService implements Consumer<RegistryEvent> {
         } else if (last == null) {
             wave.written(clock.monotonicMillis());
         } else {
-            // One for all: the transports' threads have about the same to do.
+            // The last write stands for all, because the transport threads have similar loads.
             last.subscriber.pusher.whenWritten(() -> loop.post(() -> wave.written(clock.monotonicMillis())));
         }
     }
 
-    /** Tells one slot the newest state, now or as soon as it may be told; returns whether it was told now. */
+    /** Pushes the latest state to a slot, or defers the push. Returns true if it was sent now. */
     private boolean tell(PushSlot slot) {
         if (!current(slot) || !isBehind(slot)) {
             slot.dirtySinceNanos = 0;
@@ -478,7 +475,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         return false;
     }
 
-    /** Takes note of a push that failed on this node, which is a bug; whoever tried it tries again later. */
+    /** Counts and logs a local push failure, which is a bug. The caller retries. */
     void failed(ClientId client, Object about, Throwable cause) {
         observer.over(0, false);
         unsaid++;
@@ -490,13 +487,13 @@ public final class PushService implements Consumer<RegistryEvent> {
         }
     }
 
-    /** Whether there is something to tell; of a service that has gone meanwhile, that nobody is there. */
+    /** A removed service has revision 0, and its subscribers need one empty list. */
     private boolean isBehind(PushSlot slot) {
         long revision = services.revision(slot.service);
         return revision == 0 ? slot.sentRevision != 0 : slot.sentRevision < revision;
     }
 
-    /** Sends the newest state where there is room for it; returns whether there was. */
+    /** Sends the latest state. Returns false if the outbound budget is exhausted. */
     private boolean send(PushSlot slot) {
         ServiceView view = services.viewOrAbsent(slot.service);
         ServiceAnswer answer = view.answer(slot.clusters, false, time);
@@ -523,7 +520,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         return true;
     }
 
-    /** Returns the change since the last push where the subscriber understands it and it is worth it; null for the whole. */
+    /** Returns the delta since the last push, or null if the full list must be sent. */
     private @Nullable ServiceDelta delta(PushSlot slot, ServiceAnswer answer) {
         InstanceSnapshot told = slot.told;
         Topic topic = topics.get(slot.service);
@@ -543,7 +540,7 @@ public final class PushService implements Consumer<RegistryEvent> {
     private void over(PushSlot slot, Push push, long revision, long dirtySince, Acknowledgements.Outcome outcome) {
         boolean acknowledged = outcome == Acknowledgements.Outcome.ACKNOWLEDGED;
         observer.over(nanos.getAsLong() - dirtySince, acknowledged);
-        // Where nothing is out any more, the last push is over, and has said how it is.
+        // If nothing is outstanding, a newer push has completed, and this older failure no longer matters.
         if (acknowledged || (slot.outstanding != 0 && current(slot))) {
             unheard.over(slot, acknowledged);
         }
@@ -552,7 +549,7 @@ public final class PushService implements Consumer<RegistryEvent> {
             waits.acknowledged(slot);
         }
         boolean change = push instanceof Push.Change;
-        // Where a change did not fit, those that have followed it do not either: the whole ends that, once.
+        // A rejected delta invalidates all later deltas. Send one full list to recover.
         boolean misfit = change && outcome == Acknowledgements.Outcome.REFUSED && push.id() > slot.wholeId;
         if (slot.outstanding != push.id() && !misfit) {
             return;

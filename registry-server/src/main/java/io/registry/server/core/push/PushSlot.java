@@ -5,9 +5,9 @@ import io.registry.server.core.service.InstanceSnapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One subscriber's view of one service through one filter: what it was sent last, and what it has acknowledged.
+ * The push state of one subscriber, service and filter.
  *
- * <p><b>Threading</b>: on the loop, except {@link #settleUntilMillis}, which answers to queries move forward.
+ * <p><b>Threading</b>: on the loop, except {@link #settleUntilMillis}, which queries advance from any thread.
  */
 final class PushSlot {
 
@@ -15,21 +15,21 @@ final class PushSlot {
     final ServiceKey service;
     final String clusters;
 
-    /** The revision that was sent last, in an answer or a push. */
+    /** The last revision sent in a response or push. */
     long sentRevision;
 
-    /** The greatest revision that the subscriber has acknowledged, or that an answer has shown it. */
+    /** The highest revision that was acknowledged or sent in a subscribe response. */
     long acknowledgedRevision;
 
-    /** The number of the last push, 0 where there was none, or where it has been acknowledged. */
+    /** Id of the last push until it completes; otherwise 0. */
     long outstanding;
 
-    /** The number of the last push that carried the whole service. */
+    /** Id of the last push with a full list. */
     long wholeId;
 
     /**
-     * What the subscriber was told last over its own way, so that it can be told the difference; null where it is to be
-     * told the whole. Kept only for who is not behind, so that a slow subscriber holds no old list.
+     * The last list pushed, as the base for a delta; null if the next push must be a full list. Cleared when the
+     * subscriber blocks, so slow subscribers do not retain old lists.
      */
     @Nullable
     InstanceSnapshot told;
@@ -37,10 +37,10 @@ final class PushSlot {
     /** No push before this time of the monotonic clock. */
     volatile long settleUntilMillis;
 
-    /** Not before this time after a refusal. */
+    /** Earliest retry after a failed push, on the monotonic clock. */
     long retryAtMillis;
 
-    /** When the change that the next push will carry was seen first; 0 while nothing is due. */
+    /** Time of the oldest change not yet pushed, or 0. */
     long dirtySinceNanos;
 
     PushSlot(Subscriber subscriber, ServiceKey service, String clusters) {

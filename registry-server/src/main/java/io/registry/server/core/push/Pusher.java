@@ -1,36 +1,32 @@
 package io.registry.server.core.push;
 
 /**
- * The way to one subscriber.
+ * Sends pushes to one subscriber.
  *
- * <p><b>Threading</b>: called on the loop only; neither blocks nor throws.
+ * <p><b>Threading</b>: called on the loop only; must not block or throw.
  */
 public interface Pusher {
 
-    /** Returns whether the subscriber takes more now. Where not, it is told later, and then only the newest state. */
+    /** Returns whether the subscriber is writable. If not, it gets only the latest state later. */
     boolean isReady();
 
-    /**
-     * Returns whether there is memory for a push with so many bytes of instances, beside what others have not taken yet. Where
-     * not, the subscriber is told later as well.
-     */
+    /** Returns whether the shared outbound budget admits this many bytes. If not, the push is deferred. */
     default boolean hasRoom(long bytes) {
         return true;
     }
 
-    /** Hands over a push. */
     void send(Push push);
 
     /**
-     * Runs a task when what was handed over before has been given to the network.
+     * Runs a task after all earlier pushes are written to the network.
      *
-     * @param task short; runs on any thread, at once or later, and not at all where the transport ends first
+     * @param task must be short; runs on any thread, or never if the transport closes first
      */
     void whenWritten(Runnable task);
 
     /**
-     * Returns whether pushes are acknowledged to {@link PushService#acknowledged} and repeated by it. A transport that
-     * repeats by itself says no; handing over then counts as acknowledged.
+     * Returns whether acknowledgements go to {@link PushService#acknowledged}, which then handles retries. A transport
+     * with its own retries returns false, and its pushes count as acknowledged when sent.
      */
     boolean acknowledges();
 

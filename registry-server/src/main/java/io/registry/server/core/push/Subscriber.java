@@ -9,9 +9,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
 /**
- * Somebody who is told of changes, over one way.
+ * A client that receives pushes.
  *
- * <p><b>Threading</b>: written on the loop; the slots of a service may be looked up from any thread.
+ * <p><b>Threading</b>: written on the loop; {@link #slots} may be read from any thread.
  */
 final class Subscriber {
 
@@ -21,13 +21,13 @@ final class Subscriber {
     /** The slots by service: one for each filter. The lists are replaced, never changed. */
     final ConcurrentMap<ServiceKey, List<PushSlot>> slots = new ConcurrentHashMap<>();
 
-    /** Slots that could not be told because the way was blocked, the longest waiting first. */
+    /** Slots that wait for the stream to become writable, oldest first. */
     final Set<PushSlot> blocked = new LinkedHashSet<>();
 
-    /** Slots with a long list that there was no room for, as others have not taken theirs; the longest waiting first. */
+    /** Slots with a large list that wait for the shared outbound budget, oldest first. */
     final Set<PushSlot> crowdedOut = new LinkedHashSet<>();
 
-    /** What is kept about what it is told, in bytes. */
+    /** Estimated memory of this client's subscriptions, watches and listeners. */
     long bytes;
 
     Subscriber(ClientId client, Pusher pusher) {

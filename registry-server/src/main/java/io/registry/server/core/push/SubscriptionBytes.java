@@ -5,28 +5,26 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 
 /**
- * What subscriptions and watches take, of each client and of the node. Clients may name services that are not there, so
- * nothing else bounds them.
+ * Limits the memory of subscriptions and watches, per client and per node. Clients may subscribe to services that do
+ * not exist, so no other limit applies. All sizes are in bytes.
  *
  * <p><b>Threading</b>: on the loop, except {@link #held}.
  */
 final class SubscriptionBytes {
 
-    /** What one client may take of all that there is: some 50,000 subscriptions by default. */
+    /** One client may use an eighth of the total: about 50,000 subscriptions by default. */
     private static final int CLIENT_PART = 8;
 
-    /** What one subscription takes without its texts: its slot, and its places in the maps that lead there. */
+    /** Estimated size of a slot and its map entries, excluding strings. */
     private static final long SUBSCRIPTION = 512;
 
     private final long max;
     private volatile long held;
 
-    /** Makes the count; {@code max} is in bytes. */
     SubscriptionBytes(long max) {
         this.max = max;
     }
 
-    /** Returns what one subscription takes. */
     static long of(ServiceKey service, String clusters) {
         return SUBSCRIPTION
                 + service.namespace().length()
@@ -35,12 +33,12 @@ final class SubscriptionBytes {
                 + clusters.length();
     }
 
-    /** Returns what one watch takes, without what its client knows. */
+    /** Returns the size of a watch, excluding its known services. */
     static long of(String pattern) {
         return SUBSCRIPTION + pattern.length();
     }
 
-    /** Refuses what a client asks for where there is no room. */
+    /** Throws if the additional bytes would exceed a limit. */
     void check(Subscriber subscriber, long more) {
         if (more > 0 && subscriber.bytes + more > max / CLIENT_PART) {
             throw refusal("subscriptions of one client", subscriber.bytes, more, max / CLIENT_PART);
@@ -56,18 +54,17 @@ final class SubscriptionBytes {
                 what + ": " + held + " bytes and " + more + " more (expected: at most " + max + ")");
     }
 
-    /** Takes note of what is kept; below 0 where it is kept no more. */
+    /** Charges bytes, or releases them if negative. */
     void add(Subscriber subscriber, long more) {
         subscriber.bytes += more;
         held = held() + more;
     }
 
-    /** Takes note that nothing is kept about a client any more. */
     void gone(Subscriber subscriber) {
         add(subscriber, -subscriber.bytes);
     }
 
-    /** Returns what all take, in bytes. From any thread. */
+    /** Returns the total. From any thread. */
     long held() {
         return held;
     }

@@ -8,16 +8,15 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * A service that somebody subscribes to, and when the next wave of pushes about it begins: at once after a quiet time,
- * else when changes have gathered.
+ * A service with subscribers. Schedules its push batches: at once after a quiet period, otherwise after the batching
+ * window.
  *
  * <p><b>Threading</b>: on the loop only.
  */
 final class Topic {
 
-    /** Pushes what has changed. */
     interface Waves {
-        /** Begins a wave; the change that was seen first was seen at {@code dirtySinceNanos}. */
+        /** Starts a batch; {@code dirtySinceNanos} is the time of its oldest change. */
         void begin(Topic topic, PushBatch wave, long dirtySinceNanos);
     }
 
@@ -41,7 +40,7 @@ final class Topic {
         this.waves = waves;
     }
 
-    /** Takes in that the service has changed. */
+    /** Records a change and schedules a batch. */
     void dirty(long nowNanos) {
         if (dirtySinceNanos == 0) {
             dirtySinceNanos = nowNanos;
@@ -64,7 +63,7 @@ final class Topic {
     private void begin() {
         long now = millis.getAsLong();
         if (last.wait(now, gatherMillis) > 0) {
-            // The wave before has taken longer than it was given.
+            // The previous batch took longer than expected.
             schedule();
             return;
         }

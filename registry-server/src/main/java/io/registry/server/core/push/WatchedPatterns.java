@@ -15,9 +15,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The patterns that are watched, each once however many watch it, with the services that match it now. A service that
- * comes or goes is compared with those patterns only that begin as its name does; services are looked through when a
- * pattern is watched first, and only in their part of the order where the pattern says where that is.
+ * Indexes watched patterns and caches their matching services, once per distinct pattern. An added or removed service
+ * is compared only with patterns that share its prefix. A new pattern scans only the key range that it can match.
  *
  * <p><b>Threading</b>: on the loop only.
  *
@@ -29,14 +28,14 @@ final class WatchedPatterns<W> {
     private final int matchesMax;
     private final Map<String, Watched<W>> byText = new LinkedHashMap<>();
 
-    /** By what the text of all services that match begins with. */
+    /** Patterns by their literal prefix. */
     private final TreeMap<String, Set<Watched<W>>> byStart = new TreeMap<>();
 
     private static final class Watched<W> {
         final FuzzyPattern pattern;
         final Set<W> watches = new LinkedHashSet<>();
 
-        /** Up to one more than may match; null where that has to be found anew. */
+        /** At most {@code matchesMax + 1} services; null if they must be recomputed. */
         @Nullable
         Set<ServiceKey> matching;
 
@@ -45,7 +44,6 @@ final class WatchedPatterns<W> {
         }
     }
 
-    /** Makes an empty register; {@code matchesMax} is how many services count. */
     WatchedPatterns(ServiceManager services, int matchesMax) {
         this.services = services;
         this.matchesMax = matchesMax;
@@ -74,7 +72,7 @@ final class WatchedPatterns<W> {
         }
     }
 
-    /** Takes in that a service has come or gone, and returns who watches it. */
+    /** Records an added or removed service and returns the watches that match it. */
     List<W> changed(ServiceKey service, boolean present) {
         List<W> watches = new ArrayList<>();
         for (Watched<W> watched : alike(service)) {
@@ -95,12 +93,12 @@ final class WatchedPatterns<W> {
         if (present && all) {
             matching.add(service);
         } else if (!present && matching.remove(service) && !all) {
-            // Another one may take its place.
+            // The set was truncated, so another service may now belong in it.
             watched.matching = null;
         }
     }
 
-    /** Returns the patterns that begin as a service does: all that may match it. */
+    /** Returns the patterns whose literal prefix matches the service. */
     List<Watched<W>> alike(ServiceKey service) {
         String text = FuzzyPattern.text(service);
         List<Watched<W>> found = new ArrayList<>();
@@ -121,7 +119,7 @@ final class WatchedPatterns<W> {
         return found;
     }
 
-    /** Returns the services that match now, in order; at most one more than may match. */
+    /** Returns at most {@code matchesMax + 1} matching services, sorted. */
     Set<ServiceKey> matching(FuzzyPattern pattern) {
         Watched<W> watched = byText.get(pattern.text());
         Set<ServiceKey> known = watched == null ? null : watched.matching;

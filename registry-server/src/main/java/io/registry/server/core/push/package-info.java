@@ -1,6 +1,6 @@
 /**
- * Who is behind, and telling them: one slot for each subscriber and service, newest state only. Knows who has
- * acknowledged what, for those who wait for it.
+ * Subscriptions and pushes. Tracks the revision that each subscriber has received and acknowledged, and sends only the
+ * latest state. Knows no transport.
  */
 @NullMarked
 package io.registry.server.core.push;

@@ -24,11 +24,6 @@ public final class EmptyServiceSweep {
     private final PersistentStore store;
     private final Duration expireAfter;
 
-    /**
-     * Makes a sweep.
-     *
-     * @param expireAfter how long a service stays when its last instance has left
-     */
     public EmptyServiceSweep(
             RegistryLoop loop,
             DistroClock clock,
@@ -42,11 +37,10 @@ public final class EmptyServiceSweep {
         this.expireAfter = expireAfter;
     }
 
-    /** Begins to sweep. */
     public void start() {
         Duration period = expireAfter.compareTo(Duration.ofSeconds(5)) < 0 ? expireAfter : Duration.ofSeconds(5);
         loop.after(period, () -> {
-            // First of all, so that nothing that fails below is the end of it.
+            // Reschedule first, so a failed sweep does not stop later ones.
             start();
             sweep();
         });

@@ -4,10 +4,9 @@ import io.registry.server.core.client.InstanceBytes;
 import java.util.List;
 
 /**
- * The instances that a filter lets through at one revision, in their order. Small beside the bytes of a
- * {@link ServicePayload}, so that who was shown this can keep it to be told the difference later.
+ * The ordered instances that pass a filter at one revision. Much smaller than the bytes of a {@link ServicePayload}, so
+ * a subscription can keep it as the base for a delta.
  *
- * @param revision the revision of the service
- * @param instances what is shown; unmodifiable
+ * @param instances unmodifiable
  */
 public record InstanceSnapshot(long revision, List<InstanceBytes> instances) {}

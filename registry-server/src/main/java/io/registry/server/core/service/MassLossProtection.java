@@ -27,30 +27,29 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * Holds back the loss of most of a service: where within a short time more of its instances are lost than may be, from
- * several addresses, and nobody has said that they are gone, it is likelier that something between them and this node
- * has failed. Consumers go on being shown them, for a while.
+ * Keeps lost instances listed for a while when most of a service disappears at once (Eureka's self-preservation). If
+ * many instances on several addresses vanish without deregistering, a network failure is the likelier cause.
  *
- * <p>Lost is an instance whose last publisher expired, lost its connection, or was an orphan that nobody came back for.
- * Who deregisters is not lost, and is never held. All that was lost within the window is one loss: when it has become too
- * much, what had gone already is shown again, so that it makes no difference whether one word or many brought it.
+ * <p>An instance is lost when its last publisher times out, disconnects, or expires as an orphan. Deregistered
+ * instances are never retained. All losses within the window count together: when they cross the threshold, instances
+ * that were already removed are listed again, so the result does not depend on how the losses were batched.
  *
- * <p>A hold ends for an instance that somebody publishes again, or deregisters; and for all when none is left, when no
- * more are missing than may go and that has been so for the window, when its time is over, or when an operator ends it.
- * What was let go is not held again before it has come back.
+ * <p>An instance is released when it is published again or deregistered. Protection of a service ends when no lost
+ * instance remains, when losses stay at or below the threshold for a window, when the retention time expires, or when
+ * an operator ends it. A released instance must register again before it can be retained again.
  *
- * <p>Records are not touched, so neither replication nor what nodes compare knows of holds; nodes may differ in them.
+ * <p>Protection is local. It changes no records, so replication and digests ignore it, and members may differ.
  *
- * <p><b>Cost</b>: of a registration one look-up, and none while nothing is lost. The instances of a service are counted
- * when the first of them is lost, and kept count of until the window is over.
+ * <p><b>Cost</b>: one lookup per registration, and none while nothing is lost. A service's instances are counted at its
+ * first loss and tracked until the window ends.
  *
- * <p><b>Bounds</b>: see {@link ServiceLosses} and {@link MassLossConfig#rememberedMax}; what is beyond goes at once.
+ * <p><b>Bounds</b>: see {@link ServiceLosses} and {@link MassLossConfig#rememberedMax}. Instances above them are
+ * removed at once.
  *
- * <p><b>Threading</b>: on the loop, but for the figures.
+ * <p><b>Threading</b>: on the loop, except the metrics.
  */
 public final class MassLossProtection {
 
-    /** The causes that are losses. */
     private static final Set<Cause> LOSSES = Set.of(Cause.DISCONNECTED, Cause.SILENCE, Cause.OMITTED, Cause.FORGOTTEN);
 
     private final MassLossConfig config;
@@ -65,14 +64,13 @@ public final class MassLossProtection {
     private int remembered;
 
     /**
-     * What follows from a change.
+     * The effect of a change.
      *
-     * @param held what is to be shown beside what is published
-     * @param visible whether what is shown differs from before; false where all that has gone is held in its place
+     * @param held the retained publications, to be listed with the live ones
+     * @param visible whether the list changed; false if every lost instance is retained
      */
     public record Verdict(TreePMap<ClientId, Published> held, boolean visible) {}
 
-    /** Makes a guard that has seen nothing. */
     public MassLossProtection(MassLossConfig config, DistroTimer timer, DistroClock clock, EventBus events) {
         this.config = config;
         this.clock = clock;
@@ -82,25 +80,23 @@ public final class MassLossProtection {
     }
 
     /**
-     * Sets who shows a service with other publications held than before, when that follows from no change. Called once,
-     * before the first change.
+     * Sets the callback for retained publications that change outside {@link #changed}. Call once, before the first
+     * change.
      */
     public void onChange(BiConsumer<ServiceKey, TreePMap<ClientId, Published>> shown) {
         this.index = shown;
     }
 
-    /** Returns whether a change of a service has to be told to {@link #changed}. */
+    /** Returns whether a change must be passed to {@link #changed}. */
     public boolean concerns(ServiceKey service, Cause cause) {
         return (LOSSES.contains(cause) && config.enabled()) || (!watched.isEmpty() && watched.containsKey(service));
     }
 
     /**
-     * Takes in a change.
+     * Processes a change of one client's publication.
      *
-     * @param before what was published about the service, by client
-     * @param client whose publication has changed
-     * @param now what it publishes now; null where nothing
-     * @param cause why
+     * @param before all publications of the service before the change
+     * @param now the client's new publication, or null if it was removed
      */
     public Verdict changed(
             ServiceKey service,
@@ -115,7 +111,7 @@ public final class MassLossProtection {
                 return new Verdict(TreePMap.empty(), true);
             }
             losses = new ServiceLosses(before, clock.monotonicMillis());
-            // Many clients of few instances are watched too, so that they are not counted anew for each that is lost.
+            // Track a small service too if it has many publishers, to avoid recounting them at every loss.
             if (losses.living() < config.instances() && before.size() < config.instances()) {
                 return new Verdict(TreePMap.empty(), true);
             }
@@ -138,9 +134,9 @@ public final class MassLossProtection {
     }
 
     /**
-     * Looks at what is lost after it has changed, or when a deadline has come.
+     * Starts, continues or ends protection after a change or deadline.
      *
-     * @param cause of the loss that has just come; null where none has, since nothing else begins a hold
+     * @param cause the cause of a new loss, or null; only a new loss can start protection
      */
     private void look(ServiceKey service, ServiceLosses losses, @Nullable Cause cause) {
         long now = clock.monotonicMillis();
@@ -172,7 +168,7 @@ public final class MassLossProtection {
                 && config.isMost(losses.lost(), had);
     }
 
-    /** Returns why a hold is over; null where it is not. */
+    /** Returns the reason to end protection, or null to continue it. */
     private @Nullable String end(ServiceLosses losses, ServiceLosses.Running running, long now) {
         if (losses.lost() == 0) {
             return "none is missing";
@@ -212,7 +208,7 @@ public final class MassLossProtection {
         drop(service, losses);
     }
 
-    /** Tells of what is shown no longer though the hold goes on. */
+    /** Publishes an event for instances that were released while protection continues. */
     private void sayWhatGoes(ServiceKey service, ServiceLosses losses, String why, @Nullable Origin origin) {
         List<Instance> gone = losses.takeShownNoLonger();
         if (!gone.isEmpty()) {
@@ -230,7 +226,7 @@ public final class MassLossProtection {
         account(losses, 0);
     }
 
-    /** Counts what is remembered of a service, in the place of what was. */
+    /** Updates this service's share of the node's totals. */
     private void account(ServiceLosses losses, int lost) {
         int heldNow = losses.running == null ? 0 : lost;
         remembered += lost - losses.counted;
@@ -262,7 +258,7 @@ public final class MassLossProtection {
         try {
             look(service, losses, null);
         } catch (RuntimeException | Error e) {
-            // Nobody would come back to it, and what is held would be shown for ever.
+            // No further deadline is scheduled, so the instances would stay listed forever.
             if (losses.running == null) {
                 drop(service, losses);
             } else {
@@ -276,7 +272,7 @@ public final class MassLossProtection {
         }
     }
 
-    /** Forgets a service that is no more; nothing of it is held. */
+    /** Drops all state of a service. */
     public void forget(ServiceKey service) {
         ServiceLosses losses = watched.get(service);
         if (losses != null) {
@@ -284,16 +280,16 @@ public final class MassLossProtection {
         }
     }
 
-    /** Returns whether an instance at an address was lost lately, or is held; in whichever cluster. */
+    /** Returns whether an address is retained or was recently lost, in any cluster. */
     public boolean isLost(ServiceKey service, String ip, int port) {
         ServiceLosses losses = watched.isEmpty() ? null : watched.get(service);
         return losses != null && losses.isLost(ip, port);
     }
 
     /**
-     * Takes in that somebody has deregistered an address that nobody publishes any more: it is held no longer.
+     * Releases a lost address that was deregistered.
      *
-     * @param origin who has; null where another node was asked
+     * @param origin the caller, or null if another member received the request
      */
     public void deregistered(ServiceKey service, String ip, int port, @Nullable Origin origin) {
         ServiceLosses losses = watched.isEmpty() ? null : watched.get(service);
@@ -308,11 +304,7 @@ public final class MassLossProtection {
         }
     }
 
-    /**
-     * Ends a hold: what nobody publishes goes.
-     *
-     * @return how many instances; 0 where no hold of the service runs
-     */
+    /** Ends protection of a service and returns the number of instances removed; 0 if it was not protected. */
     public int release(ServiceKey service) {
         ServiceLosses losses = watched.get(service);
         if (losses == null || losses.running == null) {
@@ -324,7 +316,7 @@ public final class MassLossProtection {
         return gone;
     }
 
-    /** Returns all holds that run, in the order in which their losses began. */
+    /** Returns the protected services in the order of their first loss. */
     public List<RetainedLoss> list() {
         List<RetainedLoss> list = new ArrayList<>();
         watched.forEach((service, losses) -> {
@@ -345,17 +337,17 @@ public final class MassLossProtection {
         return list;
     }
 
-    /** Returns how many instances are held. From any thread. */
+    /** Returns the number of retained instances. From any thread. */
     public int held() {
         return held.get();
     }
 
-    /** Returns how many holds run, each of one service. From any thread. */
+    /** Returns the number of protected services. From any thread. */
     public int holds() {
         return holds.get();
     }
 
-    /** Returns how many holds have begun, by the cause of the loss with which it was too much, as a word. From any thread. */
+    /** Returns how often protection has started, by the cause of the triggering loss. From any thread. */
     public Map<String, LongAdder> begun() {
         Map<String, LongAdder> byWord = new LinkedHashMap<>();
         begun.forEach((cause, counter) -> byWord.put(cause.name().toLowerCase(Locale.ROOT), counter));

@@ -26,14 +26,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices that the time of an override is over, and has the log forget it: its expiry has come, or the incarnation that
- * it is about has ended.
+ * Removes operator overrides through the Raft log when they expire or their instance is gone.
  *
- * <p>An incarnation is the unbroken presence of an {@code ip:port} in a service, whoever publishes it; a gap that is no
- * longer than allowed does not break it. After a start nothing is known of earlier gaps, and clients are still coming
- * back: who has not come then counts as gone from the moment at which the node had served for the owner lease.
+ * <p>An override with scope {@code incarnation} lasts while its {@code ip:port} stays in the service, under any
+ * publisher; short gaps are allowed. After a restart, earlier gaps are unknown and clients are still reconnecting, so
+ * absence counts only after the node has served for one owner lease.
  *
- * <p>An override past its expiry is no longer shown even where the log cannot forget it yet.
+ * <p>An expired override stops applying even if its removal cannot be committed yet.
  *
  * <p><b>Threading</b>: on the loop only.
  */
@@ -41,13 +40,13 @@ public final class OverrideWatch implements Consumer<RegistryEvent> {
 
     private static final Logger LOG = LoggerFactory.getLogger(OverrideWatch.class);
 
-    /** Changes that come together are looked at together. */
+    /** Batching window for changes. */
     private static final Duration GATHER = Duration.ofMillis(100);
 
-    /** While there are overrides, also after a failure, and since the wall clock may be set. */
+    /** Longest interval between checks while overrides exist. Covers failed checks and wall-clock jumps. */
     private static final Duration PERIOD = Duration.ofSeconds(5);
 
-    /** So many fit into an entry of the log by far. */
+    /** Removals per command; well within the size limit of a Raft entry. */
     private static final int ENDED_MAX = 1_000;
 
     private final RegistryLoop loop;
@@ -66,13 +65,13 @@ public final class OverrideWatch implements Consumer<RegistryEvent> {
     private boolean failing;
 
     /**
-     * Makes a watch that has not begun.
+     * Creates the watch.
      *
-     * @param serving whether the node serves; before, no absence counts
-     * @param majority whether the node hears a majority of the members, itself included; one that does not cannot tell
-     *     that an instance is gone
-     * @param gap how long an incarnation may be absent
-     * @param ownerLease how long clients may take to come back after a start of the node
+     * @param serving whether the node serves clients; absence does not count before that
+     * @param majority whether the node reaches a majority, itself included; otherwise it cannot know that an instance
+     *     is gone
+     * @param gap how long an instance may be absent
+     * @param ownerLease how long clients may take to reconnect after a restart
      */
     public OverrideWatch(
             RegistryLoop loop,
@@ -95,7 +94,6 @@ public final class OverrideWatch implements Consumer<RegistryEvent> {
         this.leaseMillis = ownerLease.toMillis();
     }
 
-    /** Begins to watch. */
     public void start() {
         loop.post(() -> lookWithin(0));
     }
@@ -118,7 +116,7 @@ public final class OverrideWatch implements Consumer<RegistryEvent> {
         }
     }
 
-    /** Another client may still publish the same address: that is looked at when the gap would be too long. */
+    /** Another client may still publish a removed address. That is checked when the gap expires. */
     private void moved(Watched service, RegistryEvent.InstanceMoved moved) {
         String address = moved.instance().address();
         if (moved.came()) {
@@ -128,7 +126,7 @@ public final class OverrideWatch implements Consumer<RegistryEvent> {
         }
     }
 
-    /** An instance that was lost is there for as long as it is shown; then its gap begins. */
+    /** For an instance under mass-loss protection, the gap starts when it is released. */
     private void absent(Watched service, Instance instance) {
         if (service.addresses.contains(instance.address())) {
             service.absentSinceMillis.put(instance.address(), clock.monotonicMillis());
@@ -176,7 +174,7 @@ public final class OverrideWatch implements Consumer<RegistryEvent> {
                 look(entry.getKey(), service, overrides, now, wall, Math.max(now, servingSince + leaseMillis));
                 wait = Math.min(wait, service.untilNext(now, wall, gapMillis));
             } catch (RuntimeException e) {
-                // It is looked at again in a period, and costs the others nothing.
+                // Retry in the next period and continue with the other services.
                 service.changed = true;
                 failure = e;
             }
@@ -204,7 +202,7 @@ public final class OverrideWatch implements Consumer<RegistryEvent> {
         end(key, service, overrides, now, wall);
     }
 
-    /** Learns when the next override expires, and whether one has. */
+    /** Finds the next expiry, and whether an override has already expired. */
     private static void learnEnds(Watched service, Map<OverrideTarget, InstanceOverride> overrides, long wall) {
         service.expired = false;
         service.nextEndMillis = Long.MAX_VALUE;
@@ -217,7 +215,7 @@ public final class OverrideWatch implements Consumer<RegistryEvent> {
         }
     }
 
-    /** Learns which of the instances whose presence matters are not there. */
+    /** Finds the absent instances that overrides depend on. */
     private void learnAbsence(
             ServiceKey key, Watched service, Map<OverrideTarget, InstanceOverride> overrides, long absentSinceMillis) {
         service.addresses.clear();
@@ -248,7 +246,7 @@ public final class OverrideWatch implements Consumer<RegistryEvent> {
             services.endOverrides(key);
         }
         if (!log.leads()) {
-            // One of the members says so; should it lose the lead, another has counted likewise.
+            // Only the leader proposes removals. Followers track the same times, so they can take over.
             return;
         }
         Set<String> gone = gone(key, service, now);
@@ -324,28 +322,27 @@ public final class OverrideWatch implements Consumer<RegistryEvent> {
         failing = failure != null;
     }
 
-    /** What is known of the overrides of one service. */
     private static final class Watched {
 
-        /** Whether the overrides have changed since they were looked at. */
+        /** Whether the overrides changed since the last check. */
         boolean changed;
 
-        /** Whether the log is about to forget some. */
+        /** Whether a removal is waiting for its commit. */
         boolean proposed;
 
-        /** The addresses whose incarnations matter. */
+        /** The addresses that overrides depend on. */
         final Set<String> addresses = new HashSet<>();
 
-        /** Of those, the ones that seem to be absent, and since when on the monotonic clock. */
+        /** Those that appear absent, with the monotonic time at which they left. */
         final Map<String, Long> absentSinceMillis = new LinkedHashMap<>();
 
-        /** Whether one has expired and is still in the log. */
+        /** Whether an expired override is still stored. */
         boolean expired;
 
         /** The next expiry, on the wall clock. */
         long nextEndMillis = Long.MAX_VALUE;
 
-        /** Returns how long it takes until something more is over; what is over already waits for the log. */
+        /** Returns the milliseconds to the next deadline. Past deadlines only wait for their commit. */
         long untilNext(long now, long wall, long gapMillis) {
             long until = nextEndMillis == Long.MAX_VALUE ? Long.MAX_VALUE : nextEndMillis - wall;
             for (long since : absentSinceMillis.values()) {

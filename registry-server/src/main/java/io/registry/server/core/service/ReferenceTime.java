@@ -4,11 +4,11 @@ import io.registry.distro.port.DistroClock;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The time written into answers and pushes. Clients treat a smaller value than the last one as out of date and stay
- * silent, so it never goes backwards, also where the wall clock does. Nor does it for a client that comes from another
- * node: it follows the hybrid clock, which is not behind that of any node that is heard.
+ * The source of {@code lastRefTime} in responses and pushes. Clients silently discard a list with an older time, so
+ * this time never goes backwards, even if the wall clock does. It follows the hybrid clock, which is not behind any
+ * reachable member, so this also holds for a client that moves here from another member.
  *
- * <p><b>Threading</b>: from any thread.
+ * <p><b>Threading</b>: any thread.
  */
 public final class ReferenceTime {
 
@@ -16,22 +16,21 @@ public final class ReferenceTime {
     private final AtomicLong last = new AtomicLong();
     private volatile long aheadMillis;
 
-    /** Makes a time source. */
     public ReferenceTime(DistroClock clock) {
         this.clock = clock;
     }
 
-    /** Returns now by the clock that is ahead of all, or the last value where it has gone backwards. */
+    /** Returns the time in epoch milliseconds. */
     public long now() {
         long hybrid = clock.wallMillis() + aheadMillis;
         return last.accumulateAndGet(hybrid, Math::max);
     }
 
     /**
-     * Takes note of the hybrid clock at this moment. Its lead is kept, so that between two words of a node whose clock is
-     * ahead the time goes on as it does there.
+     * Stores the hybrid clock's lead over the wall clock, so the time keeps advancing between messages from a member
+     * whose clock is ahead.
      *
-     * @param hybridMillis the hybrid clock, in milliseconds since 1970
+     * @param hybridMillis epoch milliseconds
      */
     public void follow(long hybridMillis) {
         aheadMillis = Math.max(0, hybridMillis - clock.wallMillis());

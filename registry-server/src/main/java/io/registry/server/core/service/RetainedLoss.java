@@ -6,23 +6,21 @@ import io.registry.distro.model.Cause;
 import java.util.List;
 
 /**
- * A loss that is held back, as it is now.
+ * A snapshot of a service under mass-loss protection.
  *
- * @param service of which service
- * @param lost what is shown although nobody publishes it any more, in the order in which it was lost
- * @param living how many instances are published
- * @param addresses from how many addresses the lost are
- * @param sinceMillis since when, in milliseconds of the wall clock
- * @param endsInMillis how long it lasts at the most from now on
+ * @param lost the retained instances, in the order of their loss
+ * @param living number of published instances
+ * @param addresses number of distinct addresses among the lost clients
+ * @param sinceMillis start of protection, in epoch milliseconds
+ * @param endsInMillis maximum remaining time
  */
 public record RetainedLoss(
         ServiceKey service, List<Lost> lost, int living, int addresses, long sinceMillis, long endsInMillis) {
 
-    /** Keeps the list as it is now. */
     public RetainedLoss {
         lost = List.copyOf(lost);
     }
 
-    /** An instance that is held, and why it was lost. */
+    /** A retained instance and the cause of its loss. */
     public record Lost(Instance instance, Cause cause) {}
 }

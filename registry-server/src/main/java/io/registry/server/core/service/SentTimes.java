@@ -4,11 +4,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The times that were written into what was said of one service. Clients drop a list whose time is not above that of the one
- * before, so the first word of a revision is later than the last one of the revision before, though both may be said within
- * one millisecond; and who still says the older one says so.
+ * Assigns {@code lastRefTime} to the responses and pushes of one service. Clients discard a list unless its time is
+ * later than the previous one. A new revision therefore always gets a later time, even within one millisecond, and a
+ * late message with an old revision gets an earlier time.
  *
- * <p><b>Threading</b>: from any thread.
+ * <p><b>Threading</b>: any thread.
  */
 final class SentTimes {
 
@@ -16,11 +16,7 @@ final class SentTimes {
 
     private final AtomicReference<@Nullable Said> last = new AtomicReference<>();
 
-    /**
-     * Returns the time for a word about a revision.
-     *
-     * @param nowMillis the time that it is for the node
-     */
+    /** Returns the time for a message with this revision; {@code nowMillis} comes from {@link ReferenceTime}. */
     long of(long revision, long nowMillis) {
         while (true) {
             Said said = last.get();

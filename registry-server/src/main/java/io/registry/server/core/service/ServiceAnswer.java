@@ -3,11 +3,9 @@ package io.registry.server.core.service;
 import io.registry.api.model.ServiceKey;
 
 /**
- * What is said about a service, in an answer or in a push.
+ * The content of a response or push for one service.
  *
- * @param service which service
- * @param clusters the filter as the consumer gave it, to be echoed byte for byte
- * @param payload its instances
- * @param lastRefTime when this was said, in milliseconds; never below what was said before
+ * @param clusters the consumer's filter, echoed byte for byte
+ * @param lastRefTime epoch milliseconds; increases with the revision
  */
 public record ServiceAnswer(ServiceKey service, String clusters, ServicePayload payload, long lastRefTime) {}

@@ -16,29 +16,22 @@ public final class ServiceCatalog {
 
     private final ServiceManager services;
 
-    /** Makes a catalogue of an index. */
     public ServiceCatalog(ServiceManager services) {
         this.services = services;
     }
 
-    /**
-     * A page.
-     *
-     * @param total how many there are in all
-     * @param items those of the page
-     */
+    /** One page of items, with the total across all pages. */
     public record Page<T>(int total, List<T> items) {
-        /** Keeps the items as they are now. */
         public Page {
             items = List.copyOf(items);
         }
     }
 
     /**
-     * Returns the names of a group's services, without the group.
+     * Returns the bare service names of a group.
      *
-     * @param page from 1; a smaller number is the first page
-     * @param size how many a page holds; none where it is not positive
+     * @param page counts from 1; smaller values mean the first page
+     * @param size the page is empty unless this is positive
      */
     public Page<String> names(String namespace, String group, int page, int size) {
         Page<ServiceKey> keys = page(services.services(namespace, group).keySet(), key -> true, page, size);
@@ -46,14 +39,7 @@ public final class ServiceCatalog {
                 keys.total(), keys.items().stream().map(ServiceKey::name).toList());
     }
 
-    /**
-     * Returns services.
-     *
-     * @param namespace the namespace, or null for all
-     * @param wanted which
-     * @param page from 1; a smaller number is the first page
-     * @param size how many a page holds; none where it is not positive
-     */
+    /** Returns matching services, paged like {@link #names}. A null namespace means all namespaces. */
     public Page<ServiceView> views(@Nullable String namespace, Predicate<ServiceView> wanted, int page, int size) {
         Collection<ServiceKey> keys = namespace == null
                 ? services.services()

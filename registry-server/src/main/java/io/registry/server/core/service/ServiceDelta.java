@@ -11,25 +11,25 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What makes one list of a service out of another, place by place, so that the order is the same as well.
+ * Positional edits that turn one instance list into another, preserving order.
  *
- * @param from the revision of the list that it applies to
- * @param edits the places, as a fragment of JSON; shared, not to be written to
- * @param put the instances that are new or changed, as the payload of the revision that results
+ * @param from revision of the base list
+ * @param edits the indexes, as a JSON fragment; shared, must not be modified
+ * @param put the added and changed instances, with the new revision
  */
 @SuppressWarnings("ArrayRecordComponent") // the bytes are shared by design, and never compared
 public record ServiceDelta(long from, byte[] edits, ServicePayload put) {
 
-    /** A list of fewer bytes is sent as it is: the rest of a message weighs more than what could be saved. */
+    /** Smaller lists are sent in full, because message overhead outweighs the saving. */
     private static final int WORTH_FROM_BYTES = 4_096;
 
-    /** A delta that is not at least this many times smaller than the list is not worth its keep. */
+    /** A delta must be this many times smaller than the full list. */
     private static final int WORTH_TIMES = 2;
 
-    /** About as many bytes as the number of a place takes. */
+    /** Approximate size of one encoded index. */
     private static final int PLACE_BYTES = 6;
 
-    /** Returns the delta between two lists; null where the newer list is better sent as it is. */
+    /** Returns the delta, or null if the full list should be sent. */
     public static @Nullable ServiceDelta between(InstanceSnapshot before, ServicePayload now) {
         if (now.length() < WORTH_FROM_BYTES) {
             return null;
@@ -51,7 +51,7 @@ public record ServiceDelta(long from, byte[] edits, ServicePayload put) {
         return new ServiceDelta(before.revision(), json, difference);
     }
 
-    /** Places in a list, rising. */
+    /** Ascending list indexes. */
     private static final class Places {
 
         private int[] places = new int[8];
@@ -69,7 +69,7 @@ public record ServiceDelta(long from, byte[] edits, ServicePayload put) {
         }
     }
 
-    /** Two lists side by side. What both begin and end with is passed over. */
+    /** Compares two lists, skipping their common prefix and suffix. */
     private static final class Edits {
 
         final List<InstanceBytes> before;
@@ -110,7 +110,7 @@ public record ServiceDelta(long from, byte[] edits, ServicePayload put) {
                 } else if (j < newEnd && !stays(left, key(now, j), i)) {
                     put.add(j++);
                 } else {
-                    // Changed in its place, or in another order: out and in again.
+                    // Changed or reordered: remove it and insert it again.
                     if (i < oldEnd) {
                         removed.add(i++);
                     }
@@ -138,7 +138,7 @@ public record ServiceDelta(long from, byte[] edits, ServicePayload put) {
             return list.get(at).instance().key();
         }
 
-        /** Settings laid over an instance are encoded anew for each revision, so the bytes count, not the object. */
+        /** Compares bytes, not references: an instance with overrides is encoded again for each revision. */
         private boolean same(int i, int j) {
             return before.get(i).equals(now.get(j));
         }

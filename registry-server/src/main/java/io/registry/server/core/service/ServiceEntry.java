@@ -4,10 +4,10 @@ import io.registry.api.model.ServiceKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One service of the index.
+ * One service in the index.
  *
- * <p><b>Threading</b>: {@link #publish} on the loop only; {@link #view} from any thread. What readers see is published
- * by one volatile write.
+ * <p><b>Threading</b>: {@link #publish} on the loop only; {@link #view} from any thread. One volatile write publishes
+ * the state.
  */
 final class ServiceEntry {
 
@@ -35,7 +35,7 @@ final class ServiceEntry {
 
     void publish(ServiceState next) {
         state = next;
-        // A view of an old revision would keep its bytes alive until somebody asks again.
+        // Otherwise the old revision's bytes would stay in memory until the next read.
         view = null;
     }
 

@@ -23,19 +23,18 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * What of one service has been lost lately, beside what lives: both counted by instance, whoever publishes it.
+ * Tracks the live and recently lost instances of one service. An instance counts once, however many clients publish it.
  *
- * <p>An instance is lost when its last publisher is, and no longer when somebody publishes it again. What is lost is kept
- * as it was published, so that it can be shown in its place.
+ * <p>An instance is lost from the loss of its last publisher until any client publishes it again. Its publication is
+ * stored so that it can be listed at the same position.
  *
- * <p><b>Bounds</b>: no more instances are remembered as lost than have lived at once since the first of them was; the
- * eldest are forgotten.
+ * <p><b>Bounds</b>: lost instances never outnumber the recent peak of live ones; the oldest are dropped first.
  *
  * <p><b>Threading</b>: on the loop only.
  */
 final class ServiceLosses {
 
-    /** What one client published when it was lost. */
+    /** The publication of a lost client. */
     private record Loss(Published published, String address, Cause cause, long atMillis) {}
 
     private final Map<InstanceKey, Integer> living = new HashMap<>();
@@ -49,17 +48,17 @@ final class ServiceLosses {
     private long mostSinceMillis;
     private long latestMillis;
 
-    /** The hold that runs; null while none does. */
+    /** Null unless protection is active. */
     @Nullable
     Running running;
 
-    /** How many of these the guard has counted. */
+    /** This service's share of the node's total of lost instances. */
     int counted;
 
-    /** How many of these the guard has counted as held. */
+    /** This service's share of the node's total of retained instances. */
     int countedHeld;
 
-    /** A hold that runs: when it began, and since when no more than may go are missing, or null. */
+    /** Active protection. {@code recoveredMillis} is when losses fell to the threshold; null while they exceed it. */
     static final class Running {
         final long beganMillis;
         final long beganWallMillis;
@@ -73,7 +72,6 @@ final class ServiceLosses {
         }
     }
 
-    /** Counts what is published. */
     ServiceLosses(Map<ClientId, Published> published, long nowMillis) {
         published.values().forEach(each -> count(each.publication()));
         most = living.size();
@@ -82,8 +80,8 @@ final class ServiceLosses {
     }
 
     /**
-     * How many instances there were before the losses: as many as have lived at once within the last one or two windows,
-     * so that what was deregistered meanwhile makes the rest no smaller.
+     * Returns the service's size before the losses: its peak over the last one or two windows. Using the peak keeps
+     * deregistrations from inflating the lost share.
      */
     int had(long nowMillis, long windowMillis) {
         if (nowMillis - mostSinceMillis > windowMillis) {
@@ -94,27 +92,24 @@ final class ServiceLosses {
         return Math.max(Math.max(most, mostBefore), lost() + living());
     }
 
-    /** How many instances are published. */
     int living() {
         return living.size();
     }
 
-    /** How many instances are lost. */
     int lost() {
         return lostBy.size();
     }
 
-    /** From how many addresses the lost are. */
     int addresses() {
         return addresses.size();
     }
 
-    /** What is shown beside what is published: nothing, unless a hold runs. */
+    /** Returns the retained publications; empty unless protection is active. */
     TreePMap<ClientId, Published> held() {
         return running == null ? TreePMap.empty() : held;
     }
 
-    /** Takes in what a client publishes now; what is published again is no longer lost. */
+    /** Records a publication. Its instances are no longer lost. */
     void publishes(ClientId client, @Nullable Publication before, Publication now) {
         count(now);
         if (before != null) {
@@ -133,16 +128,16 @@ final class ServiceLosses {
         returned.forEach(this::strip);
     }
 
-    /** Takes in that a client, which meant it, publishes nothing any more. */
+    /** Records a deregistration. */
     void leaves(Publication before) {
         uncount(before);
     }
 
     /**
-     * Takes in that a client was lost.
+     * Records a lost client.
      *
-     * @param room how many more instances may be remembered
-     * @return whether all that it published is remembered: nobody else publishes any of it, and there was room
+     * @param room how many more instances may be tracked
+     * @return true if all its instances are now tracked as lost: they fit, and no other client publishes them
      */
     boolean loses(ClientId client, Published before, Cause cause, long nowMillis, int room) {
         latestMillis = nowMillis;
@@ -167,7 +162,7 @@ final class ServiceLosses {
         return whole;
     }
 
-    /** Begins a hold: all that is lost is shown from now on. */
+    /** Starts protection and retains all lost instances. */
     void hold(Running begun) {
         running = begun;
         for (Map.Entry<ClientId, Loss> each : losses.entrySet()) {
@@ -175,7 +170,6 @@ final class ServiceLosses {
         }
     }
 
-    /** Forgets what was lost before a time. */
     void forgetBefore(long millis) {
         Iterator<Map.Entry<ClientId, Loss>> eldest = losses.entrySet().iterator();
         List<ClientId> old = new ArrayList<>();
@@ -189,12 +183,12 @@ final class ServiceLosses {
         old.forEach(this::drop);
     }
 
-    /** When a client was lost last, whether it took an instance with it or others publish all of its. */
+    /** Returns when the last client was lost, even if other clients still publish its instances. */
     long latestMillis() {
         return latestMillis;
     }
 
-    /** Forgets an address that is lost, in whichever cluster; returns whether it was. */
+    /** Drops a lost address in all clusters and returns whether it was lost. */
     boolean forget(String ip, int port) {
         boolean was = false;
         Map.Entry<InstanceKey, ClientId> next = lostBy.ceilingEntry(new InstanceKey(ip, port, ""));
@@ -206,7 +200,7 @@ final class ServiceLosses {
         return was;
     }
 
-    /** Returns what was shown further and is no longer, though its hold goes on, since this was asked for last. */
+    /** Returns the instances released during protection since the last call. */
     List<Instance> takeShownNoLonger() {
         if (shownNoLonger.isEmpty()) {
             return List.of();
@@ -216,13 +210,13 @@ final class ServiceLosses {
         return taken;
     }
 
-    /** Whether an address is lost, in whichever cluster. */
+    /** Returns whether an address is lost in any cluster. */
     boolean isLost(String ip, int port) {
         InstanceKey next = lostBy.ceilingKey(new InstanceKey(ip, port, ""));
         return next != null && next.ip().equals(ip) && next.port() == port;
     }
 
-    /** Gives each instance that is lost, in the order of the losses. */
+    /** Visits the lost instances, oldest first. */
     void forEachLost(BiConsumer<Instance, Cause> each) {
         for (Loss loss : losses.values()) {
             for (InstanceBytes instance : loss.published().publication().instances()) {
@@ -237,7 +231,7 @@ final class ServiceLosses {
         }
     }
 
-    /** Returns what nobody publishes any more. */
+    /** Returns the instances that have no publisher left. */
     private Set<InstanceKey> uncount(Publication publication) {
         Set<InstanceKey> gone = new LinkedHashSet<>();
         for (InstanceBytes instance : publication.instances()) {
@@ -254,7 +248,7 @@ final class ServiceLosses {
         if (loss == null) {
             throw new IllegalStateException("lost by " + client + ", of whom nothing is known: " + keys);
         }
-        // A batch of another version may name an address twice, so what is left is counted, not calculated.
+        // A batch from another server version may repeat an address, so comparing sizes is not enough.
         if (loss.published().publication().instances().stream()
                 .allMatch(instance -> keys.contains(instance.instance().key()))) {
             drop(client);
@@ -274,7 +268,7 @@ final class ServiceLosses {
 
     private void forget(Instance instance) {
         lostBy.remove(instance.key());
-        // What somebody publishes is shown as that.
+        // A live publication replaces the retained one.
         if (running != null && !living.containsKey(instance.key())) {
             shownNoLonger.add(instance);
         }
@@ -299,7 +293,7 @@ final class ServiceLosses {
         return new Published(published.stamp(), Publication.of(left));
     }
 
-    /** Where a client is: where its instances are, or, where they are in many places, where it speaks from. */
+    /** Returns the IP address that all the client's instances share, or else the address of its connection. */
     private static String address(ClientId client, Publication publication) {
         String ip = publication.instances().get(0).instance().ip();
         for (InstanceBytes instance : publication.instances()) {

@@ -40,11 +40,11 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * The index: every service, its publications and its revision. Derived from the replica store and the persistent store,
- * whose changes arrive here, on the loop, whether they began on this node or came from another.
+ * The index of all services with their publications and revisions. It is derived from the replica store and the
+ * persistent store; local and replicated changes take the same path.
  *
- * <p><b>Threading</b>: changes on the loop only; {@link #view}, {@link #services} and the counts from any thread. A
- * caller that has written sees its write.
+ * <p><b>Threading</b>: writes on the loop only; {@link #view}, {@link #services} and the counts from any thread. A
+ * caller reads its own writes.
  */
 public final class ServiceManager implements DistroListener<ServiceKey, ClientData>, ReplicaListeners.Index {
 
@@ -58,13 +58,6 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     private final AtomicInteger instances = new AtomicInteger();
     private long revision;
 
-    /**
-     * Makes an empty index.
-     *
-     * @param store where what is kept about a service is found when the service appears
-     * @param guard says which lost instances are still to be shown
-     * @param origins says who asked for what changes
-     */
     public ServiceManager(
             EventBus events, DistroClock clock, PersistentStore store, MassLossProtection guard, Origins origins) {
         this.events = events;
@@ -75,31 +68,31 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         guard.onChange(this::hold);
     }
 
-    /** Returns the newest view of a service, or null where it is not there. */
+    /** Returns the latest view, or null if the service does not exist. */
     public @Nullable ServiceView view(ServiceKey key) {
         ServiceEntry entry = byKey.get(key);
         return entry == null ? null : entry.view();
     }
 
-    /** Returns the newest view of a service; an empty one where it is not there. */
+    /** Returns the latest view, or an empty one if the service does not exist. */
     public ServiceView viewOrAbsent(ServiceKey key) {
         ServiceView view = view(key);
         return view == null ? ServiceView.absent(key) : view;
     }
 
-    /** Returns the key of a service as the index holds it, so that those who keep keys keep one; the same otherwise. */
+    /** Interns a key: returns the index's own object if the service exists, otherwise the argument. */
     public ServiceKey known(ServiceKey key) {
         ServiceEntry entry = byKey.get(key);
         return entry == null ? key : entry.key();
     }
 
-    /** Returns the revision of a service now; 0 where it is not there. */
+    /** Returns the current revision, or 0 if the service does not exist. */
     public long revision(ServiceKey key) {
         ServiceEntry entry = byKey.get(key);
         return entry == null ? 0 : entry.state().revision();
     }
 
-    /** Returns all services in the order of their keys; a live picture, safe to walk while it changes. */
+    /** Returns a sorted live view of all services, safe to iterate during changes. */
     public Collection<ServiceKey> services() {
         return inOrder.keySet();
     }
@@ -125,7 +118,6 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         return inOrder.subMap(new ServiceKey(namespace, group, ""), new ServiceKey(namespace, group + '\0', ""));
     }
 
-    /** Returns how many services there are. */
     public int serviceCount() {
         return byKey.size();
     }
@@ -135,27 +127,24 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         return instances.get();
     }
 
-    /** Returns the kind of a service: true for ephemeral, false for persistent, null where it is not there. */
+    /** Returns true for an ephemeral service, false for a persistent one, and null if it does not exist. */
     public @Nullable Boolean ephemeral(ServiceKey key) {
         ServiceEntry entry = byKey.get(key);
         return entry == null ? null : entry.state().ephemeral();
     }
 
-    /** Returns whether an address of a service was lost lately and not deregistered, in whichever cluster. On the loop. */
+    /** Returns whether an address was recently lost and not deregistered, in any cluster. On the loop. */
     public boolean isLost(ServiceKey key, String ip, int port) {
         return guard.isLost(key, ip, port);
     }
 
-    /** Returns who publishes in a service, and what; empty where it is not there. From any thread. */
+    /** Returns the ephemeral publications of a service by client. From any thread. */
     public Map<ClientId, Publication> publishers(ServiceKey key) {
         ServiceEntry entry = byKey.get(key);
         return entry == null ? Map.of() : publications(entry.state().publications());
     }
 
-    /**
-     * Returns who publishes ephemeral instances in a service that is persistent, and what: nobody is shown it. From any
-     * thread.
-     */
+    /** Returns the ephemeral publications that are hidden because the service is persistent. From any thread. */
     public Map<ClientId, Publication> hidden(ServiceKey key) {
         ServiceEntry entry = byKey.get(key);
         return entry == null ? Map.of() : publications(entry.state().hidden());
@@ -184,7 +173,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         }
     }
 
-    /** The same word, heard again: nothing changes for readers, but it now counts against later words. */
+    /** Updates the version of unchanged content. The version decides between publishers of the same instance. */
     private void restamp(ClientId client, @Nullable DistroRecord<ClientData> held, ClientData data) {
         if (held == null) {
             return;
@@ -229,14 +218,14 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         if (verdict.visible()) {
             publish(entry, state.withEphemeral(++revision, publications, verdict.held(), onPurpose));
         } else {
-            // What has gone stays in its place, so nobody is to be told anything.
+            // All lost instances are retained, so the list is unchanged and needs no push.
             entry.publish(state.withEphemeral(state.revision(), publications, verdict.held(), onPurpose));
         }
     }
 
     /**
-     * Shows of a client what its record says, and nothing that was lost, wherever the services of a change do not agree with
-     * it: a listener has thrown, and nobody knows how far the change had come.
+     * Repairs the index after a listener threw partway through a change. Each service that disagrees with the client's
+     * record is reset to that record and loses its retained instances.
      */
     @Override
     public void follow(DistroChange<ServiceKey, ClientData> change) {
@@ -265,7 +254,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         }
     }
 
-    /** Counts what a client publishes, in the place of what the index shows of it. */
+    /** Updates the instance count for a replaced publication. */
     private void count(@Nullable Published shown, @Nullable Publication now) {
         instances.addAndGet((now == null ? 0 : now.size())
                 - (shown == null ? 0 : shown.publication().size()));
@@ -294,7 +283,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
                 origins.present());
     }
 
-    /** A client that says so means it; that a connection has ended is no word of anybody. */
+    /** Only an explicit request is deliberate; a closed connection is not. */
     private static boolean onPurpose(Cause cause) {
         return cause == Cause.PUBLISHED || cause == Cause.WITHDRAWN;
     }
@@ -311,7 +300,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         }
     }
 
-    /** Shows other lost instances than before. On the loop. */
+    /** Replaces the retained publications. On the loop. */
     private void hold(ServiceKey key, TreePMap<ClientId, Published> held) {
         ServiceEntry entry = byKey.get(key);
         if (entry != null) {
@@ -320,7 +309,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         }
     }
 
-    /** Takes over what a persistent command has changed. On the loop. */
+    /** Applies the result of a persistent command. On the loop. */
     public void changed(PersistentChange change) {
         ServiceKey key = change.service();
         if (key == null) {
@@ -328,10 +317,10 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         }
         PersistentState.Service all = change.after() == null ? PersistentState.Service.EMPTY : change.after();
         ServiceEntry known = byKey.get(key);
-        // Mostly the same object, and told apart at once: the store passes on what it does not touch.
+        // Usually a reference comparison, because the store reuses unchanged maps.
         boolean sameOverrides = all.overrides()
                 .equals(known == null ? Map.of() : known.state().kept().overrides());
-        // Whether one of those that are shown has ended is not looked for here: there may be many, and the watch knows.
+        // Unchanged overrides are not scanned for expiry. There may be many, and OverrideWatch does that.
         PersistentState.Service kept = sameOverrides ? all : live(all);
         ServiceMetadata metadata = kept.metadata();
         if (!sameOverrides) {
@@ -361,7 +350,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
                 new ServiceState(++revision, kind, state.publications(), state.held(), persistent, kept, onPurpose));
     }
 
-    /** Shows a service without the overrides whose end has come; they are removed from the store later. On the loop. */
+    /** Stops applying expired overrides. They are removed from the store later. On the loop. */
     public void endOverrides(ServiceKey key) {
         ServiceEntry entry = byKey.get(key);
         if (entry == null) {
@@ -412,7 +401,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         return all;
     }
 
-    /** Takes over what has become of one persistent instance: null where it is gone. */
+    /** Updates one persistent instance, or removes it if {@code now} is null. */
     private TreePMap<String, InstanceBytes> instance(
             ServiceKey key,
             String address,
@@ -438,7 +427,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         return persistent.plus(address, bytes);
     }
 
-    /** What the log has changed of a persistent instance; whoever waits for a command just now has caused it now. */
+    /** Returns the source of a persistent change. A change with a waiting caller never counts as restored. */
     private Source logged(ServiceKey key, String address, String cause, boolean restored) {
         Origin origin = origins.proposed(key, address);
         return new Source(
@@ -473,7 +462,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         if (entry == null) {
             PersistentState.Service all = store.state().service(key);
             if (!all.overrides().isEmpty()) {
-                // The turn that tells of them may still be to come, and will then find nothing new.
+                // The turn that applies these overrides may still be queued, and would then see no difference.
                 events.publish(new RegistryEvent.OverridesChanged(key));
             }
             PersistentState.Service kept = live(all);

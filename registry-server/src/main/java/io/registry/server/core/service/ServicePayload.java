@@ -4,10 +4,10 @@ import io.registry.server.core.client.InstanceBytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What consumers are shown of one service at one revision through one filter: the JSON of its instances, joined when
- * somebody first asks for it, and shared by every answer and every push from then on.
+ * The instances of one service, revision and filter. Their JSON is joined on first use and shared by all responses and
+ * pushes.
  *
- * <p><b>Threading</b>: from any thread. Should two ask for the bytes at once, both join the same, and one is forgotten.
+ * <p><b>Threading</b>: any thread. Concurrent first readers may each join the same bytes, which is harmless.
  */
 public final class ServicePayload {
 
@@ -30,17 +30,14 @@ public final class ServicePayload {
         this.length = total;
     }
 
-    /** Returns the revision of the service. */
     public long revision() {
         return shown.revision();
     }
 
-    /** Returns the instances themselves. */
     public InstanceSnapshot shown() {
         return shown;
     }
 
-    /** Returns how many instances are shown. */
     public int count() {
         return shown.instances().size();
     }
@@ -50,7 +47,9 @@ public final class ServicePayload {
         return length;
     }
 
-    /** Returns JSON objects separated by commas, in UTF-8, without brackets; shared, not to be written to. */
+    /**
+     * Returns comma-separated JSON objects in UTF-8, without brackets. The array is shared and must not be modified.
+     */
     public byte[] hosts() {
         byte[] made = joined;
         if (made == null) {
@@ -60,15 +59,12 @@ public final class ServicePayload {
         return made;
     }
 
-    /** Returns whether so few are healthy that all are shown as healthy. */
+    /** Returns whether so few instances are healthy that all are reported as healthy. */
     public boolean reachProtectionThreshold() {
         return reachProtectionThreshold;
     }
 
-    /**
-     * Returns whether nobody is shown because all have said goodbye or are switched off, in contrast to connections that
-     * broke and beats that stayed away.
-     */
+    /** Returns whether the list is empty because instances were deregistered or disabled, rather than lost. */
     public boolean emptyOnPurpose() {
         return emptyOnPurpose;
     }

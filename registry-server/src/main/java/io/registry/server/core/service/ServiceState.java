@@ -8,17 +8,15 @@ import io.registry.server.core.persistent.ServiceMetadata;
 import org.pcollections.TreePMap;
 
 /**
- * One revision of a service, as one immutable value: whoever holds it can never see two revisions mixed.
+ * One revision of a service. It is immutable, so readers never see a mix of two revisions.
  *
- * @param revision rises with every change; also across the services of a node, so that a service that was removed and
- *     came back is never behind its former self
- * @param ephemeral the kind of its instances; those of the other kind are not shown
- * @param publications what ephemeral clients say about it, by client
- * @param held what was lost and is still shown, by the client that published it: no client that publishes something now,
- *     and no instance that somebody does
- * @param persistent its persistent instances, by {@code ip:port}
- * @param kept what is kept about it in the consistent store
- * @param leftOnPurpose whether the last instance that left was deregistered, in contrast to a lost one
+ * @param revision from a node-wide counter, so a recreated service never has a lower revision than before
+ * @param ephemeral the service's kind; instances of the other kind are hidden
+ * @param publications ephemeral publications by client
+ * @param held publications retained by mass-loss protection; they share no client or instance with live ones
+ * @param persistent persistent instances by {@code ip:port}
+ * @param stored the service's state in the persistent store
+ * @param leftOnPurpose whether the last removed instance was deregistered rather than lost
  */
 record ServiceState(
         long revision,
@@ -29,7 +27,7 @@ record ServiceState(
         PersistentState.Service kept,
         boolean leftOnPurpose) {
 
-    /** Returns this at another revision, or at the same where readers see no difference, with other ephemeral instances. */
+    /** Returns a copy with other ephemeral instances. Keep the revision only if readers see no difference. */
     ServiceState withEphemeral(
             long revision,
             TreePMap<ClientId, Published> publications,
@@ -40,10 +38,10 @@ record ServiceState(
     }
 
     /**
-     * Returns the kind of a service: true for ephemeral. What is kept about it counts before what clients publish, so that
-     * nodes which know both agree, in whatever order they learnt of them.
+     * Returns true if the service is ephemeral. Persistent state takes precedence over publications, so members agree
+     * whichever they receive first.
      *
-     * @param before what it was, which it stays where nothing says anything
+     * @param before the previous kind, used if neither decides
      */
     static boolean kind(PersistentState.Service kept, TreePMap<ClientId, Published> publications, boolean before) {
         if (!kept.instances().isEmpty()) {
@@ -53,17 +51,17 @@ record ServiceState(
         return metadata == null ? before || !publications.isEmpty() : metadata.ephemeral();
     }
 
-    /** Returns whether instances are shown. */
+    /** Returns whether the service has visible instances. */
     boolean hasInstances() {
         return ephemeral ? !publications.isEmpty() || !held.isEmpty() : !persistent.isEmpty();
     }
 
-    /** Returns whether there is nothing of which anybody would have to be told any more, hidden or shown. */
+    /** Returns whether the service has no instances at all, visible or hidden. */
     boolean isBare() {
         return publications.isEmpty() && held.isEmpty() && persistent.isEmpty();
     }
 
-    /** Returns what ephemeral clients publish and nobody is shown, since the service is persistent. */
+    /** Returns the ephemeral publications that are hidden because the service is persistent. */
     TreePMap<ClientId, Published> hidden() {
         return ephemeral ? TreePMap.empty() : publications;
     }

@@ -23,20 +23,21 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * The immutable picture of one service at one revision. Its revision is fixed by the write that made it; the picture
- * itself is put together when somebody first asks for it, and shared from then on.
+ * An immutable view of one service at one revision. Its lists are built on first use and then shared.
  *
- * <p><b>Threading</b>: from any thread.
+ * <p><b>Threading</b>: any thread.
  */
 public final class ServiceView {
 
-    /** How many filters keep their payload: more than the clusters of any sane service. Others are made each time. */
+    /** Cached payloads per view: more than a realistic number of clusters. Others are built on each request. */
     private static final int FILTERS_MAX = 64;
 
-    /** What they may take together, as a multiple of the whole list: each cluster for itself, all and healthy, and more. */
+    /**
+     * Size limit of the cache as a multiple of the full list. Fits every cluster, with and without unhealthy instances.
+     */
     private static final long FILTERS_SHARE_MAX = 4;
 
-    /** What a consumer's wish comes to here, so that wishes which come to the same share a payload. */
+    /** A normalized filter, so that equivalent requests share a payload. */
     private record Filter(Set<String> clusters, boolean healthyOnly) {
         boolean takes(Instance instance) {
             return (!healthyOnly || instance.healthy()) && clusters.contains(instance.cluster());
@@ -52,18 +53,14 @@ public final class ServiceView {
     private volatile @Nullable Set<String> clusters;
     private volatile @Nullable ServicePayload whole;
 
-    /**
-     * Makes a view.
-     *
-     * @param times when what was said of the service; null where it is not there
-     */
+    /** Creates a view; {@code times} is null if the service does not exist. */
     ServiceView(ServiceKey key, ServiceState state, @Nullable SentTimes times) {
         this.key = key;
         this.state = state;
         this.times = times;
     }
 
-    /** Returns the view of a service that is not there: no instances, revision 0. */
+    /** Returns the view of a service that does not exist: no instances, revision 0. */
     public static ServiceView absent(ServiceKey key) {
         return new ServiceView(
                 key,
@@ -78,33 +75,30 @@ public final class ServiceView {
                 null);
     }
 
-    /** Returns which service this is. */
     public ServiceKey key() {
         return key;
     }
 
-    /** Returns the revision of which this is the picture. */
     public long revision() {
         return state.revision();
     }
 
-    /** Returns whether its instances are ephemeral; else they are persistent. */
     public boolean ephemeral() {
         return state.ephemeral();
     }
 
-    /** Returns what an operator says about the service, or null where nobody has said anything. */
+    /** Returns the metadata that an operator has set, or null. */
     public @Nullable ServiceMetadata metadata() {
         return state.kept().metadata();
     }
 
-    /** Returns what an operator says about a cluster; the default where nobody has said anything. */
+    /** Returns the cluster's settings, or the defaults. */
     public ClusterConfig cluster(String name) {
         ClusterConfig config = state.kept().clusters().get(name);
         return config == null ? ClusterConfig.DEFAULT : config;
     }
 
-    /** Returns all instances as consumers see them, operators' settings laid over; the disabled ones too. */
+    /** Returns all instances, including disabled ones, with overrides applied. */
     public List<Instance> instances() {
         List<InstanceBytes> all = all();
         List<Instance> list = new ArrayList<>(all.size());
@@ -114,12 +108,12 @@ public final class ServiceView {
         return list;
     }
 
-    /** Returns an instance of this service as consumers see it: with what operators have set laid over it. */
+    /** Applies this service's overrides to an instance. */
     public Instance shown(Instance registered) {
         return state.kept().shown(registered);
     }
 
-    /** Returns how many instances there are, the disabled ones too. */
+    /** Returns the number of instances, including disabled ones. */
     public int size() {
         return all().size();
     }
@@ -129,7 +123,7 @@ public final class ServiceView {
         return state.hasInstances();
     }
 
-    /** Returns the instance at an address as consumers see it, or null; of several, that of the default cluster. */
+    /** Returns the instance at an address with overrides applied, or null. Prefers the default cluster. */
     public @Nullable Instance instance(String ip, int port) {
         Instance found = instance(ip, port, Instance.DEFAULT_CLUSTER);
         for (String cluster : clusters()) {
@@ -138,7 +132,7 @@ public final class ServiceView {
         return found;
     }
 
-    /** Returns an instance as consumers would see it if nothing were set about its present incarnation, or null. */
+    /** Returns an instance with all overrides except those of scope {@code incarnation}, or null. */
     public @Nullable Instance underIncarnation(InstanceKey wanted) {
         for (InstanceBytes candidate : published()) {
             if (candidate.instance().key().equals(wanted)) {
@@ -161,25 +155,18 @@ public final class ServiceView {
         return null;
     }
 
-    /**
-     * Returns what is said to a consumer now.
-     *
-     * @param clusters names separated by commas; empty for all
-     * @param healthyOnly leave out the unhealthy ones
-     */
+    /** Returns the {@link #payload} with a timestamp, for a response or push. */
     public ServiceAnswer answer(String clusters, boolean healthyOnly, ReferenceTime time) {
         long nowMillis = time.now();
-        // A service that is not there may be in the same millisecond, and then the list with its instances has to
-        // count.
+        // The service may be created within this millisecond, and its first list must have a later time.
         long millis = times == null ? nowMillis - 1 : times.of(revision(), nowMillis);
         return new ServiceAnswer(key, clusters, payload(clusters, healthyOnly), millis);
     }
 
     /**
-     * Returns what a consumer is shown: the enabled instances of the wanted clusters.
+     * Returns the enabled instances that pass the filter.
      *
-     * @param clusters names separated by commas; empty for all
-     * @param healthyOnly leave out the unhealthy ones
+     * @param clusters comma-separated names; empty for all
      */
     public ServicePayload payload(String clusters, boolean healthyOnly) {
         if (clusters.isEmpty() && !healthyOnly) {
@@ -214,7 +201,7 @@ public final class ServiceView {
         return shared;
     }
 
-    /** Keeps a payload for those who ask next, where there is room; returns the one that is shared. */
+    /** Caches a payload if it fits, and returns the one to use. */
     private ServicePayload kept(Filter filter, ServicePayload made) {
         long bytes = made.length();
         boolean room =
@@ -237,7 +224,7 @@ public final class ServiceView {
             }
         }
         ServiceMetadata metadata = metadata();
-        // Of float precision, as clients of this protocol know it; a service nobody has described is not protected.
+        // Float precision matches Nacos. A service without metadata has no protection threshold.
         boolean protect = metadata != null
                 && !chosen.isEmpty()
                 && metadata.protectThreshold() >= 0
@@ -283,7 +270,7 @@ public final class ServiceView {
     private List<InstanceBytes> published() {
         List<InstanceBytes> all;
         if (!state.ephemeral()) {
-            // Of a name that has both kinds, after the cluster was divided, the persistent one counts.
+            // After a partition a service may have both kinds of instance. The persistent ones win.
             all = new ArrayList<>(state.persistent().values());
         } else if (state.publications().size() == 1 && state.held().isEmpty()) {
             all = new ArrayList<>(
@@ -294,11 +281,11 @@ public final class ServiceView {
         return all;
     }
 
-    /** Two clients may name the same instance, an old connection and its successor: the newer word counts. */
+    /** An old connection and its successor may publish the same instance. The newer version wins. */
     private List<InstanceBytes> newest() {
         record Candidate(Version stamp, InstanceBytes instance) {}
         Map<InstanceKey, Candidate> newest = new LinkedHashMap<>();
-        // What is held stands where it stood, so that a list which shows the same is the same.
+        // Retained instances keep their position, so equal lists have equal bytes.
         TreePMap<ClientId, Published> shown = state.held().plusAll(state.publications());
         for (Published published : shown.values()) {
             for (InstanceBytes instance : published.publication().instances()) {
