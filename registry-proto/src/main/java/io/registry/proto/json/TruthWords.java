@@ -9,8 +9,8 @@ public final class TruthWords {
     private TruthWords() {}
 
     /** Returns the value, ignoring case, or null if the text is not a boolean. */
-    public static @Nullable Boolean read(String word) {
-        return switch (word.toLowerCase(Locale.ROOT)) {
+    public static @Nullable Boolean read(String text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
             case "true", "1", "yes", "y", "on", "t" -> true;
             case "false", "0", "no", "n", "off", "f" -> false;
             default -> null;

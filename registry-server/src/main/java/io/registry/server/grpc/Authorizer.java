@@ -9,4 +9,4 @@ import java.util.function.Consumer;
  *
  * @param audit receives denials and configuration changes; called from any thread, must not block
  */
-public record Authorizer(AccessPolicy policy, Consumer<? super RegistryEvent> record) {}
+public record Authorizer(AccessPolicy policy, Consumer<? super RegistryEvent> audit) {}

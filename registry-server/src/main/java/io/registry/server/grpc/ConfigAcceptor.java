@@ -44,13 +44,13 @@ public final class ConfigAcceptor {
 
     private final ConfigOperator configuration;
     private final ConfigListeners listeners;
-    private final Authorizer door;
+    private final Authorizer authorizer;
 
     /** Makes it. */
-    public ConfigAcceptor(ConfigOperator configuration, ConfigListeners listeners, Authorizer door) {
+    public ConfigAcceptor(ConfigOperator configuration, ConfigListeners listeners, Authorizer authorizer) {
         this.configuration = configuration;
         this.listeners = listeners;
-        this.door = door;
+        this.authorizer = authorizer;
     }
 
     /** Who asks, and where. */
@@ -156,7 +156,9 @@ public final class ConfigAcceptor {
     }
 
     private OutboundEnvelope changed(ConfigRequest request, Asking asking, Origin origin, ConfigKey key) {
-        door.record().accept(new RegistryEvent.Operated(origin, asking.message().type(), null, "", 0, key.toString()));
+        authorizer
+                .audit()
+                .accept(new RegistryEvent.Operated(origin, asking.message().type(), null, "", 0, key.toString()));
         return ConfigAnswers.done(request.answerType());
     }
 
@@ -219,13 +221,14 @@ public final class ConfigAcceptor {
     }
 
     private Origin admit(Asking asking, Rule rule, ConfigKey key) {
-        AccessPolicy.Decision decision = door.policy().decide(rule, asking.credentials(), Resource.of(key));
+        AccessPolicy.Decision decision = authorizer.policy().decide(rule, asking.credentials(), Resource.of(key));
         Origin origin = asking.connection().origin();
         Origin known =
                 decision.principal().isKnown() ? origin.as(decision.principal().name()) : origin;
         String why = decision.refusal();
         if (why != null) {
-            door.record()
+            authorizer
+                    .audit()
                     .accept(new RegistryEvent.Refused(known, asking.message().type(), null, why));
             throw new Forbidden(why);
         }

@@ -48,16 +48,16 @@ final class Connection {
     private volatile Principal user = Principal.ANONYMOUS;
     private volatile long drainedNanos;
     private volatile boolean drained;
-    private volatile boolean silent;
+    private volatile boolean timedOut;
     private volatile long activeNanos;
     private volatile long probe;
     private volatile long unreadSinceNanos;
     private volatile boolean unread;
 
-    Connection(ClientId client, InetSocketAddress remote, OutboundBudget leaving, long openedMillis, long nowNanos) {
+    Connection(ClientId client, InetSocketAddress remote, OutboundBudget outbound, long openedMillis, long nowNanos) {
         this.client = client;
         this.remote = remote;
-        this.answers = new OutboundResponses(leaving);
+        this.answers = new OutboundResponses(outbound);
         this.origin = Origin.of(Origin.Protocol.GRPC, remote.getAddress().getHostAddress());
         this.openedMillis = openedMillis;
         this.openedNanos = nowNanos;
@@ -160,12 +160,12 @@ final class Connection {
     }
 
     /** Records that the connection is closed because it failed an idle probe. */
-    void markSilent() {
-        silent = true;
+    void markTimedOut() {
+        timedOut = true;
     }
 
-    boolean silent() {
-        return silent;
+    boolean timedOut() {
+        return timedOut;
     }
 
     void active(long nowNanos) {

@@ -42,7 +42,7 @@ public final class ConnectionManager implements ClientResets {
     private final RateLimitedLog refusalLog;
     private final ConcurrentMap<String, Connection> connections = new ConcurrentHashMap<>();
     private final ConcurrentMap<String, Integer> perAddress = new ConcurrentHashMap<>();
-    private final OutboundBudget leaving;
+    private final OutboundBudget outbound;
     private final ConcurrentMap<String, Integer> perApplication = new ConcurrentHashMap<>();
     private final AtomicInteger registered = new AtomicInteger();
     private volatile boolean draining;
@@ -56,7 +56,7 @@ public final class ConnectionManager implements ClientResets {
      */
     ConnectionManager(
             GrpcConfig.Limits limits,
-            OutboundBudget leaving,
+            OutboundBudget outbound,
             ConnectionOperator operator,
             GrpcCounters counters,
             Sockets sockets,
@@ -65,7 +65,7 @@ public final class ConnectionManager implements ClientResets {
             LongSupplier millis,
             LongSupplier nanos) {
         this.limits = limits;
-        this.leaving = leaving;
+        this.outbound = outbound;
         this.operator = operator;
         this.counters = counters;
         this.sockets = sockets;
@@ -76,14 +76,14 @@ public final class ConnectionManager implements ClientResets {
         this.refusalLog = new RateLimitedLog(nanos);
     }
 
-    OutboundBudget leaving() {
-        return leaving;
+    OutboundBudget outbound() {
+        return outbound;
     }
 
     /** Accepts a transport, or closes it if too many are waiting for setup. */
     Connection opened(InetSocketAddress remote) {
         long now = millis.getAsLong();
-        Connection connection = new Connection(ConnectionIds.of(now, remote), remote, leaving, now, nanos.getAsLong());
+        Connection connection = new Connection(ConnectionIds.of(now, remote), remote, outbound, now, nanos.getAsLong());
         int pending = connections.size() - registered.get();
         if (pending >= limits.pending()) {
             connection.end();
@@ -217,7 +217,7 @@ public final class ConnectionManager implements ClientResets {
         perAddress.computeIfPresent(connection.remoteIp(), ConnectionManager::oneLess);
         perApplication.computeIfPresent(connection.application(), ConnectionManager::oneLess);
         boolean drained = connection.drained(nanos.getAsLong()) || draining;
-        if (connection.silent() && !drained) {
+        if (connection.timedOut() && !drained) {
             operator.silent(connection.client());
         } else {
             operator.gone(connection.client(), drained);
@@ -260,7 +260,7 @@ public final class ConnectionManager implements ClientResets {
     private String refused(String text) {
         counters.refusedConnections.increment();
         if (refusalLog.open()) {
-            LOG.warn("connection refused, and so will be others like it: {}", text);
+            LOG.warn("connection refused (logged at most every 30 s): {}", text);
         }
         return text;
     }

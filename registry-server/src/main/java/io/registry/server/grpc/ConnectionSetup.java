@@ -69,24 +69,24 @@ final class ConnectionSetup {
             counters.malformed.increment();
             return;
         }
-        Map<String, Boolean> shown = setup.abilityTable();
+        Map<String, Boolean> announced = setup.abilityTable();
         String refusal = manager.join(
                 connection,
                 stream,
                 details(connection, message, setup),
-                new GrpcPusher(stream, pushes, counters.pushes, can(shown, ServerPush.NotifyChange.ABILITY)));
+                new GrpcPusher(stream, pushes, counters.pushes, can(announced, ServerPush.NotifyChange.ABILITY)));
         if (refusal != null) {
             stream.end(Status.RESOURCE_EXHAUSTED.withDescription(refusal));
             manager.evict(connection, Status.OK);
             return;
         }
-        if (shown != null) {
-            stream.write(pushes.setupAck(can(shown, AwaitSubscribersRequest.ABILITY) ? OWN_ABILITIES : ABILITIES));
+        if (announced != null) {
+            stream.write(pushes.setupAck(can(announced, AwaitSubscribersRequest.ABILITY) ? OWN_ABILITIES : ABILITIES));
         }
     }
 
-    private static boolean can(@Nullable Map<String, Boolean> shown, String ability) {
-        return shown != null && Boolean.TRUE.equals(shown.get(ability));
+    private static boolean can(@Nullable Map<String, Boolean> announced, String ability) {
+        return announced != null && Boolean.TRUE.equals(announced.get(ability));
     }
 
     private static ConnectionDetails details(Connection connection, Envelope message, ConnectionSetupRequest setup) {

@@ -74,9 +74,9 @@ public record GrpcConfig(
      * @param allBytesMax incomplete inbound messages of all connections; at least {@code connectionBytesMax}
      * @param outboundBytesMax unread outbound messages of all connections
      */
-    public record Unfinished(int connectionBytesMax, int allBytesMax, long leavingBytesMax) {
+    public record Unfinished(int connectionBytesMax, int allBytesMax, long outboundBytesMax) {
 
-        private static final long LEAVING_MAX = 256L * 1024 * 1024;
+        private static final long OUTBOUND_MAX = 256L * 1024 * 1024;
 
         /** Fits three messages of maximum size per connection, and is a small part of the smallest sensible heap. */
         public static final Unfinished DEFAULTS = new Unfinished(32 * 1024 * 1024, 64 * 1024 * 1024);
@@ -86,7 +86,7 @@ public record GrpcConfig(
             this(
                     connectionBytesMax,
                     allBytesMax,
-                    Math.min(LEAVING_MAX, Runtime.getRuntime().maxMemory() / 4));
+                    Math.min(OUTBOUND_MAX, Runtime.getRuntime().maxMemory() / 4));
         }
 
         public Unfinished {

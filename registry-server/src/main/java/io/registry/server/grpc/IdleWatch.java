@@ -28,7 +28,7 @@ final class IdleWatch {
     private static final Duration FIRST_AFTER = Duration.ofSeconds(1);
 
     /** How long a client may leave messages unread while the outbound budget is exhausted. */
-    private static final Duration TAKES_WITHIN = Duration.ofSeconds(10);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
     private final GrpcConfig.Idle idle;
     private final Duration setupTimeout;
@@ -72,38 +72,39 @@ final class IdleWatch {
         }
         timer.after(idle.scanEvery(), this::round);
         long now = nanos.getAsLong();
-        manager.leaving().tellAll();
+        manager.outbound().wakeAll();
         List<Probe> probes = new ArrayList<>();
         try {
             for (Connection connection : manager.all()) {
-                look(connection, now, probes);
+                check(connection, now, probes);
             }
         } finally {
             // A connection is not probed again until its probe is evaluated, so this must run after a failure too.
             if (!probes.isEmpty()) {
-                timer.after(idle.ackWithin(), () -> judge(probes));
+                timer.after(idle.ackWithin(), () -> evaluate(probes));
             }
         }
     }
 
-    private void look(Connection connection, long now, List<Probe> probes) {
+    private void check(Connection connection, long now, List<Probe> probes) {
         long unread = connection.unreadNanos(now);
         StreamWriter stream = connection.stream();
-        long untaken = Math.max(
-                stream != null && stream.holdsMuch() ? unread : 0,
+        long stalled = Math.max(
+                stream != null && stream.hasLargeUnread() ? unread : 0,
                 connection.answers().unreadNanos(now));
-        if (untaken >= TAKES_WITHIN.toNanos() && !manager.leaving().hasRoom()) {
+        if (stalled >= READ_TIMEOUT.toNanos() && !manager.outbound().hasRoom()) {
             LOG.warn(
-                    "connection ended, it takes nothing and leaves no room for others: client={} bytes={}",
+                    "connection closed, client does not read and outbound memory is full: client={} bytes={}",
                     connection.client(),
-                    manager.leaving().bytes());
+                    manager.outbound().bytes());
             counters.evictions.increment();
             connection.markDrained(now);
             manager.evict(connection, Status.OK);
         } else if (connection.registered()) {
             boolean blocked = unread >= idle.blockedAfter().toNanos();
-            boolean silent = now - connection.activeNanos() >= idle.probeAfter().toNanos();
-            if ((blocked || silent) && connection.probe() == 0) {
+            boolean inactive =
+                    now - connection.activeNanos() >= idle.probeAfter().toNanos();
+            if ((blocked || inactive) && connection.probe() == 0) {
                 probes.add(probe(connection, blocked, now));
             }
         } else if (connection.state() != State.JOINING && connection.ageNanos(now) >= setupTimeout.toNanos()) {
@@ -120,18 +121,18 @@ final class IdleWatch {
         return new Probe(connection, id, blocked, now);
     }
 
-    private void judge(List<Probe> probes) {
+    private void evaluate(List<Probe> probes) {
         long lateNanos =
                 nanos.getAsLong() - probes.get(0).sentNanos() - idle.ackWithin().toNanos();
         if (lateNanos > idle.ackWithin().toNanos()) {
             // This process was paused, and the replies may still be unread.
-            timer.after(idle.ackWithin(), () -> judgeNow(probes));
+            timer.after(idle.ackWithin(), () -> evaluateNow(probes));
         } else {
-            judgeNow(probes);
+            evaluateNow(probes);
         }
     }
 
-    private void judgeNow(List<Probe> probes) {
+    private void evaluateNow(List<Probe> probes) {
         List<Connection> lost = new ArrayList<>();
         for (Probe probe : probes) {
             Connection connection = probe.connection();
@@ -139,8 +140,8 @@ final class IdleWatch {
                 continue;
             }
             connection.probe(0);
-            boolean sign = connection.activeNanos() - probe.sentNanos() > 0;
-            if (probe.blocked() || !sign) {
+            boolean replied = connection.activeNanos() - probe.sentNanos() > 0;
+            if (probe.blocked() || !replied) {
                 lost.add(connection);
             }
         }
@@ -148,12 +149,12 @@ final class IdleWatch {
             return;
         }
         LOG.info(
-                "connections ended, no sign of life: count={} example={}",
+                "connections closed, idle probe timed out: count={} example={}",
                 lost.size(),
                 lost.get(0).client().value());
         for (Connection connection : lost) {
             counters.evictions.increment();
-            connection.markSilent();
+            connection.markTimedOut();
             manager.evict(connection, Status.OK);
         }
     }

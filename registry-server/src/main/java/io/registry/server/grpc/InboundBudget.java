@@ -28,7 +28,7 @@ final class InboundBudget extends ServerStreamTracer.Factory {
     private static final Logger LOG = LoggerFactory.getLogger(InboundBudget.class);
 
     /** Overhead per chunk. It matters because a client may send a message in one-byte chunks. */
-    private static final int PIECE_BYTES = 256;
+    private static final int CHUNK_OVERHEAD_BYTES = 256;
 
     private final GrpcConfig.Unfinished limits;
     private final ConnectionManager manager;
@@ -37,7 +37,7 @@ final class InboundBudget extends ServerStreamTracer.Factory {
     private final AtomicLong allBytes = new AtomicLong();
 
     /** The connection that was last closed to free memory. */
-    private final AtomicReference<@Nullable Connection> leaving = new AtomicReference<>();
+    private final AtomicReference<@Nullable Connection> lastEvicted = new AtomicReference<>();
 
     InboundBudget(GrpcConfig.Unfinished limits, ConnectionManager manager, GrpcCounters counters, LongSupplier nanos) {
         this.limits = limits;
@@ -72,49 +72,49 @@ final class InboundBudget extends ServerStreamTracer.Factory {
 
     @Override
     public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-        return new Arriving(this);
+        return new CallTracer(this);
     }
 
     /** Closes the connection that holds the most, unless the previous one has yet to release its bytes. */
     private void makeRoom() {
-        Connection last = leaving.get();
+        Connection last = lastEvicted.get();
         if (last != null && last.unfinishedBytes() > 0) {
             return;
         }
         Connection most = manager.all().stream()
                 .max(Comparator.comparingLong(Connection::unfinishedBytes))
                 .orElse(null);
-        if (most == null || !leaving.compareAndSet(last, most)) {
+        if (most == null || !lastEvicted.compareAndSet(last, most)) {
             return;
         }
         counters.unfinished.increment();
         String text = "unfinished messages of all connections: " + allBytes.get() + " bytes (expected: at most "
                 + limits.allBytesMax() + "), most of them of this one: " + most.unfinishedBytes();
         if (log.open()) {
-            LOG.warn("connection closed, and so will be others like it: remote={} {}", most.remote(), text);
+            LOG.warn("connection closed (logged at most every 30 s): remote={} {}", most.remote(), text);
         }
         manager.evict(most, Status.RESOURCE_EXHAUSTED.withDescription(text));
     }
 
     /** Counts the buffered bytes of one call. A unary message stays buffered until the client half-closes. */
-    static final class Arriving extends ServerStreamTracer {
+    static final class CallTracer extends ServerStreamTracer {
 
         /** Gives a call's handler access to its tracer. */
-        static final Context.Key<Arriving> KEY = Context.key("registry-arriving");
+        static final Context.Key<CallTracer> KEY = Context.key("registry-arriving");
 
         private final InboundBudget budget;
         private @Nullable Connection connection;
         private boolean unary;
-        private boolean over;
+        private boolean completed;
         private long bytes;
 
-        private Arriving(InboundBudget budget) {
+        private CallTracer(InboundBudget budget) {
             this.budget = budget;
         }
 
         /** Releases the call's bytes and stops counting. */
         void complete() {
-            over = true;
+            completed = true;
             release();
         }
 
@@ -132,15 +132,15 @@ final class InboundBudget extends ServerStreamTracer.Factory {
         @Override
         public void inboundWireSize(long size) {
             Connection of = connection;
-            if (of == null || over) {
+            if (of == null || completed) {
                 return;
             }
-            Status refusal = budget.take(of, size + PIECE_BYTES);
+            Status refusal = budget.take(of, size + CHUNK_OVERHEAD_BYTES);
             if (refusal != null) {
                 // gRPC drops the partial message and closes the call, as it does for an oversized message.
                 throw refusal.asRuntimeException();
             }
-            bytes += size + PIECE_BYTES;
+            bytes += size + CHUNK_OVERHEAD_BYTES;
         }
 
         @Override

@@ -27,7 +27,7 @@ final class OutboundBudget {
     private static final Logger LOG = LoggerFactory.getLogger(OutboundBudget.class);
 
     /** Waiters woken per release. Few, because one large message may use all the freed memory. */
-    private static final int TOLD_AT_ONCE = 16;
+    private static final int WAKE_BATCH = 16;
 
     private final long bytesMax;
     private final AtomicLong bytes = new AtomicLong();
@@ -54,30 +54,30 @@ final class OutboundBudget {
     void release(long size) {
         if (size != 0) {
             bytes.addAndGet(-size);
-            tell(TOLD_AT_ONCE);
+            wake(WAKE_BATCH);
         }
     }
 
     /** Runs the callback once when memory is available. */
-    void await(Runnable told) {
+    void await(Runnable waiter) {
         lock.lock();
         try {
-            waiting.add(told);
+            waiting.add(waiter);
         } finally {
             lock.unlock();
         }
         if (hasRoom()) {
             // A concurrent release may have missed this waiter.
-            tell(TOLD_AT_ONCE);
+            wake(WAKE_BATCH);
         }
     }
 
     /** Wakes all waiters if memory is available. Needed because a woken waiter may send, and so release, nothing. */
-    void tellAll() {
-        tell(Integer.MAX_VALUE);
+    void wakeAll() {
+        wake(Integer.MAX_VALUE);
     }
 
-    private void tell(int max) {
+    private void wake(int max) {
         if (!hasRoom()) {
             return;
         }
@@ -95,12 +95,12 @@ final class OutboundBudget {
         first.forEach(OutboundBudget::run);
     }
 
-    private static void run(Runnable told) {
+    private static void run(Runnable waiter) {
         try {
-            told.run();
+            waiter.run();
         } catch (RuntimeException | Error e) {
             // Netty throws an Error when direct memory runs out. The other waiters must still run.
-            LOG.error("a message that waited for room was not sent", e);
+            LOG.error("failed to send a queued message", e);
         }
     }
 }

@@ -16,19 +16,19 @@ import org.jspecify.annotations.Nullable;
 final class OutboundResponses {
 
     /** Bytes in flight per connection. A single response may exceed this. */
-    private static final int GIVEN_MAX = 1 << 20;
+    private static final int IN_FLIGHT_MAX = 1 << 20;
 
     private final OutboundBudget budget;
-    private final Runnable onRoom = this::giveMore;
+    private final Runnable onRoom = this::drain;
     private final ReentrantLock lock = new ReentrantLock();
-    private final Queue<Leaving> waiting = new ArrayDeque<>();
-    private long given;
-    private long taken;
+    private final Queue<Response> waiting = new ArrayDeque<>();
+    private long inFlightBytes;
+    private long completed;
 
-    /** {@link #taken} at the last sample; negative before the first. */
-    private long takenBefore = -1;
+    /** {@link #completed} at the last sample; negative before the first. */
+    private long completedBefore = -1;
 
-    private long lookedNanos;
+    private long progressNanos;
 
     OutboundResponses(OutboundBudget budget) {
         this.budget = budget;
@@ -38,37 +38,37 @@ final class OutboundResponses {
     long unreadNanos(long nowNanos) {
         lock.lock();
         try {
-            if (given == 0 || taken != takenBefore) {
-                takenBefore = taken;
-                lookedNanos = nowNanos;
+            if (inFlightBytes == 0 || completed != completedBefore) {
+                completedBefore = completed;
+                progressNanos = nowNanos;
             }
-            return nowNanos - lookedNanos;
+            return nowNanos - progressNanos;
         } finally {
             lock.unlock();
         }
     }
 
-    Leaving begin() {
-        return new Leaving();
+    Response begin() {
+        return new Response();
     }
 
-    private void giveMore() {
-        for (Leaving next = next(); next != null; next = next()) {
+    private void drain() {
+        for (Response next = next(); next != null; next = next()) {
             next.write.run();
         }
     }
 
-    private @Nullable Leaving next() {
+    private @Nullable Response next() {
         lock.lock();
         try {
-            Leaving first = waiting.peek();
-            if (first == null || given > 0 && given + first.bytes > GIVEN_MAX) {
+            Response first = waiting.peek();
+            if (first == null || inFlightBytes > 0 && inFlightBytes + first.bytes > IN_FLIGHT_MAX) {
                 return null;
             }
             if (budget.hasRoom()) {
                 waiting.remove();
-                first.isGiven = true;
-                given += first.bytes;
+                first.inFlight = true;
+                inFlightBytes += first.bytes;
                 budget.take(first.bytes);
                 return first;
             }
@@ -80,11 +80,11 @@ final class OutboundResponses {
     }
 
     /** The response to one call. */
-    final class Leaving {
+    final class Response {
 
         private int bytes;
         private Runnable write = () -> {};
-        private boolean isGiven;
+        private boolean inFlight;
         private boolean over;
 
         /** Writes the response when the limits allow it, unless the call ends first. */
@@ -105,7 +105,7 @@ final class OutboundResponses {
             } finally {
                 lock.unlock();
             }
-            giveMore();
+            drain();
         }
 
         /** Releases the response after the call has completed or was cancelled. */
@@ -114,10 +114,10 @@ final class OutboundResponses {
             lock.lock();
             try {
                 over = true;
-                if (isGiven) {
-                    isGiven = false;
-                    given -= bytes;
-                    taken++;
+                if (inFlight) {
+                    inFlight = false;
+                    inFlightBytes -= bytes;
+                    completed++;
                     released = bytes;
                 } else {
                     waiting.remove(this);
@@ -126,7 +126,7 @@ final class OutboundResponses {
                 lock.unlock();
             }
             budget.release(released);
-            giveMore();
+            drain();
         }
     }
 }

@@ -48,7 +48,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
     private final Readiness readiness;
     private final ConnectionManager manager;
     private final PayloadAccess rules = new PayloadAccess();
-    private final Authorizer door;
+    private final Authorizer authorizer;
     private final NamingCalls calls;
     private final ConfigAcceptor configuration;
     private final GrpcCounters counters;
@@ -58,14 +58,14 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
     RequestAcceptor(
             Readiness readiness,
             ConnectionManager manager,
-            Authorizer door,
+            Authorizer authorizer,
             NamingCalls calls,
             ConfigAcceptor configuration,
             GrpcCounters counters,
             LongSupplier nanos) {
         this.readiness = readiness;
         this.manager = manager;
-        this.door = door;
+        this.authorizer = authorizer;
         this.calls = calls;
         this.configuration = configuration;
         this.counters = counters;
@@ -82,7 +82,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
         }
         // Two, so that a second message, which a unary call may not have, is seen.
         call.request(2);
-        return new Unary(call, connection, InboundBudget.Arriving.KEY.get());
+        return new Unary(call, connection, InboundBudget.CallTracer.KEY.get());
     }
 
     private CompletionStage<OutboundEnvelope> serve(Connection connection, Envelope message) {
@@ -129,14 +129,15 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
     private CompletionStage<OutboundEnvelope> serve(Connection connection, Envelope message, RequestPayload request) {
         try {
             PayloadAccess.Asked asked = request.accept(rules);
-            AccessPolicy.Decision decision = door.policy()
+            AccessPolicy.Decision decision = authorizer
+                    .policy()
                     .decide(asked.rule(), PayloadAccess.credentials(message, connection.remoteIp()), asked.resource());
             Principal caller = decision.principal();
             Origin origin = caller.isKnown() ? connection.origin().as(caller.name()) : connection.origin();
             String why = decision.refusal();
             if (why != null) {
                 counters.forbidden.increment();
-                door.record().accept(new RegistryEvent.Refused(origin, request.type(), service(request), why));
+                authorizer.audit().accept(new RegistryEvent.Refused(origin, request.type(), service(request), why));
                 return now(GrpcErrors.of(request.answerType(), ErrorCode.FORBIDDEN, why));
             }
             connection.usedBy(caller);
@@ -196,16 +197,16 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
 
         private final ServerCall<Envelope, OutboundEnvelope> call;
         private final Connection connection;
-        private final InboundBudget.Arriving arriving;
-        private final OutboundResponses.Leaving leaving;
+        private final InboundBudget.CallTracer tracer;
+        private final OutboundResponses.Response response;
         private @Nullable Envelope message;
         private boolean refused;
 
-        Unary(ServerCall<Envelope, OutboundEnvelope> call, Connection connection, InboundBudget.Arriving arriving) {
+        Unary(ServerCall<Envelope, OutboundEnvelope> call, Connection connection, InboundBudget.CallTracer tracer) {
             this.call = call;
             this.connection = connection;
-            this.arriving = arriving;
-            this.leaving = connection.answers().begin();
+            this.tracer = tracer;
+            this.response = connection.answers().begin();
         }
 
         @Override
@@ -229,7 +230,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
 
         @Override
         public void onHalfClose() {
-            arriving.complete();
+            tracer.complete();
             if (refused) {
                 return;
             }
@@ -252,16 +253,16 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
 
         @Override
         public void onComplete() {
-            leaving.over();
+            response.over();
         }
 
         @Override
         public void onCancel() {
-            leaving.over();
+            response.over();
         }
 
         private void send(OutboundEnvelope answer) {
-            leaving.send(answer.size(), () -> write(answer));
+            response.send(answer.size(), () -> write(answer));
         }
 
         private void write(OutboundEnvelope answer) {

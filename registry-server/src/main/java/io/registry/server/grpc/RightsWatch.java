@@ -35,7 +35,7 @@ final class RightsWatch {
     private final Duration every;
     private final ConnectionManager manager;
     private final ConnectionOperator operator;
-    private final Authorizer door;
+    private final Authorizer authorizer;
     private final DistroTimer timer;
     private @Nullable Accounts seen;
 
@@ -43,7 +43,7 @@ final class RightsWatch {
     private boolean again;
 
     /** Connections still to check. An overloaded loop rejects a check, and the next round retries it. */
-    private Set<Connection> left = Set.of();
+    private Set<Connection> unchecked = Set.of();
 
     private volatile boolean stopped;
 
@@ -51,12 +51,12 @@ final class RightsWatch {
             Duration every,
             ConnectionManager manager,
             ConnectionOperator operator,
-            Authorizer door,
+            Authorizer authorizer,
             DistroTimer timer) {
         this.every = every;
         this.manager = manager;
         this.operator = operator;
-        this.door = door;
+        this.authorizer = authorizer;
         this.timer = timer;
     }
 
@@ -75,7 +75,7 @@ final class RightsWatch {
             return;
         }
         timer.after(every, this::round);
-        AccessPolicy policy = door.policy();
+        AccessPolicy policy = authorizer.policy();
         Accounts now = policy.accounts();
         if (now != seen || again) {
             again = now != seen;
@@ -84,32 +84,33 @@ final class RightsWatch {
             if (policy.clientsAreAsked()) {
                 all.addAll(manager.all());
             }
-            left = all;
+            unchecked = all;
         }
-        Set<Connection> looked = left;
-        looked.forEach(connection -> look(connection, looked));
+        Set<Connection> pending = unchecked;
+        pending.forEach(connection -> check(connection, pending));
     }
 
-    private void look(Connection connection, Set<Connection> from) {
+    private void check(Connection connection, Set<Connection> from) {
         Principal user = connection.user();
         if (!user.isKnown() || !connection.registered()) {
             from.remove(connection);
             return;
         }
         var unused = operator.held(connection.client()).thenAccept(held -> {
-            Loss loss = loss(user, held);
-            if (loss != null && connection.registered()) {
+            Revoked revoked = revoked(user, held);
+            if (revoked != null && connection.registered()) {
                 LOG.info(
-                        "connection ended, its user may no longer do what it does: user={} client={} {} {}",
+                        "connection closed, permission revoked: user={} client={} {} {}",
                         user.name(),
                         connection.client(),
-                        loss.what(),
-                        loss.about());
-                door.record()
+                        revoked.what(),
+                        revoked.about());
+                authorizer
+                        .audit()
                         .accept(new RegistryEvent.Refused(
                                 connection.origin().as(user.name()),
-                                loss.what(),
-                                loss.service(),
+                                revoked.what(),
+                                revoked.service(),
                                 AccessPolicy.NOT_ALLOWED));
                 manager.evict(connection, Status.PERMISSION_DENIED.withDescription(AccessPolicy.NOT_ALLOWED));
             }
@@ -118,25 +119,25 @@ final class RightsWatch {
     }
 
     /** A revoked permission. The service is null for a fuzzy watch. */
-    private record Loss(
+    private record Revoked(
             String what, Resource about, @Nullable ServiceKey service) {}
 
-    private @Nullable Loss loss(Principal user, ConnectionResources held) {
-        AccessPolicy policy = door.policy();
+    private @Nullable Revoked revoked(Principal user, ConnectionResources held) {
+        AccessPolicy policy = authorizer.policy();
         for (ServiceKey service : held.published()) {
             if (!policy.allows(user, Rule.REGISTER, Resource.of(service))) {
-                return new Loss("instances", Resource.of(service), service);
+                return new Revoked("instances", Resource.of(service), service);
             }
         }
         for (ServiceKey service : held.subscribed()) {
             if (!policy.allows(user, Rule.DISCOVER, Resource.of(service))) {
-                return new Loss("subscription", Resource.of(service), service);
+                return new Revoked("subscription", Resource.of(service), service);
             }
         }
         for (FuzzyPattern pattern : held.watched()) {
             Resource about = PayloadAccess.resource(pattern);
             if (!policy.allows(user, Rule.DISCOVER, about)) {
-                return new Loss("watch", about, null);
+                return new Revoked("watch", about, null);
             }
         }
         return null;

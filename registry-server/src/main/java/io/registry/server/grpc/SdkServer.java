@@ -106,7 +106,7 @@ public final class SdkServer {
             @Nullable PortTls tls,
             Readiness readiness,
             ConnectionOperator connections,
-            Authorizer door,
+            Authorizer authorizer,
             NamingCalls calls,
             ConfigAcceptor configuration,
             GrpcCounters counters,
@@ -124,7 +124,7 @@ public final class SdkServer {
                 HANDSHAKE_TIMEOUT);
         ConnectionManager manager = new ConnectionManager(
                 limits,
-                new OutboundBudget(config.unfinished().leavingBytesMax()),
+                new OutboundBudget(config.unfinished().outboundBytesMax()),
                 connections,
                 counters,
                 sockets,
@@ -139,8 +139,8 @@ public final class SdkServer {
                 sockets,
                 manager,
                 new IdleWatch(config, manager, counters, pushes, requestIds, timer, nanos),
-                new RightsWatch(config.idle().scanEvery(), manager, connections, door, timer),
-                new RequestAcceptor(readiness, manager, door, calls, configuration, counters, nanos),
+                new RightsWatch(config.idle().scanEvery(), manager, connections, authorizer, timer),
+                new RequestAcceptor(readiness, manager, authorizer, calls, configuration, counters, nanos),
                 new StreamAcceptor(
                         setup,
                         manager,
@@ -205,7 +205,7 @@ public final class SdkServer {
 
     /** Returns the bytes of large outbound messages that clients have not read. */
     public long leavingBytes() {
-        return manager.leaving().bytes();
+        return manager.outbound().bytes();
     }
 
     /** Returns the bytes of incomplete inbound messages. */
@@ -214,7 +214,7 @@ public final class SdkServer {
     }
 
     /** Asks all clients to move, waits up to the timeout for them to disconnect, and closes the port. */
-    public void stop(Duration patience) {
+    public void stop(Duration timeout) {
         Server running = server;
         if (running == null) {
             return;
@@ -224,7 +224,7 @@ public final class SdkServer {
         rights.stop();
         manager.drain();
         try {
-            long deadline = System.nanoTime() + patience.toNanos();
+            long deadline = System.nanoTime() + timeout.toNanos();
             while (manager.count() > 0 && System.nanoTime() - deadline < 0) {
                 // Clients disconnect only after they have found another server, which may never happen.
                 TimeUnit.MILLISECONDS.sleep(20);

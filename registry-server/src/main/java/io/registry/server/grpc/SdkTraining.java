@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SdkTraining {
 
-    private static final int PATIENCE_SECONDS = 20;
+    private static final int TIMEOUT_SECONDS = 20;
     private static final int TIMES = 20;
     private static final String SERVICE = "rehearsal";
     private static final String NAMESPACE = "public";
@@ -108,11 +108,11 @@ public final class SdkTraining {
     private static Envelope await(CompletableFuture<Envelope> answer, String what)
             throws IOException, InterruptedException {
         try {
-            return answer.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return answer.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             throw new IOException(what + " failed", e.getCause());
         } catch (TimeoutException e) {
-            throw new IOException(what + " was not answered within " + PATIENCE_SECONDS + " s", e);
+            throw new IOException(what + " was not answered within " + TIMEOUT_SECONDS + " s", e);
         }
     }
 

@@ -116,13 +116,13 @@ final class StreamAcceptor implements ServerCallHandler<Envelope, OutboundEnvelo
         private final ServerCall<Envelope, OutboundEnvelope> call;
         private final Connection connection;
         private final StreamWriter writer;
-        private boolean heldBack;
+        private boolean readPaused;
 
         Stream(ServerCall<Envelope, OutboundEnvelope> call, Connection connection) {
             this.call = call;
             this.connection = connection;
             this.writer = new StreamWriter(
-                    call, transports.apply(connection.remote()), readyBytes, manager.leaving(), this::onReady);
+                    call, transports.apply(connection.remote()), readyBytes, manager.outbound(), this::onReady);
         }
 
         @Override
@@ -138,7 +138,7 @@ final class StreamAcceptor implements ServerCallHandler<Envelope, OutboundEnvelo
                 setup.accept(connection, writer, message);
                 if (!writer.isReady()) {
                     // Every setup gets a reply, so stop reading from a client that repeats it and reads nothing.
-                    heldBack = true;
+                    readPaused = true;
                     return;
                 }
             } else {
@@ -150,8 +150,8 @@ final class StreamAcceptor implements ServerCallHandler<Envelope, OutboundEnvelo
         @Override
         public void onReady() {
             writer.taken();
-            if (heldBack) {
-                heldBack = false;
+            if (readPaused) {
+                readPaused = false;
                 call.request(1);
             }
             if (isTheStream()) {

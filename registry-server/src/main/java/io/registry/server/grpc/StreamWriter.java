@@ -26,7 +26,7 @@ final class StreamWriter {
     private final int readyBytes;
     private final OutboundBudget budget;
     private final Runnable onReady;
-    private final Runnable onRoom = this::lookAgain;
+    private final Runnable onRoom = this::recheck;
     private final Runnable writing = this::writeAll;
     private final Queue<Object> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger pending = new AtomicInteger();
@@ -36,7 +36,7 @@ final class StreamWriter {
     private final AtomicLong heldBytes = new AtomicLong();
 
     private volatile boolean over;
-    private volatile boolean askedInVain;
+    private volatile boolean writerWaiting;
 
     /** Written by {@link #writeAll()} only. */
     private boolean closed;
@@ -67,7 +67,7 @@ final class StreamWriter {
         if (size <= OutboundBudget.SHORT_MAX || budget.hasRoom()) {
             return true;
         }
-        askedInVain = true;
+        writerWaiting = true;
         budget.await(onRoom);
         return false;
     }
@@ -77,13 +77,13 @@ final class StreamWriter {
         if (takesMore()) {
             return true;
         }
-        askedInVain = true;
+        writerWaiting = true;
         // The queue may have drained before the transport's thread saw the flag.
         return takesMore();
     }
 
     /** Returns whether a large message is unread. */
-    boolean holdsMuch() {
+    boolean hasLargeUnread() {
         return heldBytes.get() > 0;
     }
 
@@ -115,13 +115,13 @@ final class StreamWriter {
         enter(message);
     }
 
-    private void lookAgain() {
-        transport.execute(this::tellReady);
+    private void recheck() {
+        transport.execute(this::notifyReady);
     }
 
-    private void tellReady() {
-        if (askedInVain && takesMore()) {
-            askedInVain = false;
+    private void notifyReady() {
+        if (writerWaiting && takesMore()) {
+            writerWaiting = false;
             onReady.run();
         }
     }
@@ -159,7 +159,7 @@ final class StreamWriter {
             taken = pending.addAndGet(-taken);
         } while (taken != 0);
         taken();
-        tellReady();
+        notifyReady();
     }
 
     private void apply(Object item) {

@@ -60,7 +60,7 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
     /** A target and the instances that share it. */
     private static final class Check {
         final HealthProbe.Target target;
-        final CheckInterval rhythm;
+        final CheckInterval interval;
         final Set<Watched> watched = new LinkedHashSet<>();
         int successes;
         int failures;
@@ -68,9 +68,9 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
         @Nullable
         Cancellable next;
 
-        Check(HealthProbe.Target target, CheckInterval rhythm) {
+        Check(HealthProbe.Target target, CheckInterval interval) {
             this.target = target;
-            this.rhythm = rhythm;
+            this.interval = interval;
         }
     }
 
@@ -94,7 +94,7 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
     private final Set<Watched> proposed = new LinkedHashSet<>();
 
     /** Failed proposals since the last warning. */
-    private long unsaid;
+    private long unloggedFailures;
 
     private long warnedMillis = Long.MIN_VALUE / 2;
 
@@ -128,7 +128,7 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
 
     /** Starts to check the stored instances. */
     public void start() {
-        timer.after(Duration.ZERO, () -> lookAtAll(store.state().services().keySet()));
+        timer.after(Duration.ZERO, () -> reconcileAll(store.state().services().keySet()));
     }
 
     public void close() {
@@ -160,27 +160,27 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
             timer.after(GATHER, () -> {
                 List<ServiceKey> all = List.copyOf(changed);
                 changed.clear();
-                lookAtAll(all);
+                reconcileAll(all);
             });
         }
         changed.add(service);
     }
 
     /** Uses one task per service, so a failure does not affect the others. */
-    private void lookAtAll(Collection<ServiceKey> services) {
-        services.forEach(service -> timer.after(Duration.ZERO, () -> look(service)));
+    private void reconcileAll(Collection<ServiceKey> services) {
+        services.forEach(service -> timer.after(Duration.ZERO, () -> reconcile(service)));
     }
 
     /** Starts and stops checks to match the service's stored instances. */
-    private void look(ServiceKey service) {
+    private void reconcile(ServiceKey service) {
         if (closed) {
             return;
         }
-        PersistentState.Service kept = store.state().service(service);
+        PersistentState.Service stored = store.state().service(service);
         Map<Watched, Check> before = byService.getOrDefault(service, Map.of());
         Map<Watched, Check> now = new LinkedHashMap<>();
-        for (Instance instance : kept.instances().values()) {
-            HealthProbe.Target target = target(kept, instance);
+        for (Instance instance : stored.instances().values()) {
+            HealthProbe.Target target = target(stored, instance);
             if (target == null) {
                 continue;
             }
@@ -210,8 +210,8 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
         size = checks.size();
     }
 
-    private static HealthProbe.@Nullable Target target(PersistentState.Service kept, Instance instance) {
-        ClusterConfig config = kept.clusters().getOrDefault(instance.cluster(), ClusterConfig.DEFAULT);
+    private static HealthProbe.@Nullable Target target(PersistentState.Service stored, Instance instance) {
+        ClusterConfig config = stored.clusters().getOrDefault(instance.cluster(), ClusterConfig.DEFAULT);
         HealthCheck check = config.check();
         if (check.type() != HealthCheck.Type.TCP && check.type() != HealthCheck.Type.HTTP) {
             return null;
@@ -238,7 +238,7 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
     private void schedule(Check check) {
         // Stretch all intervals to stay within the rate limit.
         long fair = checks.size() * 1_000L / CHECKS_PER_SECOND_MAX;
-        long delay = Math.max(check.rhythm.delayMillis(), fair);
+        long delay = Math.max(check.interval.delayMillis(), fair);
         check.next = timer.after(Duration.ofMillis(delay), () -> run(check));
     }
 
@@ -257,7 +257,7 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
             if (checks.get(check.target) != check) {
                 return;
             }
-            check.rhythm.took(result, clock.monotonicMillis() - start);
+            check.interval.took(result, clock.monotonicMillis() - start);
             schedule(check);
             count(check, result);
         });
@@ -269,18 +269,18 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
             case SUCCESS -> {
                 check.failures = 0;
                 if (++check.successes >= times) {
-                    say(check, true);
+                    proposeHealth(check, true);
                 }
             }
             case REFUSED -> {
                 check.successes = 0;
                 check.failures++;
-                say(check, false);
+                proposeHealth(check, false);
             }
             case FAILURE -> {
                 check.successes = 0;
                 if (++check.failures >= times) {
-                    say(check, false);
+                    proposeHealth(check, false);
                 }
             }
             case NOT_ASKED -> {
@@ -291,16 +291,16 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
     }
 
     /** Proposes a change for each instance whose stored health differs. */
-    private void say(Check check, boolean healthy) {
+    private void proposeHealth(Check check, boolean healthy) {
         for (Watched watched : new ArrayList<>(check.watched)) {
-            Instance kept =
+            Instance stored =
                     store.state().service(watched.service()).instances().get(watched.ip() + ":" + watched.port());
-            if (kept == null || kept.healthy() == healthy || !proposed.add(watched)) {
+            if (stored == null || stored.healthy() == healthy || !proposed.add(watched)) {
                 continue;
             }
             propose(new PersistentCommand.SetHealth(watched.service(), watched.ip(), watched.port(), healthy))
-                    .whenComplete(
-                            (change, failure) -> timer.after(Duration.ZERO, () -> said(watched, healthy, failure)));
+                    .whenComplete((change, failure) ->
+                            timer.after(Duration.ZERO, () -> onProposed(watched, healthy, failure)));
         }
     }
 
@@ -312,7 +312,7 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
         }
     }
 
-    private void said(Watched watched, boolean healthy, @Nullable Throwable failure) {
+    private void onProposed(Watched watched, boolean healthy, @Nullable Throwable failure) {
         proposed.remove(watched);
         if (failure == null) {
             LOG.debug(
@@ -324,18 +324,18 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
             return;
         }
         // The next check retries. Thousands may fail together, so the warning is rate-limited.
-        unsaid++;
+        unloggedFailures++;
         if (clock.monotonicMillis() - warnedMillis >= WARN_EVERY.toMillis()) {
             warnedMillis = clock.monotonicMillis();
             LOG.warn(
-                    "results of checks not kept yet: count={} service={} address={}:{} healthy={} cause={}",
-                    unsaid,
+                    "failed to commit health check results, will retry: count={} service={} address={}:{} healthy={} cause={}",
+                    unloggedFailures,
                     watched.service(),
                     watched.ip(),
                     watched.port(),
                     healthy,
                     failure.getMessage());
-            unsaid = 0;
+            unloggedFailures = 0;
         }
     }
 }

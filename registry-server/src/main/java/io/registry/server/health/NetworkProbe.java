@@ -60,7 +60,7 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
     /** Limit for the status line and for the headers. */
     private static final int ANSWER_BYTES_MAX = 8_192;
 
-    private record Waiting(Target target, InetSocketAddress address, Consumer<Result> result) {}
+    private record QueuedCheck(Target target, InetSocketAddress address, Consumer<Result> result) {}
 
     /** Prefer epoll, because NIO channels release their sockets only some time after close. */
     private final boolean epoll = Epoll.isAvailable();
@@ -70,7 +70,7 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
     private final AllowedNetworks networks;
     private final CheckHeaders headers;
     private final Executor resolving;
-    private final Queue<Waiting> waiting = new ArrayDeque<>();
+    private final Queue<QueuedCheck> waiting = new ArrayDeque<>();
     private int open;
 
     /** Creates a probe with its own thread. Blocking DNS lookups run on {@code resolving}. */
@@ -131,13 +131,13 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
             result.accept(Result.NOT_ASKED);
         } else {
             // Queue only after the lookup, so slow DNS does not delay checks of IP addresses.
-            waiting.add(new Waiting(target, new InetSocketAddress(address, target.port()), result));
+            waiting.add(new QueuedCheck(target, new InetSocketAddress(address, target.port()), result));
             connectNext();
         }
     }
 
     private void connectNext() {
-        Waiting next = open < SOCKETS_MAX ? waiting.poll() : null;
+        QueuedCheck next = open < SOCKETS_MAX ? waiting.poll() : null;
         if (next != null) {
             open++;
             connect(next.target(), next.address(), new Once(next.result()));
@@ -166,25 +166,25 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
         bootstrap.connect(address).addListener(future -> {
             Channel channel = ((io.grpc.netty.shaded.io.netty.channel.ChannelFuture) future).channel();
             if (!future.isSuccess()) {
-                once.over(
+                once.complete(
                         future.cause() instanceof ConnectException refused && isRefusal(refused)
                                 ? Result.REFUSED
                                 : Result.FAILURE);
             } else if (http) {
                 ScheduledFuture<?> late = loop.schedule(
                         () -> {
-                            once.over(Result.FAILURE);
+                            once.complete(Result.FAILURE);
                             channel.close();
                         },
                         TIME_MAX.toMillis(),
                         TimeUnit.MILLISECONDS);
                 channel.closeFuture().addListener(closed -> {
                     late.cancel(false);
-                    once.over(Result.FAILURE);
+                    once.complete(Result.FAILURE);
                 });
                 channel.writeAndFlush(request(target));
             } else {
-                once.over(Result.SUCCESS);
+                once.complete(Result.SUCCESS);
                 channel.close();
             }
         });
@@ -225,7 +225,7 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
         return path.toString();
     }
 
-    private void over(Consumer<Result> result, Result how) {
+    private void complete(Consumer<Result> result, Result how) {
         open--;
         if (!waiting.isEmpty()) {
             loop.execute(this::connectNext);
@@ -241,11 +241,11 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
             this.result = result;
         }
 
-        void over(Result how) {
-            Consumer<Result> told = result;
-            if (told != null) {
+        void complete(Result how) {
+            Consumer<Result> callback = result;
+            if (callback != null) {
                 result = null;
-                NetworkProbe.this.over(told, how);
+                NetworkProbe.this.complete(callback, how);
             }
         }
     }
@@ -264,13 +264,13 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
         public void channelRead(ChannelHandlerContext context, Object message) {
             if (message instanceof HttpResponse response) {
                 boolean read = response.decoderResult().isSuccess();
-                once.over(read ? judged(response.status().code()) : Result.FAILURE);
+                once.complete(read ? resultOf(response.status().code()) : Result.FAILURE);
                 context.close();
             }
             ReferenceCountUtil.release(message);
         }
 
-        private Result judged(int status) {
+        private Result resultOf(int status) {
             if (status == check.expectedCode()) {
                 return Result.SUCCESS;
             }
@@ -279,7 +279,7 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            once.over(Result.FAILURE);
+            once.complete(Result.FAILURE);
             context.close();
         }
     }

@@ -64,19 +64,19 @@ final class Datagram {
 
     /** Returns the encoded datagram, or an empty array if it is too large for UDP. */
     byte[] bytes() {
-        ServiceAnswer said = answer;
-        if (said != null) {
-            byte[] encoded = encode(said);
+        ServiceAnswer content = answer;
+        if (content != null) {
+            byte[] encoded = encode(content);
             bytes = encoded.length > LENGTH_MAX ? TOO_LONG : encoded;
             answer = null;
         }
         return bytes == null ? TOO_LONG : bytes;
     }
 
-    private byte[] encode(ServiceAnswer said) {
-        ServicePayload payload = said.payload();
-        byte[] head = ServiceInfoJson.head(said.service().groupedName(), null, said.clusters(), cacheMillis);
-        byte[] tail = ServiceInfoJson.tail(said.lastRefTime(), payload.reachProtectionThreshold());
+    private byte[] encode(ServiceAnswer content) {
+        ServicePayload payload = content.payload();
+        byte[] head = ServiceInfoJson.head(content.service().groupedName(), null, content.clusters(), cacheMillis);
+        byte[] tail = ServiceInfoJson.tail(content.lastRefTime(), payload.reachProtectionThreshold());
         String data = new String(head, StandardCharsets.UTF_8)
                 + new String(payload.hosts(), StandardCharsets.UTF_8)
                 + new String(tail, StandardCharsets.UTF_8);

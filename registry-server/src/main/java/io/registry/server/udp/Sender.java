@@ -27,8 +27,8 @@ final class Sender {
     private final UdpEndpoint.Runnables onLoop;
     private final long bytesMax;
     private final Set<Runnable> blocked = new LinkedHashSet<>();
-    private List<Runnable> given = new ArrayList<>();
-    private long givenBytes;
+    private List<Runnable> batch = new ArrayList<>();
+    private long batchBytes;
 
     /** Queued bytes. The loop adds and the sender's thread subtracts. */
     private final AtomicLong backlog = new AtomicLong();
@@ -51,29 +51,29 @@ final class Sender {
         blocked.add(ready);
         awaited.set(true);
         // The sender's thread may have drained the backlog before it saw the flag.
-        tellRoom();
+        wakeBlocked();
         return false;
     }
 
     /** Queues a task that retains {@code bytes} until it has run. */
-    void give(long bytes, Runnable task) {
-        if (given.isEmpty()) {
+    void submit(long bytes, Runnable task) {
+        if (batch.isEmpty()) {
             onLoop.post(this::pass);
         }
-        given.add(task);
-        givenBytes += bytes;
+        batch.add(task);
+        batchBytes += bytes;
         backlog.addAndGet(bytes);
     }
 
     private void pass() {
-        List<Runnable> tasks = given;
-        long bytes = givenBytes;
-        given = new ArrayList<>();
-        givenBytes = 0;
+        List<Runnable> tasks = batch;
+        long bytes = batchBytes;
+        batch = new ArrayList<>();
+        batchBytes = 0;
         thread.execute(() -> {
             tasks.forEach(Sender::run);
             backlog.addAndGet(-bytes);
-            tellRoom();
+            wakeBlocked();
         });
     }
 
@@ -81,7 +81,7 @@ final class Sender {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
-            LOG.error("a push over UDP failed; those after it go on", e);
+            LOG.error("UDP push failed, continuing", e);
         }
     }
 
@@ -89,7 +89,7 @@ final class Sender {
         return backlog.get() < bytesMax;
     }
 
-    private void tellRoom() {
+    private void wakeBlocked() {
         if (hasRoom() && awaited.compareAndSet(true, false)) {
             onLoop.post(this::resume);
         }
@@ -103,7 +103,7 @@ final class Sender {
         }
         if (!blocked.isEmpty()) {
             awaited.set(true);
-            tellRoom();
+            wakeBlocked();
         }
     }
 }

@@ -95,7 +95,7 @@ public final class UdpEndpoint implements HttpSubscriptions.Ways, AutoCloseable 
                 loop,
                 this::millis,
                 UNACKNOWLEDGED_MAX,
-                (to, datagram) -> sender.give(TASK_BYTES, () -> put(to, datagram)),
+                (to, datagram) -> sender.submit(TASK_BYTES, () -> put(to, datagram)),
                 failed::increment);
     }
 
@@ -151,7 +151,7 @@ public final class UdpEndpoint implements HttpSubscriptions.Ways, AutoCloseable 
 
             @Override
             public void whenWritten(Runnable task) {
-                sender.give(TASK_BYTES, task);
+                sender.submit(TASK_BYTES, task);
             }
 
             @Override
@@ -182,7 +182,7 @@ public final class UdpEndpoint implements HttpSubscriptions.Ways, AutoCloseable 
                 && millis() - known.madeMillis <= settle.toMillis();
         Datagram datagram = known != null && serves ? known : begin(answer);
         unacknowledged.await(to, datagram);
-        sender.give(TASK_BYTES, () -> put(to, datagram));
+        sender.submit(TASK_BYTES, () -> put(to, datagram));
     }
 
     private Datagram begin(ServiceAnswer answer) {
@@ -190,7 +190,7 @@ public final class UdpEndpoint implements HttpSubscriptions.Ways, AutoCloseable 
         Datagram datagram = new Datagram(answer, lastReference, millis(), cacheMillis.getAsLong());
         newest.put(datagram.topic, datagram);
         Cancellable unused = loop.after(settle, () -> newest.remove(datagram.topic, datagram));
-        sender.give(answer.payload().length(), () -> {
+        sender.submit(answer.payload().length(), () -> {
             int length = datagram.bytes().length;
             onLoop.post(() -> unacknowledged.made(datagram, length));
         });

@@ -65,7 +65,7 @@ class OutboundBudgetTest {
         advance(5);
         assertThat(isTold(deaf)).isTrue();
         assertThat(isTold(other)).isFalse();
-        assertThat(node.manager.leaving().hasRoom()).isFalse();
+        assertThat(node.manager.outbound().hasRoom()).isFalse();
 
         advance(15);
         assertThat(deaf.connection().registered()).isFalse();
@@ -75,7 +75,7 @@ class OutboundBudgetTest {
         advance(1);
 
         assertThat(isTold(other)).isTrue();
-        assertThat(node.manager.leaving().bytes()).isZero();
+        assertThat(node.manager.outbound().bytes()).isZero();
     }
 
     @Test
@@ -107,7 +107,7 @@ class OutboundBudgetTest {
     void shortListsAreToldWhileThereIsNoRoomForLongOnes() {
         subscriber(true);
         advance(5);
-        assertThat(node.manager.leaving().hasRoom()).isFalse();
+        assertThat(node.manager.outbound().hasRoom()).isFalse();
         GrpcFixture.Client other = subscriber(false);
         advance(1);
         assertThat(isTold(other)).isFalse();
@@ -117,7 +117,7 @@ class OutboundBudgetTest {
         advance(1);
 
         assertThat(other.stream().lastBody()).contains("\"small\"");
-        assertThat(node.manager.leaving().hasRoom()).isFalse();
+        assertThat(node.manager.outbound().hasRoom()).isFalse();
     }
 
     @Test

@@ -15,7 +15,7 @@ class StreamWriterTest {
         FakeCall call = new FakeCall(node.open());
         call.full = true;
         List<String> told = new ArrayList<>();
-        StreamWriter writer = new StreamWriter(call, Runnable::run, 1, node.manager.leaving(), () -> {});
+        StreamWriter writer = new StreamWriter(call, Runnable::run, 1, node.manager.outbound(), () -> {});
 
         writer.write(OutboundEnvelope.answer("NotifySubscriberRequest", new byte[10]));
         writer.whenWritten(() -> told.add("written"));

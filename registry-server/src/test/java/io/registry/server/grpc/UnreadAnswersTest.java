@@ -63,7 +63,7 @@ class UnreadAnswersTest {
                 credentials -> Authenticator.Identity.unknown("user not found!"),
                 new AccessConfig(AccessConfig.Login.OPEN, AccessConfig.Login.REQUIRED, AccessConfig.Login.OPEN),
                 new DenialReport(() -> 0));
-        Authorizer door = new Authorizer(policy, refused -> {});
+        Authorizer authorizer = new Authorizer(policy, refused -> {});
         ConfigOperator configuration = new ConfigOperator(
                 core.store,
                 new UnkeptLog(core.loop, core.store, core.services::changed, () -> true),
@@ -78,9 +78,9 @@ class UnreadAnswersTest {
                 null,
                 readiness,
                 core.operators.connections(),
-                door,
+                authorizer,
                 calls(),
-                new ConfigAcceptor(configuration, new ConfigListeners(core.loop, core.pushes), door),
+                new ConfigAcceptor(configuration, new ConfigListeners(core.loop, core.pushes), authorizer),
                 new GrpcCounters(),
                 new Pushes("127.0.0.1", "node", 1),
                 core.loop,

@@ -23,14 +23,14 @@ class SenderTest {
 
     @Test
     void whatOneTurnGivesChangesThreadsTogetherAndIsDoneInOrder() {
-        sender.give(1, () -> done.add("a"));
-        sender.give(1, () -> {
+        sender.submit(1, () -> done.add("a"));
+        sender.submit(1, () -> {
             throw new IllegalStateException("a push that fails");
         });
-        sender.give(1, () -> {
+        sender.submit(1, () -> {
             throw new InternalError("no memory outside the heap");
         });
-        sender.give(1, () -> done.add("b"));
+        sender.submit(1, () -> done.add("b"));
 
         run(loop);
         assertThat(thread).hasSize(1);
@@ -41,10 +41,10 @@ class SenderTest {
 
     @Test
     void whatFailsTakesNoRoomForGood() {
-        sender.give(100, () -> {
+        sender.submit(100, () -> {
             throw new StackOverflowError("a push that fails");
         });
-        sender.give(1, () -> done.add("next"));
+        sender.submit(1, () -> done.add("next"));
 
         run(loop);
         run(thread);
@@ -55,7 +55,7 @@ class SenderTest {
 
     @Test
     void whoFailsWhenThereIsRoomCostsNoOtherTheNews() {
-        sender.give(100, () -> {});
+        sender.submit(100, () -> {});
         sender.isReady(() -> {
             throw new IllegalStateException("a subscriber that fails");
         });
@@ -71,7 +71,7 @@ class SenderTest {
     @Test
     void whoFindsNoRoomIsToldOnceThereIsSome() {
         Runnable ready = () -> done.add("ready");
-        sender.give(100, () -> {});
+        sender.submit(100, () -> {});
         assertThat(sender.isReady(ready)).isFalse();
         assertThat(sender.isReady(ready)).isFalse();
 

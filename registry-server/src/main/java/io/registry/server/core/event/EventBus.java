@@ -45,7 +45,7 @@ public final class EventBus {
                     subscriber.accept(event);
                 } catch (RuntimeException | StackOverflowError e) {
                     failures.increment();
-                    LOG.error("a subscriber failed; the others are told all the same: event={}", event, e);
+                    LOG.error("event subscriber failed, continuing: event={}", event, e);
                 }
             }
             event = waiting.poll();

@@ -13,62 +13,62 @@ import org.slf4j.LoggerFactory;
 public final class LoopWatchdog {
 
     /** Allows for a long GC pause or a slow disk. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Duration ASKS_EVERY = Duration.ofSeconds(1);
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(LoopWatchdog.class);
 
-    private static final class Question {
+    private static final class Probe {
 
-        final long askedMillis;
-        volatile boolean answered;
-        volatile boolean said;
+        final long postedMillis;
+        volatile boolean ran;
+        volatile boolean logged;
 
-        Question(long askedMillis) {
-            this.askedMillis = askedMillis;
+        Probe(long postedMillis) {
+            this.postedMillis = postedMillis;
         }
     }
 
     private final RegistryLoop loop;
     private final DistroClock clock;
-    private volatile Question last;
+    private volatile Probe last;
 
     public LoopWatchdog(RegistryLoop loop, DistroClock clock) {
         this.loop = loop;
         this.clock = clock;
-        this.last = new Question(clock.monotonicMillis() - ASKS_EVERY.toMillis());
-        last.answered = true;
+        this.last = new Probe(clock.monotonicMillis() - PROBE_INTERVAL.toMillis());
+        last.ran = true;
     }
 
     /**
      * Returns whether the last probe has timed out. Poll this method: one call posts the probe, a later one checks it.
      */
     public boolean isStuck() {
-        Question question = last;
-        long agoMillis = clock.monotonicMillis() - question.askedMillis;
-        if (question.answered) {
-            if (agoMillis >= ASKS_EVERY.toMillis()) {
-                ask();
+        Probe probe = last;
+        long agoMillis = clock.monotonicMillis() - probe.postedMillis;
+        if (probe.ran) {
+            if (agoMillis >= PROBE_INTERVAL.toMillis()) {
+                postProbe();
             }
             return false;
         }
-        if (agoMillis < PATIENCE.toMillis()) {
+        if (agoMillis < TIMEOUT.toMillis()) {
             return false;
         }
-        if (!question.said) {
-            question.said = true;
+        if (!probe.logged) {
+            probe.logged = true;
             LOG.error(
-                    "a turn of the loop does not end: clients are sent away until it does: millis={} at={}",
+                    "event loop is stuck, rejecting clients until it resumes: millis={} at={}",
                     agoMillis,
-                    loop.whereItIs());
+                    loop.runnerStack());
         }
         return true;
     }
 
-    private void ask() {
-        Question next = new Question(clock.monotonicMillis());
+    private void postProbe() {
+        Probe next = new Probe(clock.monotonicMillis());
         last = next;
-        loop.post(() -> next.answered = true);
+        loop.post(() -> next.ran = true);
     }
 }

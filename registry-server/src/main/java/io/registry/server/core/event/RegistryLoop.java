@@ -78,7 +78,7 @@ public final class RegistryLoop implements DistroTimer {
 
     /** Runs a task in its own turn. Never rejects it. */
     public void post(Runnable task) {
-        give(() -> {
+        submit(() -> {
             try {
                 task.run();
             } catch (RuntimeException | Error e) {
@@ -102,7 +102,7 @@ public final class RegistryLoop implements DistroTimer {
                     ErrorCode.OVERLOADED, "commands waiting: " + commandsMax + " (expected: fewer; try again later)"));
             return answer;
         }
-        give(() -> {
+        submit(() -> {
             T result;
             try {
                 result = command.get();
@@ -136,7 +136,7 @@ public final class RegistryLoop implements DistroTimer {
     }
 
     /** Returns the stack of the thread that is running a turn; empty if the loop is idle. */
-    List<StackTraceElement> whereItIs() {
+    List<StackTraceElement> runnerStack() {
         Thread running = runner;
         return running == null ? List.of() : List.of(running.getStackTrace());
     }
@@ -163,7 +163,7 @@ public final class RegistryLoop implements DistroTimer {
         return busyNanos.sum();
     }
 
-    private void give(Runnable turn) {
+    private void submit(Runnable turn) {
         turns.add(turn);
         if (waiting.getAndIncrement() == 0) {
             drain();
@@ -247,15 +247,15 @@ public final class RegistryLoop implements DistroTimer {
     private void failed(Throwable e) {
         failures.increment();
         try {
-            LOG.error("a turn of the loop failed; the state is as the last completed step left it", e);
-        } catch (RuntimeException | Error unsaid) {
+            LOG.error("event loop task failed, its changes may be incomplete", e);
+        } catch (RuntimeException | Error logFailure) {
             // Logging can run out of memory too. Count that and keep the loop running.
             failures.increment();
         }
         if (e instanceof VirtualMachineError && !(e instanceof StackOverflowError)) {
             try {
                 end.run();
-            } catch (RuntimeException | Error undone) {
+            } catch (RuntimeException | Error stopFailure) {
                 // The next JVM error retries the shutdown.
                 failures.increment();
             }

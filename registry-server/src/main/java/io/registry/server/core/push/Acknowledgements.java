@@ -19,21 +19,21 @@ final class Acknowledgements {
 
     /** Receives the outcome of a push. */
     interface Waiter {
-        void over(Outcome outcome);
+        void completed(Outcome outcome);
     }
 
     enum Outcome {
         ACKNOWLEDGED,
         REFUSED,
-        SILENCE
+        TIMED_OUT
     }
 
-    private record Waiting(ClientId client, long deadlineMillis, Waiter waiter) {}
+    private record Outstanding(ClientId client, long deadlineMillis, Waiter waiter) {}
 
     private final DistroTimer timer;
     private final DistroClock clock;
     private final Duration timeout;
-    private final Map<Long, Waiting> waiting = new LinkedHashMap<>();
+    private final Map<Long, Outstanding> waiting = new LinkedHashMap<>();
     private @Nullable Cancellable armed;
     private long last;
 
@@ -48,18 +48,18 @@ final class Acknowledgements {
     }
 
     void await(long id, ClientId client, Waiter waiter) {
-        waiting.put(id, new Waiting(client, clock.monotonicMillis() + timeout.toMillis(), waiter));
+        waiting.put(id, new Outstanding(client, clock.monotonicMillis() + timeout.toMillis(), waiter));
         if (armed == null) {
             armed = timer.after(timeout, this::sweep);
         }
     }
 
     void acknowledged(ClientId client, long id, boolean success) {
-        Waiting found = waiting.get(id);
+        Outstanding found = waiting.get(id);
         // Ignore acknowledgements that are duplicated, late, or sent on the client's next connection.
         if (found != null && found.client().equals(client)) {
             waiting.remove(id);
-            found.waiter().over(success ? Outcome.ACKNOWLEDGED : Outcome.REFUSED);
+            found.waiter().completed(success ? Outcome.ACKNOWLEDGED : Outcome.REFUSED);
         }
     }
 
@@ -72,13 +72,14 @@ final class Acknowledgements {
         long left = 0;
         try {
             while (!waiting.isEmpty()) {
-                Map.Entry<Long, Waiting> oldest = waiting.entrySet().iterator().next();
+                Map.Entry<Long, Outstanding> oldest =
+                        waiting.entrySet().iterator().next();
                 left = oldest.getValue().deadlineMillis() - now;
                 if (left > 0) {
                     break;
                 }
                 waiting.remove(oldest.getKey());
-                oldest.getValue().waiter().over(Outcome.SILENCE);
+                oldest.getValue().waiter().completed(Outcome.TIMED_OUT);
             }
         } finally {
             armed = waiting.isEmpty() ? null : timer.after(Duration.ofMillis(Math.max(0, left)), this::sweep);

@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigListeners implements Consumer<RegistryEvent> {
 
     /** Delay before an unacknowledged notification is resent. */
-    private static final Duration AGAIN = Duration.ofSeconds(4);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(4);
 
-    private static final int TIMES_MAX = 3;
+    private static final int ATTEMPTS_MAX = 3;
 
     /** Keeps turns short, so a large fan-out does not delay registrations. */
-    private static final int TOLD_PER_TURN = 64;
+    private static final int PUSHES_PER_TURN = 64;
 
     /**
      * An entry with the client's spelling of its namespace ({@code tenant}). The default namespace has several names,
@@ -42,7 +42,7 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         /** Id of the last unacknowledged push, or 0. */
         long outstanding;
 
-        int times;
+        int attempts;
         boolean due;
 
         Listener(Subscribed client, Named named) {
@@ -88,7 +88,7 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
             known.outstanding = 0;
             return;
         }
-        pushes.keep(client, known == null ? bytes(named) : 0);
+        pushes.reserve(client, known == null ? bytes(named) : 0);
         Subscribed of = subscribed == null ? new Subscribed(client) : subscribed;
         clients.put(client, of);
         Listener listener = new Listener(of, named);
@@ -108,7 +108,7 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
                     Listener gone = subscribed.entries.remove(named.key());
                     if (gone != null) {
                         forget(gone);
-                        pushes.keep(client, -bytes(gone.named));
+                        pushes.reserve(client, -bytes(gone.named));
                     }
                 }
                 if (subscribed.entries.isEmpty()) {
@@ -146,7 +146,7 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
     public void ready(ClientId client) {
         Subscribed subscribed = clients.get(client);
         if (subscribed != null) {
-            tell(
+            send(
                     subscribed.entries.values().stream()
                             .filter(listener -> listener.due)
                             .toArray(Listener[]::new),
@@ -159,34 +159,34 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         if (event instanceof RegistryEvent.ConfigChanged changed) {
             Map<ClientId, Listener> ofKey = byKey.get(changed.change().key());
             if (ofKey != null) {
-                tell(ofKey.values().toArray(new Listener[0]), 0);
+                send(ofKey.values().toArray(new Listener[0]), 0);
             }
         }
     }
 
-    private void tell(Listener[] all, int from) {
-        int to = Math.min(all.length, from + TOLD_PER_TURN);
+    private void send(Listener[] all, int from) {
+        int to = Math.min(all.length, from + PUSHES_PER_TURN);
         if (to < all.length) {
-            loop.post(() -> tell(all, to));
+            loop.post(() -> send(all, to));
         }
         for (int i = from; i < to; i++) {
-            all[i].times = 0;
-            tell(all[i]);
+            all[i].attempts = 0;
+            send(all[i]);
         }
     }
 
-    private void tell(Listener listener) {
+    private void send(Listener listener) {
         Pusher pusher = pusherOf(listener);
         if (pusher == null) {
             return;
         }
-        listener.due = !pushes.mayTell(pusher);
+        listener.due = !pushes.canPush(pusher);
         if (listener.due) {
             return;
         }
         long id = pushes.acknowledgements().nextId();
         listener.outstanding = id;
-        listener.times++;
+        listener.attempts++;
         pushes.acknowledgements().await(id, listener.client.id, outcome -> {
             if (outcome == Acknowledgements.Outcome.ACKNOWLEDGED && listener.outstanding == id) {
                 listener.outstanding = 0;
@@ -197,10 +197,10 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         } catch (RuntimeException e) {
             pushes.failed(listener.client.id, listener.named.key(), e);
         }
-        if (listener.times < TIMES_MAX) {
-            var unused = loop.after(AGAIN, () -> {
+        if (listener.attempts < ATTEMPTS_MAX) {
+            var unused = loop.after(RETRY_DELAY, () -> {
                 if (listener.outstanding == id) {
-                    tell(listener);
+                    send(listener);
                 }
             });
         }

@@ -42,7 +42,7 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
             Names.NAMESPACE_MAX + Names.GROUP_MAX + Names.SERVICE_MAX + 2 * ServiceKey.SEPARATOR.length();
 
     /** Estimated memory per known service, excluding its name. */
-    private static final long TOLD_BYTES = 128;
+    private static final long SERVICE_BYTES = 128;
 
     private static final String INIT = "FUZZY_WATCH_INIT_NOTIFY";
     private static final String INIT_FINISHED = "FINISH_FUZZY_WATCH_INIT_NOTIFY";
@@ -62,13 +62,13 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
         final FuzzyPattern pattern;
 
         /** The services that the client knows once it has read all pushes. */
-        final Set<ServiceKey> told = new TreeSet<>();
+        final Set<ServiceKey> sent = new TreeSet<>();
 
         /** Null unless the initial sync is running. */
         @Nullable
         Initial initial;
 
-        boolean over;
+        boolean cancelled;
         boolean behind;
 
         Watch(ClientId client, FuzzyPattern pattern) {
@@ -88,15 +88,15 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
     private record Message(
             List<ServiceKey> services,
             boolean present,
-            BiFunction<Long, List<String>, Push> form,
+            BiFunction<Long, List<String>, Push> factory,
             Runnable acknowledged) {
 
         Push push(long id) {
-            return form.apply(id, services.stream().map(ServiceKey::fullName).toList());
+            return factory.apply(id, services.stream().map(ServiceKey::fullName).toList());
         }
 
         Message about(List<ServiceKey> others) {
-            return new Message(others, present, form, acknowledged);
+            return new Message(others, present, factory, acknowledged);
         }
     }
 
@@ -133,9 +133,9 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
                 .limit(MATCHES_MAX * 2L)
                 .map(this::service)
                 .filter(Objects::nonNull)
-                .forEach(watch.told::add);
+                .forEach(watch.sent::add);
         Watch before = ofClient.get(pattern.text());
-        pushes.keep(client, bytes(watch) - (before == null ? 0 : bytes(before)));
+        pushes.reserve(client, bytes(watch) - (before == null ? 0 : bytes(before)));
         if (before != null) {
             end(before);
         }
@@ -157,16 +157,16 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
         return parts.length < 3 ? null : services.known(new ServiceKey(parts[0], parts[1], parts[2]));
     }
 
-    private static long bytes(ServiceKey told) {
-        return TOLD_BYTES
-                + told.namespace().length()
-                + told.group().length()
-                + told.name().length();
+    private static long bytes(ServiceKey sent) {
+        return SERVICE_BYTES
+                + sent.namespace().length()
+                + sent.group().length()
+                + sent.name().length();
     }
 
     private static long bytes(Watch watch) {
         return SubscriptionBytes.of(watch.pattern.text())
-                + watch.told.stream().mapToLong(FuzzyWatch::bytes).sum();
+                + watch.sent.stream().mapToLong(FuzzyWatch::bytes).sum();
     }
 
     public List<FuzzyPattern> patterns(ClientId client) {
@@ -188,7 +188,7 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
         }
         if (watch != null) {
             end(watch);
-            pushes.grown(client, -bytes(watch));
+            pushes.charge(client, -bytes(watch));
         }
     }
 
@@ -205,7 +205,7 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
     }
 
     private void end(Watch watch) {
-        watch.over = true;
+        watch.cancelled = true;
         patterns.remove(watch.pattern, watch);
     }
 
@@ -233,10 +233,10 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
     }
 
     private void change(Watch watch, ServiceKey service, boolean present) {
-        if (present == watch.told.contains(service) || (present && watch.told.size() >= MATCHES_MAX)) {
+        if (present == watch.sent.contains(service) || (present && watch.sent.size() >= MATCHES_MAX)) {
             return;
         }
-        tell(
+        send(
                 watch,
                 new Message(
                         List.of(service),
@@ -246,7 +246,7 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
     }
 
     private void begin(Watch watch) {
-        if (watch.over) {
+        if (watch.cancelled) {
             return;
         }
         List<List<ServiceKey>> batches = batches(
@@ -271,7 +271,7 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
                 true,
                 (id, names) -> new Push.FuzzySync(id, watch.pattern.text(), INIT_FINISHED, names, 1, 1),
                 () -> {});
-        if (tell(watch, finished)) {
+        if (send(watch, finished)) {
             watch.initial = null;
             catchUp(watch);
         }
@@ -279,20 +279,20 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
 
     /** Sends the difference between the client's services and the current matches. */
     private void catchUp(Watch watch) {
-        if (watch.over) {
+        if (watch.cancelled) {
             return;
         }
         // Clients ignore removals in a sync message, so send each as a change.
-        for (ServiceKey known : List.copyOf(watch.told)) {
+        for (ServiceKey known : List.copyOf(watch.sent)) {
             if (!watch.pattern.matches(known) || !services.viewOrAbsent(known).hasInstances()) {
                 change(watch, known, false);
             }
         }
-        List<ServiceKey> untold = patterns.matching(watch.pattern).stream()
-                .filter(service -> !watch.told.contains(service))
-                .limit(Math.max(0, MATCHES_MAX - watch.told.size()))
+        List<ServiceKey> unsent = patterns.matching(watch.pattern).stream()
+                .filter(service -> !watch.sent.contains(service))
+                .limit(Math.max(0, MATCHES_MAX - watch.sent.size()))
                 .toList();
-        batches(watch, DIFF, batches(untold), () -> {});
+        batches(watch, DIFF, batches(unsent), () -> {});
     }
 
     private void batches(Watch watch, String type, List<List<ServiceKey>> batches, Runnable acknowledged) {
@@ -300,7 +300,7 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
         for (List<ServiceKey> batch : batches) {
             current++;
             int number = current;
-            boolean told = tell(
+            boolean sent = send(
                     watch,
                     new Message(
                             batch,
@@ -308,19 +308,19 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
                             (id, names) ->
                                     new Push.FuzzySync(id, watch.pattern.text(), type, names, batches.size(), number),
                             acknowledged));
-            if (!told) {
+            if (!sent) {
                 return;
             }
         }
     }
 
     /** Sends a message and retries until it is acknowledged. Returns false if it cannot be sent now. */
-    private boolean tell(Watch watch, Message message) {
+    private boolean send(Watch watch, Message message) {
         Pusher pusher = pushes.pusher(watch.client);
-        if (watch.over || pusher == null) {
+        if (watch.cancelled || pusher == null) {
             return false;
         }
-        if (!pushes.mayTell(pusher)) {
+        if (!pushes.canPush(pusher)) {
             watch.behind = true;
             return false;
         }
@@ -336,37 +336,37 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
             }
             return false;
         }
-        message.services().forEach(service -> note(watch, service, message.present()));
+        message.services().forEach(service -> setKnown(watch, service, message.present()));
         acknowledgements.await(id, watch.client, outcome -> {
             if (outcome == Acknowledgements.Outcome.ACKNOWLEDGED) {
                 message.acknowledged().run();
             } else {
-                loop.after(config.retryDelay(), () -> again(watch, message));
+                loop.after(config.retryDelay(), () -> retry(watch, message));
             }
         });
         return true;
     }
 
     /** Resends the part of a message that later messages have not superseded. */
-    private void again(Watch watch, Message message) {
-        List<ServiceKey> held = message.services().stream()
-                .filter(service -> watch.told.contains(service) == message.present())
+    private void retry(Watch watch, Message message) {
+        List<ServiceKey> stillValid = message.services().stream()
+                .filter(service -> watch.sent.contains(service) == message.present())
                 .toList();
-        if (held.isEmpty() && !message.services().isEmpty()) {
+        if (stillValid.isEmpty() && !message.services().isEmpty()) {
             message.acknowledged().run();
-        } else if (!tell(watch, message.about(held)) && !watch.over) {
+        } else if (!send(watch, message.about(stillValid)) && !watch.cancelled) {
             // Mark the services as unsent, so the next catch-up includes them.
-            held.forEach(service -> note(watch, service, !message.present()));
-            if (held.isEmpty()) {
+            stillValid.forEach(service -> setKnown(watch, service, !message.present()));
+            if (stillValid.isEmpty()) {
                 watch.initial = new Initial(0);
             }
         }
     }
 
     /** Updates the client's known services and their memory charge. */
-    private void note(Watch watch, ServiceKey service, boolean known) {
-        if (known ? watch.told.add(service) : watch.told.remove(service)) {
-            pushes.grown(watch.client, known ? bytes(service) : -bytes(service));
+    private void setKnown(Watch watch, ServiceKey service, boolean known) {
+        if (known ? watch.sent.add(service) : watch.sent.remove(service)) {
+            pushes.charge(watch.client, known ? bytes(service) : -bytes(service));
         }
     }
 

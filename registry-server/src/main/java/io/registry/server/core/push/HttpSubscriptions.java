@@ -20,12 +20,12 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class HttpSubscriptions {
 
     /** A subscription expires after three missed polls of a Nacos client. */
-    private static final Duration LIFE = Duration.ofSeconds(30);
+    private static final Duration LEASE_TIME = Duration.ofSeconds(30);
 
     private static final Duration SWEEP = Duration.ofSeconds(5);
 
     /** Estimated memory on top of an ordinary subscription, excluding strings. */
-    private static final long HELD_BYTES = 256;
+    private static final long LEASE_BYTES = 256;
 
     /**
      * A subscriber and its push address.
@@ -41,7 +41,7 @@ public final class HttpSubscriptions {
         }
 
         private long bytes() {
-            return HELD_BYTES + agent.length() + app.length();
+            return LEASE_BYTES + agent.length() + app.length();
         }
     }
 
@@ -56,11 +56,11 @@ public final class HttpSubscriptions {
 
     private record Key(ClientId client, ServiceKey service, String clusters) {}
 
-    private static final class Held {
+    private static final class Lease {
         final Endpoint endpoint;
         long lastPullMillis;
 
-        Held(Endpoint endpoint, long lastPullMillis) {
+        Lease(Endpoint endpoint, long lastPullMillis) {
             this.endpoint = endpoint;
             this.lastPullMillis = lastPullMillis;
         }
@@ -69,14 +69,14 @@ public final class HttpSubscriptions {
     private final RegistryLoop loop;
     private final DistroClock clock;
     private final PushService pushes;
-    private final Ways ways;
-    private final Map<Key, Held> held = new ConcurrentHashMap<>();
+    private final Ways pushers;
+    private final Map<Key, Lease> leases = new ConcurrentHashMap<>();
 
-    public HttpSubscriptions(RegistryLoop loop, DistroClock clock, PushService pushes, Ways ways) {
+    public HttpSubscriptions(RegistryLoop loop, DistroClock clock, PushService pushes, Ways pushers) {
         this.loop = loop;
         this.clock = clock;
         this.pushes = pushes;
-        this.ways = ways;
+        this.pushers = pushers;
     }
 
     /** Starts to expire subscriptions. */
@@ -95,7 +95,7 @@ public final class HttpSubscriptions {
         ClientId client = new ClientId("udp:" + endpoint.address());
         return loop.call(() -> {
             Key key = new Key(client, service, clusters);
-            Held known = held.get(key);
+            Lease known = leases.get(key);
             if (known == null) {
                 return begin(key, endpoint);
             }
@@ -106,11 +106,11 @@ public final class HttpSubscriptions {
 
     private ServiceAnswer begin(Key key, Endpoint endpoint) {
         ClientId client = key.client();
-        pushes.attach(client, ways.to(endpoint, () -> pushes.ready(client)));
+        pushes.attach(client, pushers.to(endpoint, () -> pushes.ready(client)));
         try {
             ServiceAnswer answer = pushes.subscribe(client, key.service(), key.clusters());
-            held.put(key, new Held(endpoint, clock.monotonicMillis()));
-            pushes.grown(client, endpoint.bytes());
+            leases.put(key, new Lease(endpoint, clock.monotonicMillis()));
+            pushes.charge(client, endpoint.bytes());
             return answer;
         } finally {
             // Cleans up if the client's only subscription was rejected.
@@ -120,21 +120,21 @@ public final class HttpSubscriptions {
 
     public List<Subscription> all() {
         List<Subscription> all = new ArrayList<>();
-        held.forEach(
+        leases.forEach(
                 (key, subscription) -> all.add(new Subscription(key.service(), key.clusters(), subscription.endpoint)));
         return all;
     }
 
     public int size() {
-        return held.size();
+        return leases.size();
     }
 
     private void sweep() {
-        long limit = clock.monotonicMillis() - LIFE.toMillis();
-        held.forEach((key, subscription) -> {
+        long limit = clock.monotonicMillis() - LEASE_TIME.toMillis();
+        leases.forEach((key, subscription) -> {
             if (subscription.lastPullMillis < limit) {
-                held.remove(key);
-                pushes.grown(key.client(), -subscription.endpoint.bytes());
+                leases.remove(key);
+                pushes.charge(key.client(), -subscription.endpoint.bytes());
                 pushes.unsubscribe(key.client(), key.service(), key.clusters());
                 pushes.detachIdle(key.client());
             }

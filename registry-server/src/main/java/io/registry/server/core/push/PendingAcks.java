@@ -49,7 +49,7 @@ final class PendingAcks {
             this.then = then;
         }
 
-        AckStatus seen() {
+        AckStatus status() {
             return new AckStatus(subscribers, List.copyOf(clients(missing)));
         }
     }
@@ -68,7 +68,7 @@ final class PendingAcks {
         }
         Wait wait = new Wait(service, revision, clients(slots).size(), missing, then);
         if (missing.isEmpty() || timeout.isZero()) {
-            then.accept(wait.seen());
+            then.accept(wait.status());
             return;
         }
         if (count >= WAITS_MAX) {
@@ -116,7 +116,7 @@ final class PendingAcks {
         if (wait.timeout != null) {
             wait.timeout.cancel();
         }
-        wait.then.accept(wait.seen());
+        wait.then.accept(wait.status());
     }
 
     private static Set<ClientId> clients(Set<PushSlot> slots) {

@@ -12,7 +12,7 @@ final class PushBatch {
     private static final int PAUSE = 2;
 
     /** A transport that closes may never report that the batch was written. */
-    private static final long PATIENCE_MILLIS = 1_000;
+    private static final long WRITE_TIMEOUT_MILLIS = 1_000;
 
     /** Stands in for the previous batch before the first. */
     static final PushBatch NONE = new PushBatch(Long.MIN_VALUE / 2, 0);
@@ -41,6 +41,6 @@ final class PushBatch {
         if (tookMillis >= 0) {
             return Math.max(0, Math.max(gatherMillis, PAUSE * tookMillis) - since);
         }
-        return since >= PATIENCE_MILLIS ? 0 : Math.max(1, gatherMillis);
+        return since >= WRITE_TIMEOUT_MILLIS ? 0 : Math.max(1, gatherMillis);
     }
 }

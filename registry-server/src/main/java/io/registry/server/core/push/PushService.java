@@ -51,10 +51,10 @@ public final class PushService implements Consumer<RegistryEvent> {
     private static final Duration EMPTY_AFTER = Duration.ofSeconds(6);
 
     /** How often to check whether pushes are enabled again. */
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration SWITCH_POLL = Duration.ofSeconds(1);
 
     /** One cause can fail thousands of pushes, so the log line is rate-limited. */
-    private static final Duration SAY_EVERY = Duration.ofSeconds(10);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(PushService.class);
 
@@ -65,24 +65,24 @@ public final class PushService implements Consumer<RegistryEvent> {
     private final LongSupplier nanos;
     private final PushConfig config;
     private final BooleanSupplier enabled;
-    private final BooleanSupplier held;
+    private final BooleanSupplier paused;
     private final PushObserver observer;
     private final Acknowledgements acknowledgements;
     private final PendingAcks waits;
-    private final FailedPushes unheard;
+    private final FailedPushes failedPushes;
     private final SubscriptionBytes bytes;
     private final Map<ClientId, Subscriber> subscribers = new ConcurrentHashMap<>();
     private final Map<ServiceKey, Topic> topics = new LinkedHashMap<>();
 
     /** Services that changed while pushes were disabled. */
-    private final Set<ServiceKey> untold = new LinkedHashSet<>();
+    private final Set<ServiceKey> deferred = new LinkedHashSet<>();
 
     private volatile int slots;
 
     /** Failures since the last log line. */
-    private long unsaid;
+    private long unloggedFailures;
 
-    private long saidMillis = Long.MIN_VALUE / 2;
+    private long loggedMillis = Long.MIN_VALUE / 2;
 
     /**
      * Creates the service.
@@ -99,7 +99,7 @@ public final class PushService implements Consumer<RegistryEvent> {
             LongSupplier nanos,
             PushConfig config,
             BooleanSupplier enabled,
-            BooleanSupplier held,
+            BooleanSupplier paused,
             PushObserver observer) {
         this.loop = loop;
         this.services = services;
@@ -108,10 +108,10 @@ public final class PushService implements Consumer<RegistryEvent> {
         this.nanos = nanos;
         this.config = config;
         this.enabled = enabled;
-        this.held = held;
+        this.paused = paused;
         this.observer = observer;
         this.waits = new PendingAcks(loop);
-        this.unheard = new FailedPushes(clock);
+        this.failedPushes = new FailedPushes(clock);
         this.bytes = new SubscriptionBytes(config.subscriptionBytes());
         this.acknowledgements = new Acknowledgements(loop, clock, config.ackTimeout());
     }
@@ -153,7 +153,7 @@ public final class PushService implements Consumer<RegistryEvent> {
      * @param more bytes; negative to release them
      * @throws RegistryException if a limit would be exceeded; nothing is charged then
      */
-    void keep(ClientId client, long more) {
+    void reserve(ClientId client, long more) {
         Subscriber subscriber = subscribers.get(client);
         if (subscriber != null) {
             bytes.check(subscriber, more);
@@ -161,8 +161,8 @@ public final class PushService implements Consumer<RegistryEvent> {
         }
     }
 
-    /** Like {@link #keep}, but without a limit, for memory that the client did not request. */
-    void grown(ClientId client, long more) {
+    /** Like {@link #reserve}, but without a limit, for memory that the client did not request. */
+    void charge(ClientId client, long more) {
         Subscriber subscriber = subscribers.get(client);
         if (subscriber != null) {
             bytes.add(subscriber, more);
@@ -218,7 +218,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         slot.sentRevision = view.revision();
         slot.acknowledgedRevision = view.revision();
         waits.acknowledged(slot);
-        unheard.gone(slot);
+        failedPushes.gone(slot);
         slot.settleUntilMillis = clock.monotonicMillis() + config.settle().toMillis();
         if (begins && enabled.getAsBoolean()) {
             repeat(slot, view);
@@ -285,8 +285,8 @@ public final class PushService implements Consumer<RegistryEvent> {
         acknowledgements.acknowledged(client, id, success);
     }
 
-    boolean mayTell(Pusher pusher) {
-        return pusher.isReady() && !held.getAsBoolean();
+    boolean canPush(Pusher pusher) {
+        return pusher.isReady() && !paused.getAsBoolean();
     }
 
     /** Sends the pushes that were deferred during a pause. */
@@ -300,21 +300,21 @@ public final class PushService implements Consumer<RegistryEvent> {
         if (subscriber == null) {
             return;
         }
-        int left = tellWaiting(subscriber, subscriber.blocked, 0, PUSHES_PER_TURN);
-        left = tellWaiting(subscriber, subscriber.crowdedOut, Long.MAX_VALUE, left);
+        int left = pushWaiting(subscriber, subscriber.blocked, 0, PUSHES_PER_TURN);
+        left = pushWaiting(subscriber, subscriber.awaitingBudget, Long.MAX_VALUE, left);
         if (left == 0) {
             loop.post(() -> ready(client));
         }
     }
 
     /** Pushes to waiting slots while {@code bytesOfOne} fit, and returns the unused part of {@code allowed}. */
-    private int tellWaiting(Subscriber subscriber, Set<PushSlot> waiting, long bytesOfOne, int allowed) {
+    private int pushWaiting(Subscriber subscriber, Set<PushSlot> waiting, long bytesOfOne, int allowed) {
         int left = allowed;
         // A slow reader becomes ready often, so stop at the first slot that does not fit instead of scanning all.
-        while (left > 0 && !waiting.isEmpty() && mayTell(subscriber.pusher) && subscriber.pusher.hasRoom(bytesOfOne)) {
+        while (left > 0 && !waiting.isEmpty() && canPush(subscriber.pusher) && subscriber.pusher.hasRoom(bytesOfOne)) {
             PushSlot next = waiting.iterator().next();
             waiting.remove(next);
-            if (tell(next)) {
+            if (tryPush(next)) {
                 left--;
             }
         }
@@ -348,7 +348,7 @@ public final class PushService implements Consumer<RegistryEvent> {
 
     /** Returns the subscriptions whose pushes fail. */
     public List<LaggingSubscription> behind() {
-        return unheard.list();
+        return failedPushes.list();
     }
 
     /** Returns the services that a client subscribes to, with the filters. From any thread. */
@@ -388,42 +388,42 @@ public final class PushService implements Consumer<RegistryEvent> {
         loop.after(EMPTY_AFTER, () -> {
             if (slot.sentRevision == view.revision()) {
                 slot.sentRevision = view.revision() - 1;
-                tell(slot);
+                tryPush(slot);
             }
         });
     }
 
-    private void begin(Topic topic, PushBatch wave, long dirtySince) {
+    private void begin(Topic topic, PushBatch batch, long dirtySince) {
         if (enabled.getAsBoolean()) {
-            wave(wave, topic.slots.toArray(new PushSlot[0]), 0, null, dirtySince);
+            sendBatch(batch, topic.slots.toArray(new PushSlot[0]), 0, null, dirtySince);
         } else {
-            wave.written(clock.monotonicMillis());
-            if (untold.isEmpty()) {
-                loop.after(LOOK, this::tellUntold);
+            batch.written(clock.monotonicMillis());
+            if (deferred.isEmpty()) {
+                loop.after(SWITCH_POLL, this::pushDeferred);
             }
-            untold.add(topic.service);
+            deferred.add(topic.service);
         }
     }
 
-    private void tellUntold() {
+    private void pushDeferred() {
         // Drop services without subscribers.
-        untold.retainAll(topics.keySet());
-        if (!untold.isEmpty() && !enabled.getAsBoolean()) {
-            loop.after(LOOK, this::tellUntold);
+        deferred.retainAll(topics.keySet());
+        if (!deferred.isEmpty() && !enabled.getAsBoolean()) {
+            loop.after(SWITCH_POLL, this::pushDeferred);
             return;
         }
-        for (ServiceKey service : untold) {
+        for (ServiceKey service : deferred) {
             Topic topic = topics.get(service);
             if (topic != null) {
                 topic.dirty(nanos.getAsLong());
             }
         }
-        untold.clear();
+        deferred.clear();
     }
 
     /** Pushes to some slots and posts the rest as another turn, so other work can run in between. */
-    private void wave(PushBatch wave, PushSlot[] all, int from, @Nullable PushSlot toldBefore, long dirtySince) {
-        PushSlot told = toldBefore;
+    private void sendBatch(PushBatch batch, PushSlot[] all, int from, @Nullable PushSlot lastBefore, long dirtySince) {
+        PushSlot lastSent = lastBefore;
         int sent = 0;
         int i = from;
         for (; i < all.length && sent < PUSHES_PER_TURN; i++) {
@@ -431,25 +431,25 @@ public final class PushService implements Consumer<RegistryEvent> {
             if (slot.dirtySinceNanos == 0) {
                 slot.dirtySinceNanos = dirtySince;
             }
-            if (tell(slot)) {
-                told = slot;
+            if (tryPush(slot)) {
+                lastSent = slot;
                 sent++;
             }
         }
-        PushSlot last = told;
+        PushSlot last = lastSent;
         if (i < all.length) {
             int next = i;
-            loop.post(() -> wave(wave, all, next, last, dirtySince));
+            loop.post(() -> sendBatch(batch, all, next, last, dirtySince));
         } else if (last == null) {
-            wave.written(clock.monotonicMillis());
+            batch.written(clock.monotonicMillis());
         } else {
             // The last write stands for all, because the transport threads have similar loads.
-            last.subscriber.pusher.whenWritten(() -> loop.post(() -> wave.written(clock.monotonicMillis())));
+            last.subscriber.pusher.whenWritten(() -> loop.post(() -> batch.written(clock.monotonicMillis())));
         }
     }
 
     /** Pushes the latest state to a slot, or defers the push. Returns true if it was sent now. */
-    private boolean tell(PushSlot slot) {
+    private boolean tryPush(PushSlot slot) {
         if (!current(slot) || !isBehind(slot)) {
             slot.dirtySinceNanos = 0;
             return false;
@@ -460,15 +460,15 @@ public final class PushService implements Consumer<RegistryEvent> {
         }
         Subscriber subscriber = slot.subscriber;
         try {
-            boolean takesMore = mayTell(subscriber.pusher);
+            boolean takesMore = canPush(subscriber.pusher);
             if (takesMore && send(slot)) {
                 return true;
             }
-            (takesMore ? subscriber.crowdedOut : subscriber.blocked).add(slot);
-            slot.told = null;
+            (takesMore ? subscriber.awaitingBudget : subscriber.blocked).add(slot);
+            slot.lastSent = null;
         } catch (RuntimeException | StackOverflowError e) {
             failed(subscriber.client, slot.service, e);
-            slot.told = null;
+            slot.lastSent = null;
             slot.retryAtMillis = clock.monotonicMillis() + config.retryDelay().toMillis();
             later(slot);
         }
@@ -478,12 +478,12 @@ public final class PushService implements Consumer<RegistryEvent> {
     /** Counts and logs a local push failure, which is a bug. The caller retries. */
     void failed(ClientId client, Object about, Throwable cause) {
         observer.over(0, false);
-        unsaid++;
+        unloggedFailures++;
         long now = clock.monotonicMillis();
-        if (now - saidMillis >= SAY_EVERY.toMillis()) {
-            saidMillis = now;
-            LOG.error("pushes failed, tried again later: count={} client={} about={}", unsaid, client, about, cause);
-            unsaid = 0;
+        if (now - loggedMillis >= LOG_INTERVAL.toMillis()) {
+            loggedMillis = now;
+            LOG.error("pushes failed, will retry: count={} client={} about={}", unloggedFailures, client, about, cause);
+            unloggedFailures = 0;
         }
     }
 
@@ -522,15 +522,15 @@ public final class PushService implements Consumer<RegistryEvent> {
 
     /** Returns the delta since the last push, or null if the full list must be sent. */
     private @Nullable ServiceDelta delta(PushSlot slot, ServiceAnswer answer) {
-        InstanceSnapshot told = slot.told;
+        InstanceSnapshot lastSent = slot.lastSent;
         Topic topic = topics.get(slot.service);
-        return told == null || topic == null ? null : topic.deltas.between(told, answer.payload());
+        return lastSent == null || topic == null ? null : topic.deltas.between(lastSent, answer.payload());
     }
 
     private static Push push(PushSlot slot, long id, ServiceAnswer answer, @Nullable ServiceDelta delta) {
-        slot.told = slot.subscriber.pusher.takesChanges() ? answer.payload().shown() : null;
+        slot.lastSent = slot.subscriber.pusher.takesChanges() ? answer.payload().shown() : null;
         if (delta == null) {
-            slot.wholeId = id;
+            slot.fullPushId = id;
             return new Push.Service(id, answer);
         }
         ServiceAnswer put = new ServiceAnswer(answer.service(), answer.clusters(), delta.put(), answer.lastRefTime());
@@ -542,7 +542,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         observer.over(nanos.getAsLong() - dirtySince, acknowledged);
         // If nothing is outstanding, a newer push has completed, and this older failure no longer matters.
         if (acknowledged || (slot.outstanding != 0 && current(slot))) {
-            unheard.over(slot, acknowledged);
+            failedPushes.over(slot, acknowledged);
         }
         if (acknowledged) {
             slot.acknowledgedRevision = Math.max(slot.acknowledgedRevision, revision);
@@ -550,13 +550,13 @@ public final class PushService implements Consumer<RegistryEvent> {
         }
         boolean change = push instanceof Push.Change;
         // A rejected delta invalidates all later deltas. Send one full list to recover.
-        boolean misfit = change && outcome == Acknowledgements.Outcome.REFUSED && push.id() > slot.wholeId;
+        boolean misfit = change && outcome == Acknowledgements.Outcome.REFUSED && push.id() > slot.fullPushId;
         if (slot.outstanding != push.id() && !misfit) {
             return;
         }
         slot.outstanding = 0;
         if (!acknowledged && current(slot)) {
-            slot.told = null;
+            slot.lastSent = null;
             slot.sentRevision = Math.min(slot.acknowledgedRevision, revision - 1);
             if (outcome == Acknowledgements.Outcome.REFUSED && !change) {
                 slot.retryAtMillis =
@@ -569,9 +569,9 @@ public final class PushService implements Consumer<RegistryEvent> {
     private void later(PushSlot slot) {
         long delay = slot.dueMillis() - clock.monotonicMillis();
         if (delay <= 0) {
-            loop.post(() -> tell(slot));
+            loop.post(() -> tryPush(slot));
         } else {
-            loop.after(Duration.ofMillis(delay), () -> tell(slot));
+            loop.after(Duration.ofMillis(delay), () -> tryPush(slot));
         }
     }
 
@@ -589,9 +589,9 @@ public final class PushService implements Consumer<RegistryEvent> {
             }
         }
         slot.subscriber.blocked.remove(slot);
-        slot.subscriber.crowdedOut.remove(slot);
+        slot.subscriber.awaitingBudget.remove(slot);
         bytes.add(slot.subscriber, -SubscriptionBytes.of(slot.service, slot.clusters));
         waits.gone(slot);
-        unheard.gone(slot);
+        failedPushes.gone(slot);
     }
 }

@@ -25,14 +25,14 @@ final class PushSlot {
     long outstanding;
 
     /** Id of the last push with a full list. */
-    long wholeId;
+    long fullPushId;
 
     /**
      * The last list pushed, as the base for a delta; null if the next push must be a full list. Cleared when the
      * subscriber blocks, so slow subscribers do not retain old lists.
      */
     @Nullable
-    InstanceSnapshot told;
+    InstanceSnapshot lastSent;
 
     /** No push before this time of the monotonic clock. */
     volatile long settleUntilMillis;

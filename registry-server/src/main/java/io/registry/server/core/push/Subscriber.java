@@ -25,7 +25,7 @@ final class Subscriber {
     final Set<PushSlot> blocked = new LinkedHashSet<>();
 
     /** Slots with a large list that wait for the shared outbound budget, oldest first. */
-    final Set<PushSlot> crowdedOut = new LinkedHashSet<>();
+    final Set<PushSlot> awaitingBudget = new LinkedHashSet<>();
 
     /** Estimated memory of this client's subscriptions, watches and listeners. */
     long bytes;

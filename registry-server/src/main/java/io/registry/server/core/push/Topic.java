@@ -15,9 +15,9 @@ import java.util.function.LongSupplier;
  */
 final class Topic {
 
-    interface Waves {
+    interface BatchSender {
         /** Starts a batch; {@code dirtySinceNanos} is the time of its oldest change. */
-        void begin(Topic topic, PushBatch wave, long dirtySinceNanos);
+        void begin(Topic topic, PushBatch batch, long dirtySinceNanos);
     }
 
     final ServiceKey service;
@@ -27,17 +27,17 @@ final class Topic {
     private final RegistryLoop loop;
     private final LongSupplier millis;
     private final long gatherMillis;
-    private final Waves waves;
+    private final BatchSender sender;
     private boolean scheduled;
     private PushBatch last = PushBatch.NONE;
     private long dirtySinceNanos;
 
-    Topic(ServiceKey service, RegistryLoop loop, LongSupplier millis, Duration gather, Waves waves) {
+    Topic(ServiceKey service, RegistryLoop loop, LongSupplier millis, Duration gather, BatchSender sender) {
         this.service = service;
         this.loop = loop;
         this.millis = millis;
         this.gatherMillis = gather.toMillis();
-        this.waves = waves;
+        this.sender = sender;
     }
 
     /** Records a change and schedules a batch. */
@@ -71,6 +71,6 @@ final class Topic {
         last = PushBatch.begin(now);
         long since = dirtySinceNanos;
         dirtySinceNanos = 0;
-        waves.begin(this, last, since);
+        sender.begin(this, last, since);
     }
 }

@@ -21,7 +21,7 @@ public record MassLossConfig(
     }
 
     /** Returns whether the lost share exceeds the threshold. */
-    boolean isMost(int lost, int of) {
+    boolean exceedsThreshold(int lost, int of) {
         return 100L * lost > (long) percent * of;
     }
 }

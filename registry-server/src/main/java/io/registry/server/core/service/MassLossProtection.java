@@ -117,7 +117,7 @@ public final class MassLossProtection {
             }
             watched.put(service, losses);
         }
-        boolean wasHeld = losses.running != null;
+        boolean wasHeld = losses.active != null;
         boolean visible = true;
         if (now != null) {
             losses.publishes(client, old == null ? null : old.publication(), now);
@@ -128,9 +128,9 @@ public final class MassLossProtection {
             losses.leaves(old.publication());
         }
         String why = now == null ? "more is lost than is remembered" : "its client is back without it";
-        sayWhatGoes(service, losses, why, null);
-        look(service, losses, now == null && LOSSES.contains(cause) ? cause : null);
-        return new Verdict(losses.held(), visible || wasHeld != (losses.running != null));
+        publishReleased(service, losses, why, null);
+        check(service, losses, now == null && LOSSES.contains(cause) ? cause : null);
+        return new Verdict(losses.held(), visible || wasHeld != (losses.active != null));
     }
 
     /**
@@ -138,20 +138,20 @@ public final class MassLossProtection {
      *
      * @param cause the cause of a new loss, or null; only a new loss can start protection
      */
-    private void look(ServiceKey service, ServiceLosses losses, @Nullable Cause cause) {
+    private void check(ServiceKey service, ServiceLosses losses, @Nullable Cause cause) {
         long now = clock.monotonicMillis();
-        ServiceLosses.Running running = losses.running;
-        if (running == null) {
+        ServiceLosses.Active active = losses.active;
+        if (active == null) {
             losses.forgetBefore(now - config.window().toMillis());
             if (now - losses.latestMillis() > config.window().toMillis()) {
                 drop(service, losses);
                 return;
             }
-            if (cause != null && isTooMuch(losses, now)) {
+            if (cause != null && isMassLoss(losses, now)) {
                 begin(service, losses, cause, now);
             }
         } else {
-            String end = end(losses, running, now);
+            String end = end(losses, active, now);
             if (end != null) {
                 end(service, losses, end);
                 return;
@@ -161,33 +161,33 @@ public final class MassLossProtection {
         arm(service, losses, now);
     }
 
-    private boolean isTooMuch(ServiceLosses losses, long now) {
+    private boolean isMassLoss(ServiceLosses losses, long now) {
         int had = losses.had(now, config.window().toMillis());
         return had >= config.instances()
                 && losses.addresses() >= config.addresses()
-                && config.isMost(losses.lost(), had);
+                && config.exceedsThreshold(losses.lost(), had);
     }
 
     /** Returns the reason to end protection, or null to continue it. */
-    private @Nullable String end(ServiceLosses losses, ServiceLosses.Running running, long now) {
+    private @Nullable String end(ServiceLosses losses, ServiceLosses.Active active, long now) {
         if (losses.lost() == 0) {
             return "none is missing";
         }
-        if (now - running.beganMillis >= config.hold().toMillis()) {
+        if (now - active.beganMillis >= config.hold().toMillis()) {
             return "time is over";
         }
-        if (config.isMost(losses.lost(), losses.lost() + losses.living())) {
-            running.recoveredMillis = null;
+        if (config.exceedsThreshold(losses.lost(), losses.lost() + losses.living())) {
+            active.recoveredMillis = null;
             return null;
         }
-        if (running.recoveredMillis == null) {
-            running.recoveredMillis = now;
+        if (active.recoveredMillis == null) {
+            active.recoveredMillis = now;
         }
-        return now - running.recoveredMillis >= config.window().toMillis() ? "enough are back" : null;
+        return now - active.recoveredMillis >= config.window().toMillis() ? "enough are back" : null;
     }
 
     private void begin(ServiceKey service, ServiceLosses losses, Cause cause, long now) {
-        losses.hold(new ServiceLosses.Running(now, clock.wallMillis()));
+        losses.hold(new ServiceLosses.Active(now, clock.wallMillis()));
         holds.incrementAndGet();
         LongAdder counter = begun.get(cause);
         if (counter != null) {
@@ -209,8 +209,8 @@ public final class MassLossProtection {
     }
 
     /** Publishes an event for instances that were released while protection continues. */
-    private void sayWhatGoes(ServiceKey service, ServiceLosses losses, String why, @Nullable Origin origin) {
-        List<Instance> gone = losses.takeShownNoLonger();
+    private void publishReleased(ServiceKey service, ServiceLosses losses, String why, @Nullable Origin origin) {
+        List<Instance> gone = losses.takeReleased();
         if (!gone.isEmpty()) {
             events.publish(new RegistryEvent.LossReleased(service, gone, why, origin));
         }
@@ -219,16 +219,16 @@ public final class MassLossProtection {
     private void drop(ServiceKey service, ServiceLosses losses) {
         watched.remove(service);
         deadlines.cancel(service);
-        if (losses.running != null) {
+        if (losses.active != null) {
             holds.decrementAndGet();
         }
-        losses.running = null;
+        losses.active = null;
         account(losses, 0);
     }
 
     /** Updates this service's share of the node's totals. */
     private void account(ServiceLosses losses, int lost) {
-        int heldNow = losses.running == null ? 0 : lost;
+        int heldNow = losses.active == null ? 0 : lost;
         remembered += lost - losses.counted;
         held.addAndGet(heldNow - losses.countedHeld);
         losses.counted = lost;
@@ -236,14 +236,14 @@ public final class MassLossProtection {
     }
 
     private void arm(ServiceKey service, ServiceLosses losses, long now) {
-        ServiceLosses.Running running = losses.running;
+        ServiceLosses.Active active = losses.active;
         long due;
-        if (running == null) {
+        if (active == null) {
             due = losses.latestMillis() + config.window().toMillis() + 1;
         } else {
-            due = running.beganMillis + config.hold().toMillis();
-            if (running.recoveredMillis != null) {
-                due = Math.min(due, running.recoveredMillis + config.window().toMillis());
+            due = active.beganMillis + config.hold().toMillis();
+            if (active.recoveredMillis != null) {
+                due = Math.min(due, active.recoveredMillis + config.window().toMillis());
             }
         }
         deadlines.submit(service, Duration.ofMillis(due - now), () -> due(service));
@@ -254,19 +254,19 @@ public final class MassLossProtection {
         if (losses == null) {
             return;
         }
-        boolean wasHeld = losses.running != null;
+        boolean wasHeld = losses.active != null;
         try {
-            look(service, losses, null);
+            check(service, losses, null);
         } catch (RuntimeException | Error e) {
             // No further deadline is scheduled, so the instances would stay listed forever.
-            if (losses.running == null) {
+            if (losses.active == null) {
                 drop(service, losses);
             } else {
                 end(service, losses, "a failure of this node");
             }
             throw e;
         } finally {
-            if (wasHeld && losses.running == null) {
+            if (wasHeld && losses.active == null) {
                 index.accept(service, losses.held());
             }
         }
@@ -296,9 +296,9 @@ public final class MassLossProtection {
         if (losses == null || !losses.forget(ip, port)) {
             return;
         }
-        boolean wasHeld = losses.running != null;
-        sayWhatGoes(service, losses, "deregistered", origin);
-        look(service, losses, null);
+        boolean wasHeld = losses.active != null;
+        publishReleased(service, losses, "deregistered", origin);
+        check(service, losses, null);
         if (wasHeld) {
             index.accept(service, losses.held());
         }
@@ -307,7 +307,7 @@ public final class MassLossProtection {
     /** Ends protection of a service and returns the number of instances removed; 0 if it was not protected. */
     public int release(ServiceKey service) {
         ServiceLosses losses = watched.get(service);
-        if (losses == null || losses.running == null) {
+        if (losses == null || losses.active == null) {
             return 0;
         }
         int gone = losses.lost();
@@ -320,17 +320,17 @@ public final class MassLossProtection {
     public List<RetainedLoss> list() {
         List<RetainedLoss> list = new ArrayList<>();
         watched.forEach((service, losses) -> {
-            ServiceLosses.Running running = losses.running;
-            if (running != null) {
+            ServiceLosses.Active active = losses.active;
+            if (active != null) {
                 List<RetainedLoss.Lost> lost = new ArrayList<>(losses.lost());
                 losses.forEachLost((instance, cause) -> lost.add(new RetainedLoss.Lost(instance, cause)));
-                long passed = clock.monotonicMillis() - running.beganMillis;
+                long passed = clock.monotonicMillis() - active.beganMillis;
                 list.add(new RetainedLoss(
                         service,
                         lost,
                         losses.living(),
                         losses.addresses(),
-                        running.beganWallMillis,
+                        active.beganWallMillis,
                         Math.max(0, config.hold().toMillis() - passed)));
             }
         });
@@ -349,8 +349,8 @@ public final class MassLossProtection {
 
     /** Returns how often protection has started, by the cause of the triggering loss. From any thread. */
     public Map<String, LongAdder> begun() {
-        Map<String, LongAdder> byWord = new LinkedHashMap<>();
-        begun.forEach((cause, counter) -> byWord.put(cause.name().toLowerCase(Locale.ROOT), counter));
-        return byWord;
+        Map<String, LongAdder> byName = new LinkedHashMap<>();
+        begun.forEach((cause, counter) -> byName.put(cause.name().toLowerCase(Locale.ROOT), counter));
+        return byName;
     }
 }

@@ -95,14 +95,14 @@ public final class OverrideWatch implements Consumer<RegistryEvent> {
     }
 
     public void start() {
-        loop.post(() -> lookWithin(0));
+        loop.post(() -> checkWithin(0));
     }
 
     @Override
     public void accept(RegistryEvent event) {
         if (event instanceof RegistryEvent.OverridesChanged changed) {
             watched.computeIfAbsent(changed.service(), key -> new Watched()).changed = true;
-            lookWithin(GATHER.toMillis());
+            checkWithin(GATHER.toMillis());
         } else if (event instanceof RegistryEvent.InstanceMoved moved) {
             Watched service = watched.get(moved.service());
             if (service != null) {
@@ -130,11 +130,11 @@ public final class OverrideWatch implements Consumer<RegistryEvent> {
     private void absent(Watched service, Instance instance) {
         if (service.addresses.contains(instance.address())) {
             service.absentSinceMillis.put(instance.address(), clock.monotonicMillis());
-            lookWithin(gapMillis + 1);
+            checkWithin(gapMillis + 1);
         }
     }
 
-    private void lookWithin(long millis) {
+    private void checkWithin(long millis) {
         long at = clock.monotonicMillis() + millis;
         if (next != null) {
             if (nextMillis <= at) {
@@ -145,15 +145,15 @@ public final class OverrideWatch implements Consumer<RegistryEvent> {
         nextMillis = at;
         next = loop.after(Duration.ofMillis(millis), () -> {
             next = null;
-            look();
+            check();
         });
     }
 
-    private void look() {
+    private void check() {
         long now = clock.monotonicMillis();
         long wall = clock.wallMillis();
         if (!serving.getAsBoolean()) {
-            lookWithin(PERIOD.toMillis());
+            checkWithin(PERIOD.toMillis());
             return;
         }
         long servingSince = servingSinceMillis == null ? now : servingSinceMillis;
@@ -171,7 +171,7 @@ public final class OverrideWatch implements Consumer<RegistryEvent> {
                 continue;
             }
             try {
-                look(entry.getKey(), service, overrides, now, wall, Math.max(now, servingSince + leaseMillis));
+                check(entry.getKey(), service, overrides, now, wall, Math.max(now, servingSince + leaseMillis));
                 wait = Math.min(wait, service.untilNext(now, wall, gapMillis));
             } catch (RuntimeException e) {
                 // Retry in the next period and continue with the other services.
@@ -180,14 +180,14 @@ public final class OverrideWatch implements Consumer<RegistryEvent> {
             }
         }
         if (!watched.isEmpty()) {
-            lookWithin(wait);
+            checkWithin(wait);
         }
         if (failure != null) {
             throw failure;
         }
     }
 
-    private void look(
+    private void check(
             ServiceKey key,
             Watched service,
             Map<OverrideTarget, InstanceOverride> overrides,
@@ -317,7 +317,7 @@ public final class OverrideWatch implements Consumer<RegistryEvent> {
         service.proposed = false;
         service.changed = true;
         if (failure != null && !failing) {
-            LOG.warn("overrides whose time is over stay in the log; tried again: cause={}", failure.toString());
+            LOG.warn("failed to remove ended overrides, will retry: cause={}", failure.toString());
         }
         failing = failure != null;
     }

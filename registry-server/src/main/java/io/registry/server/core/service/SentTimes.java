@@ -12,28 +12,28 @@ import org.jspecify.annotations.Nullable;
  */
 final class SentTimes {
 
-    private record Said(long revision, long firstMillis, long lastMillis) {}
+    private record Sent(long revision, long firstMillis, long lastMillis) {}
 
-    private final AtomicReference<@Nullable Said> last = new AtomicReference<>();
+    private final AtomicReference<@Nullable Sent> last = new AtomicReference<>();
 
     /** Returns the time for a message with this revision; {@code nowMillis} comes from {@link ReferenceTime}. */
     long of(long revision, long nowMillis) {
         while (true) {
-            Said said = last.get();
-            Said next;
-            if (said == null) {
-                next = new Said(revision, nowMillis, nowMillis);
-            } else if (revision < said.revision) {
-                return said.firstMillis - 1;
-            } else if (revision > said.revision) {
-                long first = Math.max(nowMillis, said.lastMillis + 1);
-                next = new Said(revision, first, first);
-            } else if (nowMillis <= said.lastMillis) {
-                return said.lastMillis;
+            Sent sent = last.get();
+            Sent next;
+            if (sent == null) {
+                next = new Sent(revision, nowMillis, nowMillis);
+            } else if (revision < sent.revision) {
+                return sent.firstMillis - 1;
+            } else if (revision > sent.revision) {
+                long first = Math.max(nowMillis, sent.lastMillis + 1);
+                next = new Sent(revision, first, first);
+            } else if (nowMillis <= sent.lastMillis) {
+                return sent.lastMillis;
             } else {
-                next = new Said(revision, said.firstMillis, nowMillis);
+                next = new Sent(revision, sent.firstMillis, nowMillis);
             }
-            if (last.compareAndSet(said, next)) {
+            if (last.compareAndSet(sent, next)) {
                 return next.lastMillis;
             }
         }

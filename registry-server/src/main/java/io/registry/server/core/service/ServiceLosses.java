@@ -42,7 +42,7 @@ final class ServiceLosses {
     private final LinkedHashMap<ClientId, Loss> losses = new LinkedHashMap<>();
     private final Map<String, Integer> addresses = new HashMap<>();
     private TreePMap<ClientId, Published> held = TreePMap.empty();
-    private List<Instance> shownNoLonger = new ArrayList<>();
+    private List<Instance> released = new ArrayList<>();
     private int most;
     private int mostBefore;
     private long mostSinceMillis;
@@ -50,7 +50,7 @@ final class ServiceLosses {
 
     /** Null unless protection is active. */
     @Nullable
-    Running running;
+    Active active;
 
     /** This service's share of the node's total of lost instances. */
     int counted;
@@ -59,14 +59,14 @@ final class ServiceLosses {
     int countedHeld;
 
     /** Active protection. {@code recoveredMillis} is when losses fell to the threshold; null while they exceed it. */
-    static final class Running {
+    static final class Active {
         final long beganMillis;
         final long beganWallMillis;
 
         @Nullable
         Long recoveredMillis;
 
-        Running(long beganMillis, long beganWallMillis) {
+        Active(long beganMillis, long beganWallMillis) {
             this.beganMillis = beganMillis;
             this.beganWallMillis = beganWallMillis;
         }
@@ -106,7 +106,7 @@ final class ServiceLosses {
 
     /** Returns the retained publications; empty unless protection is active. */
     TreePMap<ClientId, Published> held() {
-        return running == null ? TreePMap.empty() : held;
+        return active == null ? TreePMap.empty() : held;
     }
 
     /** Records a publication. Its instances are no longer lost. */
@@ -152,7 +152,7 @@ final class ServiceLosses {
         gone.forEach(key -> lostBy.put(key, client));
         losses.put(client, loss);
         addresses.merge(loss.address(), 1, Integer::sum);
-        if (running != null) {
+        if (active != null) {
             held = held.plus(client, kept);
         }
         while (lostBy.size() > Math.max(most, mostBefore)) {
@@ -163,8 +163,8 @@ final class ServiceLosses {
     }
 
     /** Starts protection and retains all lost instances. */
-    void hold(Running begun) {
-        running = begun;
+    void hold(Active begun) {
+        active = begun;
         for (Map.Entry<ClientId, Loss> each : losses.entrySet()) {
             held = held.plus(each.getKey(), each.getValue().published());
         }
@@ -201,12 +201,12 @@ final class ServiceLosses {
     }
 
     /** Returns the instances released during protection since the last call. */
-    List<Instance> takeShownNoLonger() {
-        if (shownNoLonger.isEmpty()) {
+    List<Instance> takeReleased() {
+        if (released.isEmpty()) {
             return List.of();
         }
-        List<Instance> taken = shownNoLonger;
-        shownNoLonger = new ArrayList<>();
+        List<Instance> taken = released;
+        released = new ArrayList<>();
         return taken;
     }
 
@@ -261,7 +261,7 @@ final class ServiceLosses {
         }
         Published left = without(loss.published(), keys::contains);
         losses.replace(client, new Loss(left, loss.address(), loss.cause(), loss.atMillis()));
-        if (running != null) {
+        if (active != null) {
             held = held.plus(client, left);
         }
     }
@@ -269,8 +269,8 @@ final class ServiceLosses {
     private void forget(Instance instance) {
         lostBy.remove(instance.key());
         // A live publication replaces the retained one.
-        if (running != null && !living.containsKey(instance.key())) {
-            shownNoLonger.add(instance);
+        if (active != null && !living.containsKey(instance.key())) {
+            released.add(instance);
         }
     }
 

@@ -51,7 +51,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     private final EventBus events;
     private final DistroClock clock;
     private final PersistentStore store;
-    private final MassLossProtection guard;
+    private final MassLossProtection protection;
     private final Origins origins;
     private final Map<ServiceKey, ServiceEntry> byKey = new ConcurrentHashMap<>();
     private final ConcurrentSkipListMap<ServiceKey, ServiceEntry> inOrder = new ConcurrentSkipListMap<>();
@@ -59,13 +59,13 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     private long revision;
 
     public ServiceManager(
-            EventBus events, DistroClock clock, PersistentStore store, MassLossProtection guard, Origins origins) {
+            EventBus events, DistroClock clock, PersistentStore store, MassLossProtection protection, Origins origins) {
         this.events = events;
         this.clock = clock;
         this.store = store;
-        this.guard = guard;
+        this.protection = protection;
         this.origins = origins;
-        guard.onChange(this::hold);
+        protection.onChange(this::hold);
     }
 
     /** Returns the latest view, or null if the service does not exist. */
@@ -135,7 +135,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
 
     /** Returns whether an address was recently lost and not deregistered, in any cluster. On the loop. */
     public boolean isLost(ServiceKey key, String ip, int port) {
-        return guard.isLost(key, ip, port);
+        return protection.isLost(key, ip, port);
     }
 
     /** Returns the ephemeral publications of a service by client. From any thread. */
@@ -161,7 +161,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         ClientData before = data(change.before());
         ClientData after = data(change.after());
         if (change.keys().isEmpty()) {
-            restamp(change.client(), change.after(), after);
+            updateVersion(change.client(), change.after(), after);
             return;
         }
         for (ServiceKey key : change.keys()) {
@@ -174,7 +174,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     }
 
     /** Updates the version of unchanged content. The version decides between publishers of the same instance. */
-    private void restamp(ClientId client, @Nullable DistroRecord<ClientData> held, ClientData data) {
+    private void updateVersion(ClientId client, @Nullable DistroRecord<ClientData> held, ClientData data) {
         if (held == null) {
             return;
         }
@@ -208,12 +208,12 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         TreePMap<ClientId, Published> publications = with(state.publications(), client, change.after(), now);
         moved(key, source(change), instances(old), instances(now));
         boolean onPurpose = now == null ? onPurpose(change.cause()) : state.leftOnPurpose();
-        if (!guard.concerns(key, change.cause())) {
+        if (!protection.concerns(key, change.cause())) {
             count(state.publications().get(client), now);
             publish(entry, state.withEphemeral(++revision, publications, state.held(), onPurpose));
             return;
         }
-        MassLossProtection.Verdict verdict = guard.changed(key, state.publications(), client, now, change.cause());
+        MassLossProtection.Verdict verdict = protection.changed(key, state.publications(), client, now, change.cause());
         count(state.publications().get(client), now);
         if (verdict.visible()) {
             publish(entry, state.withEphemeral(++revision, publications, verdict.held(), onPurpose));
@@ -250,7 +250,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
                             with(state.publications(), change.client(), change.after(), now),
                             TreePMap.empty(),
                             now == null ? onPurpose(change.cause()) : state.leftOnPurpose()));
-            guard.forget(key);
+            protection.forget(key);
         }
     }
 
@@ -292,7 +292,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     public void onTombstone(DistroRecord<ClientData> tombstone) {
         ClientId client = tombstone.client();
         if (tombstone.cause() == Cause.WITHDRAWN && HeartbeatIds.isBeat(client)) {
-            guard.deregistered(
+            protection.deregistered(
                     HeartbeatIds.service(client),
                     HeartbeatIds.ip(client),
                     HeartbeatIds.port(client),
@@ -319,35 +319,35 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         ServiceEntry known = byKey.get(key);
         // Usually a reference comparison, because the store reuses unchanged maps.
         boolean sameOverrides = all.overrides()
-                .equals(known == null ? Map.of() : known.state().kept().overrides());
+                .equals(known == null ? Map.of() : known.state().stored().overrides());
         // Unchanged overrides are not scanned for expiry. There may be many, and OverrideWatch does that.
-        PersistentState.Service kept = sameOverrides ? all : live(all);
-        ServiceMetadata metadata = kept.metadata();
+        PersistentState.Service stored = sameOverrides ? all : live(all);
+        ServiceMetadata metadata = stored.metadata();
         if (!sameOverrides) {
             events.publish(new RegistryEvent.OverridesChanged(key));
         }
-        if (known == null && metadata == null && kept.instances().isEmpty()) {
+        if (known == null && metadata == null && stored.instances().isEmpty()) {
             return;
         }
         boolean ephemeral =
-                metadata != null ? metadata.ephemeral() : kept.instances().isEmpty();
+                metadata != null ? metadata.ephemeral() : stored.instances().isEmpty();
         ServiceEntry entry = entry(key, ephemeral);
         ServiceState state = entry.state();
-        overridesEnded(key, state.kept(), kept);
+        overridesEnded(key, state.stored(), stored);
         TreePMap<String, InstanceBytes> persistent = state.persistent();
         int before = persistent.size();
         Set<String> addresses = change.address() == null
-                ? addresses(persistent.keySet(), kept.instances().keySet())
+                ? addresses(persistent.keySet(), stored.instances().keySet())
                 : Set.of(change.address());
         for (String address : addresses) {
-            persistent = instance(key, address, persistent, kept.instances().get(address), change.restored());
+            persistent = instance(key, address, persistent, stored.instances().get(address), change.restored());
         }
         instances.addAndGet(persistent.size() - before);
         boolean onPurpose = persistent.size() < before || state.leftOnPurpose();
-        boolean kind = ServiceState.kind(kept, state.publications(), state.ephemeral());
+        boolean kind = ServiceState.kind(stored, state.publications(), state.ephemeral());
         publish(
                 entry,
-                new ServiceState(++revision, kind, state.publications(), state.held(), persistent, kept, onPurpose));
+                new ServiceState(++revision, kind, state.publications(), state.held(), persistent, stored, onPurpose));
     }
 
     /** Stops applying expired overrides. They are removed from the store later. On the loop. */
@@ -357,9 +357,9 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
             return;
         }
         ServiceState state = entry.state();
-        PersistentState.Service kept = live(state.kept());
-        if (kept.overrides().size() < state.kept().overrides().size()) {
-            overridesEnded(key, state.kept(), kept);
+        PersistentState.Service stored = live(state.stored());
+        if (stored.overrides().size() < state.stored().overrides().size()) {
+            overridesEnded(key, state.stored(), stored);
             publish(
                     entry,
                     new ServiceState(
@@ -368,7 +368,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
                             state.publications(),
                             state.held(),
                             state.persistent(),
-                            kept,
+                            stored,
                             state.leftOnPurpose()));
         }
     }
@@ -391,8 +391,8 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         });
     }
 
-    private PersistentState.Service live(PersistentState.Service kept) {
-        return kept.at(clock.wallMillis());
+    private PersistentState.Service live(PersistentState.Service stored) {
+        return stored.at(clock.wallMillis());
     }
 
     private static Set<String> addresses(Set<String> before, Set<String> after) {
@@ -445,7 +445,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         }
         byKey.remove(key);
         inOrder.remove(key);
-        guard.forget(key);
+        protection.forget(key);
     }
 
     /** Returns the services that have had no instance since before the given monotonic time. On the loop. */
@@ -465,15 +465,15 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
                 // The turn that applies these overrides may still be queued, and would then see no difference.
                 events.publish(new RegistryEvent.OverridesChanged(key));
             }
-            PersistentState.Service kept = live(all);
-            ServiceMetadata metadata = kept.metadata();
+            PersistentState.Service stored = live(all);
+            ServiceMetadata metadata = stored.metadata();
             ServiceState empty = new ServiceState(
                     ++revision,
                     metadata == null ? ephemeral : metadata.ephemeral(),
                     TreePMap.empty(),
                     TreePMap.empty(),
                     TreePMap.empty(),
-                    kept,
+                    stored,
                     false);
             entry = new ServiceEntry(key, empty, clock.monotonicMillis());
             byKey.put(key, entry);
@@ -502,11 +502,11 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
             for (InstanceBytes instance : old) {
                 stay.put(instance.instance().key(), instance);
             }
-            Set<InstanceKey> kept = new LinkedHashSet<>();
+            Set<InstanceKey> current = new LinkedHashSet<>();
             for (InstanceBytes instance : now) {
-                kept.add(instance.instance().key());
+                current.add(instance.instance().key());
             }
-            stay.keySet().retainAll(kept);
+            stay.keySet().retainAll(current);
         }
         for (InstanceBytes instance : old) {
             if (!stay.containsKey(instance.instance().key())) {

@@ -24,7 +24,7 @@ record ServiceState(
         TreePMap<ClientId, Published> publications,
         TreePMap<ClientId, Published> held,
         TreePMap<String, InstanceBytes> persistent,
-        PersistentState.Service kept,
+        PersistentState.Service stored,
         boolean leftOnPurpose) {
 
     /** Returns a copy with other ephemeral instances. Keep the revision only if readers see no difference. */
@@ -33,8 +33,8 @@ record ServiceState(
             TreePMap<ClientId, Published> publications,
             TreePMap<ClientId, Published> held,
             boolean leftOnPurpose) {
-        boolean kind = kind(kept, publications, ephemeral);
-        return new ServiceState(revision, kind, publications, held, persistent, kept, leftOnPurpose);
+        boolean kind = kind(stored, publications, ephemeral);
+        return new ServiceState(revision, kind, publications, held, persistent, stored, leftOnPurpose);
     }
 
     /**
@@ -43,11 +43,11 @@ record ServiceState(
      *
      * @param before the previous kind, used if neither decides
      */
-    static boolean kind(PersistentState.Service kept, TreePMap<ClientId, Published> publications, boolean before) {
-        if (!kept.instances().isEmpty()) {
+    static boolean kind(PersistentState.Service stored, TreePMap<ClientId, Published> publications, boolean before) {
+        if (!stored.instances().isEmpty()) {
             return false;
         }
-        ServiceMetadata metadata = kept.metadata();
+        ServiceMetadata metadata = stored.metadata();
         return metadata == null ? before || !publications.isEmpty() : metadata.ephemeral();
     }
 

@@ -89,12 +89,12 @@ public final class ServiceView {
 
     /** Returns the metadata that an operator has set, or null. */
     public @Nullable ServiceMetadata metadata() {
-        return state.kept().metadata();
+        return state.stored().metadata();
     }
 
     /** Returns the cluster's settings, or the defaults. */
     public ClusterConfig cluster(String name) {
-        ClusterConfig config = state.kept().clusters().get(name);
+        ClusterConfig config = state.stored().clusters().get(name);
         return config == null ? ClusterConfig.DEFAULT : config;
     }
 
@@ -110,7 +110,7 @@ public final class ServiceView {
 
     /** Applies this service's overrides to an instance. */
     public Instance shown(Instance registered) {
-        return state.kept().shown(registered);
+        return state.stored().shown(registered);
     }
 
     /** Returns the number of instances, including disabled ones. */
@@ -136,7 +136,7 @@ public final class ServiceView {
     public @Nullable Instance underIncarnation(InstanceKey wanted) {
         for (InstanceBytes candidate : published()) {
             if (candidate.instance().key().equals(wanted)) {
-                return state.kept().underIncarnation(candidate.instance());
+                return state.stored().underIncarnation(candidate.instance());
             }
         }
         return null;
@@ -179,7 +179,7 @@ public final class ServiceView {
         }
         Filter filter = new Filter(chosen, healthyOnly && !chosen.isEmpty());
         ServicePayload shared = payloads.get(filter);
-        return shared == null ? kept(filter, made(filter)) : shared;
+        return shared == null ? cache(filter, made(filter)) : shared;
     }
 
     private static Set<String> among(Set<String> all, String clusters) {
@@ -202,7 +202,7 @@ public final class ServiceView {
     }
 
     /** Caches a payload if it fits, and returns the one to use. */
-    private ServicePayload kept(Filter filter, ServicePayload made) {
+    private ServicePayload cache(Filter filter, ServicePayload made) {
         long bytes = made.length();
         boolean room =
                 payloadBytes.addAndGet(bytes) <= FILTERS_SHARE_MAX * whole().length() && payloads.size() < FILTERS_MAX;
@@ -261,7 +261,7 @@ public final class ServiceView {
 
     private List<InstanceBytes> collect() {
         List<InstanceBytes> all = published();
-        if (!state.kept().overrides().isEmpty()) {
+        if (!state.stored().overrides().isEmpty()) {
             all.replaceAll(this::overridden);
         }
         return all;
@@ -283,7 +283,7 @@ public final class ServiceView {
 
     /** An old connection and its successor may publish the same instance. The newer version wins. */
     private List<InstanceBytes> newest() {
-        record Candidate(Version stamp, InstanceBytes instance) {}
+        record Candidate(Version version, InstanceBytes instance) {}
         Map<InstanceKey, Candidate> newest = new LinkedHashMap<>();
         // Retained instances keep their position, so equal lists have equal bytes.
         TreePMap<ClientId, Published> shown = state.held().plusAll(state.publications());
@@ -292,7 +292,7 @@ public final class ServiceView {
                 newest.merge(
                         instance.instance().key(),
                         new Candidate(published.stamp(), instance),
-                        (a, b) -> a.stamp().compareTo(b.stamp()) >= 0 ? a : b);
+                        (a, b) -> a.version().compareTo(b.version()) >= 0 ? a : b);
             }
         }
         List<InstanceBytes> all = new ArrayList<>(newest.size());

@@ -369,12 +369,12 @@ class MassLossProtectionTest extends Publishers {
         Published both = published(first, second);
         ServiceLosses losses = new ServiceLosses(Map.of(client, both), 0);
         losses.loses(client, both, Cause.DISCONNECTED, 0, 10);
-        losses.hold(new ServiceLosses.Running(0, 0));
+        losses.hold(new ServiceLosses.Active(0, 0));
 
         losses.publishes(client, null, published(second).publication());
 
-        assertThat(losses.takeShownNoLonger()).containsExactly(first);
-        assertThat(losses.takeShownNoLonger()).as("said once").isEmpty();
+        assertThat(losses.takeReleased()).containsExactly(first);
+        assertThat(losses.takeReleased()).as("said once").isEmpty();
     }
 
     @Test
