@@ -3,13 +3,12 @@ package io.registry.server.cluster;
 import io.registry.distro.model.NodeId;
 
 /**
- * A server of the cluster, and where it is reached. Addresses are {@code host:port}; an IPv6 host stands in brackets.
+ * A member and its addresses, each {@code host:port} with an IPv6 host in brackets.
  *
- * @param id its identity, which outlives its addresses
- * @param http its HTTP address, by which operators know it
- * @param cluster where other servers send it what they replicate
- * @param raft where its part of the persistent log is reached; empty for a node that stands alone, which opens no such
- *     port
+ * @param id stays the same when the addresses change
+ * @param http the address by which operators identify the member
+ * @param cluster the address for Distro replication
+ * @param raft the address for Raft; empty for a standalone node, which opens no Raft port
  */
 public record ClusterMember(NodeId id, String http, String cluster, String raft) {
 

@@ -16,23 +16,22 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks clients of this node to leave for other members: a few at a time, at a pace, with chance in it. One round is under
- * way at a time; another one takes its place.
+ * Asks clients to reconnect to other members, in small groups at a limited rate with jitter. A new round replaces the
+ * running one.
  *
- * <p>Who has been connected the longest is asked first, so that a client which comes back is the last to be asked again;
- * and who was asked and has stayed is left alone for a while.
+ * <p>The oldest connections go first, so a client that comes back is the last to be asked again.
  *
- * <p><b>Threading</b>: on the loop; the counter from any thread.
+ * <p><b>Threading</b>: on the loop; the counter is readable from any thread.
  */
 final class ConnectionMigration {
 
-    /** How long a client that was asked may take to connect elsewhere and end its connection here. */
+    /** How long a client may take to reconnect elsewhere and close its connection here. */
     static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    /** How long a client that was asked and has stayed is left alone. */
+    /** How long a client that ignored the request is skipped. */
     private static final Duration ASK_AGAIN = Duration.ofMinutes(10);
 
-    /** The pause between two groups, so that a fast pace does not become a timer for each client. */
+    /** The minimum interval between groups, so that a high rate does not need a timer per client. */
     private static final long GROUP_MILLIS = 100;
 
     private final DistroTimer timer;
@@ -70,12 +69,11 @@ final class ConnectionMigration {
     }
 
     /**
-     * Begins a round.
+     * Starts a round.
      *
-     * @param count how many clients to ask
-     * @param everybody whether those are asked, too, who were asked before and have stayed
-     * @param perSecond how many to ask in a second at most; below 1 for one in several seconds
-     * @param end what is done when all have been asked, or there is nobody left to ask
+     * @param everybody whether to include clients that ignored an earlier request
+     * @param perSecond the maximum rate; may be below 1
+     * @param end runs when {@code count} clients were asked or no candidate is left
      */
     void begin(int count, boolean everybody, MigrationTargets targets, double perSecond, Runnable end) {
         long now = clock.monotonicMillis();
@@ -90,7 +88,7 @@ final class ConnectionMigration {
         step(next);
     }
 
-    /** Asks nobody more; what was to be done at the end is not. */
+    /** Stops the round without running its end callback. */
     void cancel() {
         round = null;
     }
@@ -111,7 +109,6 @@ final class ConnectionMigration {
         return clients.connections().size() - leaving;
     }
 
-    /** Returns how many clients have been asked to leave. */
     long asked() {
         return asked.sum();
     }
@@ -131,7 +128,7 @@ final class ConnectionMigration {
                 of.left = askNext(of) ? of.left - 1 : 0;
             }
         } finally {
-            // Whoever could not be asked is passed over; the others are still to be.
+            // A failure for one client must not end the round.
             goOn(of, group);
         }
     }
@@ -146,7 +143,7 @@ final class ConnectionMigration {
         timer.after(Duration.ofMillis(pauseMillis + jitter.upTo(pauseMillis / 2)), () -> step(of));
     }
 
-    /** Asks the next client; returns false where there is none. */
+    /** Returns false if no candidate is left. */
     private boolean askNext(Round of) {
         while (true) {
             ClientId client = of.candidates.poll();
@@ -163,10 +160,10 @@ final class ConnectionMigration {
     }
 
     /**
-     * Asks one client, at once.
+     * Asks one client immediately.
      *
-     * @param to where to; null for any other member
-     * @return whether there is such a client
+     * @param to the target; null for any other member
+     * @return whether the client exists
      */
     boolean ask(ClientId client, @Nullable HostPort to) {
         boolean told = to == null ? resets.reset(client, null, 0) : resets.reset(client, to.bareHost(), to.port());

@@ -12,44 +12,38 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes pictures of replication: for whoever asks, and for those who ask so often, figure by figure, that one picture a
- * second has to do for all of them.
+ * Samples the replication status. Gauges, which read it one value at a time, share one sample per second.
  *
- * <p><b>Threading</b>: from any thread; pictures are taken on the loop.
+ * <p><b>Threading</b>: any thread; samples are taken on the loop.
  */
 public final class DistroSampler {
 
-    /** How old a picture may become before another is taken for those who do not wait. */
+    /** The age at which {@link #latest} refreshes the sample. */
     private static final Duration EVERY = Duration.ofSeconds(1);
 
     private final RegistryLoop loop;
     private final DistroProtocol<ServiceKey, ClientData> distro;
     private final DistroClock clock;
 
-    /** Whether a picture is being taken, so that no more than one waits for the loop. */
+    /** Keeps more than one refresh from being queued on the loop. */
     private final AtomicBoolean taking = new AtomicBoolean();
 
     private volatile @Nullable Picture last;
 
     private record Picture(DistroStatus status, long atMillis) {}
 
-    /** Makes a sampler that has no picture yet. */
     public DistroSampler(RegistryLoop loop, DistroProtocol<ServiceKey, ClientData> distro, DistroClock clock) {
         this.loop = loop;
         this.distro = distro;
         this.clock = clock;
     }
 
-    /** Returns a picture of now; or failed with {@code OVERLOADED}, where too much waits for the loop. */
+    /** Takes a fresh sample. Fails with {@code OVERLOADED} if the loop's queue is full. */
     public CompletableFuture<DistroStatus> now() {
         return loop.call(distro::status);
     }
 
-    /**
-     * Returns the latest picture without waiting, and has the next one taken where it is older than a second.
-     *
-     * @return null where there is none yet
-     */
+    /** Returns the cached sample, or null if there is none yet. Refreshes a stale one without waiting. */
     public @Nullable DistroStatus latest() {
         Picture known = last;
         if ((known == null || clock.monotonicMillis() - known.atMillis() >= EVERY.toMillis())

@@ -1,17 +1,12 @@
 package io.registry.server.cluster;
 
-/**
- * An address of a server, {@code host:port}, taken apart.
- *
- * @param host a name or an address; an IPv6 address in brackets
- * @param port the port
- */
+/** A server address. An IPv6 host is in brackets. */
 public record HostPort(String host, int port) {
 
     /**
-     * Takes an address apart that was checked when it came in.
+     * Parses an address that has already been validated.
      *
-     * @throws IllegalArgumentException where it is no {@code host:port} all the same
+     * @throws IllegalArgumentException if it is not {@code host:port}
      */
     public static HostPort of(String address) {
         int colon = address.lastIndexOf(':');
@@ -21,7 +16,6 @@ public record HostPort(String host, int port) {
         return new HostPort(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
     }
 
-    /** Returns another port of the same host. */
     public HostPort withPort(int other) {
         return new HostPort(host, other);
     }

@@ -2,17 +2,13 @@ package io.registry.server.cluster;
 
 import java.util.List;
 
-/**
- * How clients are spread over the members, and whether that is even enough.
- *
- * @param clients how many each member has; at least one member
- */
+/** The number of clients on each member. There is at least one member. */
 record LoadDistribution(List<Integer> clients) {
 
-    /** How far from the mean is even enough. */
+    /** The relative deviation from the mean that still counts as even. */
     private static final double TOLERANCE = 0.1;
 
-    /** Below this difference between two members nothing is gained by moving clients, however few there are. */
+    /** A smaller difference between two members is not worth a migration. */
     private static final int DIFFERENCE_MIN = 3;
 
     LoadDistribution {
@@ -35,7 +31,7 @@ record LoadDistribution(List<Integer> clients) {
         return clients.stream().mapToInt(Integer::intValue).min().orElse(0);
     }
 
-    /** Returns whether every member is within a tenth of the mean, or as near as makes no difference. */
+    /** Returns whether all members are within a tenth of the mean, or differ by fewer than three clients. */
     boolean isEven() {
         boolean within = max() <= mean() * (1 + TOLERANCE) && min() >= mean() * (1 - TOLERANCE);
         return within || max() - min() < DIFFERENCE_MIN;

@@ -2,13 +2,13 @@ package io.registry.server.cluster;
 
 import java.util.regex.Pattern;
 
-/** What an address of a member looks like. */
+/** Validates member addresses. */
 public final class MemberAddress {
 
     private static final Pattern FORM = Pattern.compile(
             "(?<host>[^:\\s\\p{C}\\p{Z}\ufffd,#?\\[\\]/]+|\\[[0-9a-fA-F:.]+])(:(?<port>[1-9]\\d{0,4}))?");
 
-    /** What nobody would see in a message. */
+    /** Characters that would be invisible in an error message. */
     private static final Pattern UNSEEN = Pattern.compile("[\\p{C}\\p{Z}&&[^ ]]");
 
     private static final int LENGTH_MAX = 300;
@@ -17,19 +17,19 @@ public final class MemberAddress {
     private MemberAddress() {}
 
     /**
-     * Reads {@code host:port}, with an IPv6 host in brackets.
+     * Parses {@code host:port}, with an IPv6 host in brackets.
      *
-     * @throws IllegalArgumentException where it is anything else; the message says what was expected
+     * @throws IllegalArgumentException if the address is malformed
      */
     public static String read(String text) {
         return read(text, 0, "host:port");
     }
 
     /**
-     * Reads {@code host:port} or {@code host}.
+     * Parses {@code host:port} or {@code host}.
      *
-     * @param port the port where none is given
-     * @throws IllegalArgumentException where it is anything else; the message says what was expected
+     * @param port the default port
+     * @throws IllegalArgumentException if the address is malformed
      */
     public static String read(String text, int port) {
         return read(text, port, "host or host:port");

@@ -15,19 +15,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Addresses in a file, one {@code host} or {@code host:port} a line; what follows a {@code #} is a comment, in whatever
- * encoding. Lines of Nacos are taken: several addresses with commas between, and parameters behind a {@code ?}, which say
- * nothing here.
+ * Reads member addresses from a file, one {@code host} or {@code host:port} per line. {@code #} starts a comment, which
+ * may be in any encoding. The Nacos syntax is accepted: addresses separated by commas, and parameters after {@code ?},
+ * which are ignored.
  *
- * <p>The file is read anew each time it is asked for. What is in it counts when two looks in a row have found the same, so
- * that nothing is taken from one that is being written. One that cannot be read, has a line that is no address or has none
- * at all counts as a whole for nothing, and the addresses before hold.
+ * <p>Every lookup rereads the file. New content takes effect after two identical reads, so a half-written file is not
+ * used. If the file is unreadable, empty or has an invalid line, the previous addresses stay in effect.
  */
 public final class MemberFile implements MemberLookup {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberFile.class);
 
-    /** Blanks and what nobody sees, as it comes along from a page that an address is copied from. */
+    /** Surrounding whitespace and invisible characters, as pasted from a web page. */
     private static final Pattern AROUND = Pattern.compile("^[\\s\\p{Z}\\p{Cf}]+|[\\s\\p{Z}\\p{Cf}]+$");
 
     private static final int BYTES_MAX = 1 << 16;
@@ -41,14 +40,10 @@ public final class MemberFile implements MemberLookup {
     private byte @Nullable [] seen;
     private String trouble = "";
 
-    /** What a file lists: each address once, and those that are there again. */
+    /** The distinct addresses of a file, and those that occur more than once. */
     private record Listed(List<String> addresses, List<String> repeated) {}
 
-    /**
-     * Makes the lookup; the file need not be there yet.
-     *
-     * @param port the port of hosts that stand alone
-     */
+    /** The file need not exist yet. {@code port} applies to hosts without one. */
     public MemberFile(Path file, int port) {
         this.file = file;
         this.port = port;
@@ -91,9 +86,9 @@ public final class MemberFile implements MemberLookup {
     }
 
     /**
-     * Reads the file as it is now, which is a first look at it.
+     * Returns the current content. Counts as the first of the two identical reads.
      *
-     * @throws IllegalArgumentException where it cannot be used; the message names file and line
+     * @throws IllegalArgumentException if the file is invalid; the message names file and line
      */
     public List<String> read() {
         return parse(SavedText.of(look())).addresses();
@@ -145,7 +140,7 @@ public final class MemberFile implements MemberLookup {
         return at < 0 ? text : text.substring(0, at);
     }
 
-    /** Two at least: one node is no cluster, and its file may only not be complete yet. */
+    /** A file with a single address may be incomplete, so it does not found a cluster. */
     @Override
     public int foundingSize() {
         return 2;

@@ -12,9 +12,9 @@ import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How busy the members are.
+ * Collects the load of all members.
  *
- * <p><b>Threading</b>: from any thread; never blocks.
+ * <p><b>Threading</b>: any thread; never blocks.
  */
 public final class MemberLoads {
 
@@ -26,31 +26,24 @@ public final class MemberLoads {
     private final DoubleSupplier cpu;
 
     /**
-     * A member and what it has answered.
+     * One member's reply.
      *
-     * @param load how busy it is; null where it could not be asked, or has not answered
-     * @param problem why it is not known; empty where it is
+     * @param load null if the call failed
+     * @param problem why the call failed; otherwise empty
      */
     public record Known(ClusterMember member, @Nullable MemberLoad load, String problem) {
 
-        /** Returns whether the member has answered that clients may come to it. */
         boolean isServing() {
             return load != null && load.serving();
         }
 
-        /** Returns how many clients it has; 0 where that is not known. */
+        /** Returns 0 if the load is unknown. */
         public int clients() {
             return load == null ? 0 : load.clients();
         }
     }
 
-    /**
-     * Makes a view of the members.
-     *
-     * @param serving whether clients may come to this node
-     * @param systemLoad the load average of this machine; negative where it is not known
-     * @param cpu how much of this machine's CPU time is in use, 0 to 1; negative where that is not known
-     */
+    /** The suppliers provide the components of this node's {@link MemberLoad}. */
     public MemberLoads(
             Membership membership,
             PeerCalls peers,
@@ -66,17 +59,15 @@ public final class MemberLoads {
         this.cpu = cpu;
     }
 
-    /** Returns how busy this node is. */
     public MemberLoad here() {
         return new MemberLoad(
                 serving.getAsBoolean(), clients.connections().size(), systemLoad.getAsDouble(), cpu.getAsDouble());
     }
 
     /**
-     * Asks every other member, all at once.
+     * Queries all members in parallel.
      *
-     * @param within how long to wait for their answers
-     * @return all members, this one included, in the order of their ids; never failed
+     * @return all members, including this one, ordered by id; never fails
      */
     public CompletableFuture<List<Known>> everywhere(Duration within) {
         byte[] question = PeerCommandCodec.encode(new PeerCommand.Load());
@@ -89,11 +80,7 @@ public final class MemberLoads {
                 .thenApply(all -> answers.stream().map(CompletableFuture::join).toList());
     }
 
-    /**
-     * Asks a member to move clients away, down to a number.
-     *
-     * @return how busy it is; it fails where the member could not be asked
-     */
+    /** Asks a member to migrate all but {@code keep} clients, and returns its load. Fails if the call fails. */
     public CompletableFuture<MemberLoad> drainTo(ClusterMember member, int keep) {
         byte[] question = PeerCommandCodec.encode(new PeerCommand.Shed(keep));
         return peers.ask(member.id(), question, PeerCalls.DEADLINE).thenApply(MemberLoads::load);

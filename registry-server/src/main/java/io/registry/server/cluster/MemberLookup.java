@@ -3,27 +3,26 @@ package io.registry.server.cluster;
 import java.util.List;
 
 /**
- * Gives addresses at which members of the cluster may be found. They are to be tried: none of them says that somebody is
- * a member.
+ * Discovers addresses at which members may be running. They are only candidates; {@link Membership} is the authority.
  *
  * <p><b>Threading</b>: one thread at a time; may block.
  */
 public interface MemberLookup {
 
     /**
-     * Returns the HTTP addresses that are known now, {@code host:port}, each once. Where looking fails, those that were
-     * known last; empty where none ever were.
+     * Returns distinct HTTP addresses, {@code host:port}. If the lookup fails, returns the last good result, which is
+     * empty at first.
      */
     List<String> addresses();
 
-    /** Returns how many addresses there have to be at least before a cluster is founded. */
+    /** Returns the minimum number of addresses needed to found a cluster. */
     int foundingSize();
 
-    /** Returns how many times looking has begun to fail; any thread. */
+    /** Counts lookup failures; a repeated failure counts once. Safe on any thread. */
     default long errors() {
         return 0;
     }
 
-    /** Returns a word on where the addresses come from, for a line of the log. */
+    /** Describes the source of the addresses for log messages. */
     String describe();
 }

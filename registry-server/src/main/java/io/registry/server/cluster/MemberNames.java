@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Addresses from the domain name system: all addresses of a name, or the hosts and ports of its service records where the
- * name begins with an underscore, as in {@code _registry._tcp.example.org}. Where the name cannot be resolved, the
- * addresses before hold.
+ * Resolves member addresses through DNS. A name that starts with an underscore, such as {@code
+ * _registry._tcp.example.org}, is resolved through SRV records. If resolution fails, the previous addresses stay in
+ * effect.
  */
 public final class MemberNames implements MemberLookup {
 
@@ -38,13 +38,11 @@ public final class MemberNames implements MemberLookup {
     private String trouble = "";
 
     /**
-     * Makes the lookup.
+     * Creates a DNS lookup.
      *
-     * @param name what is resolved
-     * @param port the port of each address; the records' own for service records
-     * @param expected how many nodes there have to be before a cluster is founded
-     * @param server where service records are asked for, such as {@code dns://10.0.0.53}; {@code dns:} for the machine's
-     *     own name servers
+     * @param port the port of every address; SRV records carry their own
+     * @param expected the number of nodes needed to found a cluster
+     * @param server the name server for SRV records, such as {@code dns://10.0.0.53}, or {@link #SYSTEM}
      */
     public MemberNames(String name, int port, int expected, String server) {
         this.name = name;
@@ -53,7 +51,6 @@ public final class MemberNames implements MemberLookup {
         this.server = server;
     }
 
-    /** Returns whether a name is one of service records. */
     public static boolean isService(String name) {
         return name.startsWith("_");
     }
@@ -91,7 +88,7 @@ public final class MemberNames implements MemberLookup {
         return List.copyOf(found);
     }
 
-    @SuppressWarnings({"BanJNDI", "JdkObsolete"}) // records are texts, not objects; a Hashtable is what is taken
+    @SuppressWarnings({"BanJNDI", "JdkObsolete"}) // only text records are read; JNDI requires a Hashtable
     private List<String> services() throws NamingException {
         Hashtable<String, String> environment = new Hashtable<>();
         environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");

@@ -5,44 +5,36 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who belongs to the cluster: the one authority on it. It is what the persistent log has committed, and nothing else;
- * lists and names that operators set are only places to look.
+ * The members of the cluster as committed in the Raft log. Configured lists and DNS names serve only for discovery.
  *
- * <p><b>Threading</b>: from any thread.
+ * <p><b>Threading</b>: any thread.
  */
 public interface Membership {
 
-    /** Is told of changes. */
+    /** Receives membership changes. */
     @FunctionalInterface
     interface Listener {
 
         /**
-         * The members have changed, or one of their addresses has.
+         * Called on the loop, in order, when the members or their addresses change.
          *
-         * <p><b>Threading</b>: in a turn of the loop, in the order of the changes.
-         *
-         * @param members all members from now on, as {@link Membership#members()} returns them
+         * @param members the new value of {@link Membership#members()}
          */
         void membersChanged(List<ClusterMember> members);
     }
 
-    /** Returns this node's identity. */
     NodeId self();
 
     /**
-     * Returns all members, in the order of their ids. Each of them votes. A node that stands alone is the only one. Empty
-     * while this node knows of no cluster; without this node where it is not, or no longer, one of them.
+     * Returns all members, ordered by id. All of them vote. A standalone node is the only member. The list is empty
+     * until this node knows a cluster, and lacks this node before it joins and after its removal.
      */
     List<ClusterMember> members();
 
-    /** Returns the member that leads the persistent log, as far as this node knows; it may have changed since. */
+    /** Returns the last known Raft leader. */
     Optional<NodeId> leader();
 
-    /**
-     * Adds a listener, for good. It is told of changes from now on; what there is already it has to ask for.
-     *
-     * @param listener must not block
-     */
+    /** Adds a permanent listener, which must not block. It receives later changes only, not the current members. */
     void listen(Listener listener);
 
     /** Returns the members without this node. */
@@ -50,7 +42,7 @@ public interface Membership {
         return members().stream().filter(member -> !member.id().equals(self())).toList();
     }
 
-    /** Returns the HTTP address of a member, by which operators know it; empty where it has not said any, or is none. */
+    /** Returns a member's HTTP address; empty if the member or its address is unknown. */
     default String httpOf(NodeId node) {
         return members().stream()
                 .filter(member -> member.id().equals(node))
@@ -59,7 +51,6 @@ public interface Membership {
                 .orElse("");
     }
 
-    /** Returns whether this node is a member. */
     default boolean includesSelf() {
         return members().stream().anyMatch(member -> member.id().equals(self()));
     }

@@ -7,16 +7,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Where clients are sent: to the member that has the fewest, those counted that are on their way there.
- *
- * <p><b>Threading</b>: for one thread.
- */
+/** Chooses the member with the fewest clients, counting those already sent to it. Not thread-safe. */
 final class MigrationTargets {
 
     private final Map<HostPort, Integer> clients = new LinkedHashMap<>();
 
-    /** Makes a choice of the members that serve, this node left out. */
+    /** Chooses among the other members that accept clients. */
     static MigrationTargets of(NodeId self, List<Known> members) {
         MigrationTargets targets = new MigrationTargets();
         for (Known known : members) {
@@ -27,19 +23,17 @@ final class MigrationTargets {
         return targets;
     }
 
-    /** Makes a choice of one. */
     static MigrationTargets only(HostPort address) {
         MigrationTargets targets = new MigrationTargets();
         targets.clients.put(address, 0);
         return targets;
     }
 
-    /** Returns whether there is none. */
     boolean isEmpty() {
         return clients.isEmpty();
     }
 
-    /** Returns where the next client is to go, and counts it there; null where there is none. */
+    /** Returns the next client's target and counts the client there; null if there is no target. */
     @Nullable
     HostPort next() {
         HostPort fewest = null;

@@ -26,18 +26,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What follows when a client takes the place of another, or a node that of another: an orphan does not show again what
- * its successor has withdrawn, nor for long what was that of a successor which has ended, nor what was deregistered by its
- * address; and a node stops to time the beats of what it owns no more.
+ * Cleans up after a client reconnects or a record changes its owner. An orphan (a record without a live owner) loses
+ * the instances that its successor deregisters or that are deregistered by address. Its grace period is shortened when
+ * the successor disconnects. This node also stops monitoring the heartbeats of records that it no longer owns.
  *
  * <p><b>Threading</b>: on the loop.
  */
 public final class OrphanPolicy implements DistroListener<ServiceKey, ClientData> {
 
     /**
-     * How long an orphan stays whose successor's connection has ended. A client that is told to move, or finds its
-     * connection broken, may connect twice in a row, and publishes again what it published on the first of them when it
-     * looks next: nacos-client every 3 s. Three times that, and a second.
+     * An orphan's grace period after its successor disconnects. A client may reconnect twice in a row, and registers
+     * again only in its next redo cycle, every 3 s in nacos-client. This allows three cycles and a second.
      */
     private static final Duration CONNECTS_AGAIN = Duration.ofSeconds(10);
 
@@ -46,7 +45,6 @@ public final class OrphanPolicy implements DistroListener<ServiceKey, ClientData
     private final ServiceManager services;
     private final HeartbeatMonitor monitor;
 
-    /** Makes the rules for a node. */
     public OrphanPolicy(
             NodeId self,
             DistroProtocol<ServiceKey, ClientData> distro,
@@ -85,7 +83,7 @@ public final class OrphanPolicy implements DistroListener<ServiceKey, ClientData
         }
     }
 
-    /** An address was deregistered that no beating client publishes: no orphan of a connection shows it again. */
+    /** Removes an address from orphaned connections when it is deregistered and has no heartbeat record. */
     @Override
     public void onTombstone(DistroRecord<ClientData> tombstone) {
         ClientId client = tombstone.client();
@@ -96,7 +94,7 @@ public final class OrphanPolicy implements DistroListener<ServiceKey, ClientData
         services.publishers(service).forEach((orphan, publication) -> releaseBuried(orphan, service, publication));
     }
 
-    /** What was restored, or is another node's orphan, may have been deregistered while this node was away. */
+    /** Applies to restored and loaded orphans the deregistrations that happened while this node was away. */
     @Override
     public void ready() {
         if (distro.orphanCount() == 0 || distro.status().tombstones() == 0) {
@@ -117,7 +115,7 @@ public final class OrphanPolicy implements DistroListener<ServiceKey, ClientData
         }
     }
 
-    /** Has an orphan of a connection not show what was deregistered by its address since it was written. */
+    /** Removes from an orphaned connection the instances deregistered by address after its last write. */
     private void releaseBuried(ClientId orphan, ServiceKey service, Publication shown) {
         DistroRecord<ClientData> record = distro.isOrphan(orphan) ? distro.record(orphan) : null;
         if (record == null || record.kind() != ClientKind.CONNECTION) {
@@ -145,7 +143,7 @@ public final class OrphanPolicy implements DistroListener<ServiceKey, ClientData
         return data == null ? null : data.about(service);
     }
 
-    /** Returns the orphans that show some of what is gone from their successor, with what they publish of the service. */
+    /** Returns the orphans that still publish one of the instances in {@code gone}. */
     private Map<ClientId, Publication> orphansOf(ServiceKey service, ClientId successor, Set<InstanceKey> gone) {
         Map<ClientId, Publication> orphans = new LinkedHashMap<>();
         if (!gone.isEmpty()) {

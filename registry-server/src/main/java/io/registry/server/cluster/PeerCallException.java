@@ -1,35 +1,27 @@
 package io.registry.server.cluster;
 
-/**
- * Another node did not do what it was asked. Expected in operation, so it carries no stack trace.
- */
+/** A call to another member failed. This is expected in operation, so it has no stack trace. */
 public final class PeerCallException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    /** What is known of the call. */
+    /** How far the call got. */
     public enum Reason {
-        /** The node was not asked: nothing has come about, and nothing is known. */
+        /** The command was not sent and had no effect. */
         UNREACHED,
-        /** The node was asked and has not answered in time: it may have done it, or may do it yet. */
+        /** The command was sent, but no reply arrived in time. It may have run, or may still run. */
         UNANSWERED,
-        /** The node has answered that it does not do it. */
+        /** The member rejected the command. */
         REFUSED
     }
 
     private final Reason reason;
 
-    /**
-     * Makes a failure.
-     *
-     * @param message which node, and what has happened
-     */
     public PeerCallException(Reason reason, String message) {
         super(message, null, false, false);
         this.reason = reason;
     }
 
-    /** Returns what is known of the call. */
     public Reason reason() {
         return reason;
     }

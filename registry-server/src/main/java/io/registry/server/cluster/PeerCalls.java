@@ -6,38 +6,32 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Asks other nodes to carry out commands.
+ * Sends commands to other members.
  *
- * <p><b>Threading</b>: from any thread; never blocks. Answers come on a thread that has more to do: what follows them
- * must not block.
+ * <p><b>Threading</b>: any thread; never blocks. Replies complete on an I/O thread, so callbacks must not block.
  */
 public interface PeerCalls {
 
-    /** How long an answer may take where nobody says otherwise: callers have clients of their own that wait. */
+    /** The default deadline. It is short because a client is usually waiting for the caller. */
     Duration DEADLINE = Duration.ofSeconds(2);
 
-    /** Carries out what other nodes ask. */
+    /** Executes the commands of other members. */
     @FunctionalInterface
     interface Answers {
 
         /**
-         * Carries out a command.
+         * Executes an encoded command. Runs on an I/O thread and must not block.
          *
-         * <p><b>Threading</b>: on a thread that has more to do, and must not block.
-         *
-         * @param from who asks; it has proved to be that node
-         * @param command what it asks, as it has encoded it
-         * @return the answer; or failed, and then the asker is told the message of the failure
+         * @param from the authenticated sender
+         * @return the reply; on failure the sender receives the exception's message
          */
         CompletionStage<byte[]> answer(NodeId from, byte[] command);
     }
 
     /**
-     * Asks a node, once.
+     * Sends an encoded command without retrying. The caller must not modify the array afterwards.
      *
-     * @param command what is asked, as the node understands it; not to be written to any more
-     * @param deadline how long to wait
-     * @return the answer; or failed with a {@link PeerCallException}, which says whether the node was asked at all
+     * @return the reply, or a {@link PeerCallException} that shows whether the command was sent
      */
     CompletableFuture<byte[]> ask(NodeId peer, byte[] command, Duration deadline);
 }

@@ -9,65 +9,51 @@ import io.registry.server.core.event.Origin;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** What one node asks of another. */
+/** A request from one member to another. */
 public sealed interface PeerCommand {
 
-    /** Gives the command to the method of its kind. */
     <R> R to(Handler<R> handler);
 
     /** One method for each kind of command. */
     interface Handler<R> {
 
-        /** Takes what a caller over HTTP wants of an instance that lives by beats. */
         R instance(OfInstance command);
 
-        /** Takes the question what the node has of a service. */
         R digest(Digest command);
 
-        /** Takes the question whether the node's subscribers know a service as a client left it. */
         R awaitSubscribers(AwaitSubscribers command);
 
-        /** Takes the question how busy the node is. */
         R load(Load command);
 
-        /** Takes the wish that the node moves clients away. */
         R shed(Shed command);
 
-        /** Takes the question which records the node has of a service. */
         R records(Records command);
 
-        /** Takes the wish that the node asks the owners of records again. */
         R askAgain(AskAgain command);
 
-        /** Takes the question who subscribes on the node. */
         R listSubscriptions(ListSubscriptions command);
 
-        /** Takes the question what is wrong with the node. */
         R problems(Problems command);
 
-        /** Takes the question whether the node can read configuration. */
         R readsConfig(ReadsConfig command);
     }
 
-    /** What a caller over HTTP wants of an instance that lives by beats, for the node that is responsible for its address. */
+    /** An HTTP client's request about a heartbeat instance, for the member responsible for its address. */
     sealed interface OfInstance extends PeerCommand {
 
-        /** Who wants it, for the record. */
+        /** The caller, for the audit log. */
         Origin origin();
 
-        /** Returns this as another node is asked to carry it out. */
+        /** Returns a copy that records {@code node} as the forwarding member. */
         OfInstance through(NodeId node);
 
-        /** The service that it is about. */
         ServiceKey service();
 
-        /** The instance's IP. */
         String ip();
 
-        /** The instance's port. */
         int port();
 
-        /** Returns {@code ip:port}, by which the responsible node is found. */
+        /** Returns {@code ip:port}, which determines the responsible member. */
         default String address() {
             return ip() + ":" + port();
         }
@@ -78,11 +64,7 @@ public sealed interface PeerCommand {
         }
     }
 
-    /**
-     * Registers an instance, or replaces what was registered of the same address.
-     *
-     * @param instance accepted already
-     */
+    /** Registers a validated instance, replacing the one at the same address. */
     record Register(Origin origin, ServiceKey service, Instance instance) implements OfInstance {
 
         @Override
@@ -110,11 +92,7 @@ public sealed interface PeerCommand {
         }
     }
 
-    /**
-     * Says that an instance lives.
-     *
-     * @param full what the beat says of the instance, not looked at yet; null for a light beat
-     */
+    /** A heartbeat. {@code full} is the instance that it carries, not yet validated; null for a light heartbeat. */
     record Beat(
             Origin origin,
             ServiceKey service,
@@ -128,7 +106,7 @@ public sealed interface PeerCommand {
         }
     }
 
-    /** Asks for the digest of what the node has of a service. */
+    /** Requests the digest of a service. */
     record Digest(ServiceKey service) implements PeerCommand {
 
         @Override
@@ -138,12 +116,9 @@ public sealed interface PeerCommand {
     }
 
     /**
-     * Asks to be answered when the node's subscribers of a service have acknowledged it in a state that includes what a
-     * client wrote.
+     * Waits until the member has replicated a client's write and its subscribers have acknowledged it.
      *
-     * @param writer the client; the node waits until it has what it wrote
-     * @param contentTime the hybrid time of the write, or of a later one of the same client; 0 where it has written nothing
-     * @param timeout how long to wait at most
+     * @param contentTime the hybrid time of the write, or of a later one by the same client; 0 if there is none
      */
     record AwaitSubscribers(ServiceKey service, ClientId writer, long contentTime, Duration timeout)
             implements PeerCommand {
@@ -154,7 +129,7 @@ public sealed interface PeerCommand {
         }
     }
 
-    /** Asks how busy the node is. */
+    /** Requests the member's load. */
     record Load() implements PeerCommand {
 
         @Override
@@ -163,11 +138,7 @@ public sealed interface PeerCommand {
         }
     }
 
-    /**
-     * Asks the node to move clients to other members, at the pace at which that is done. The reply is how busy it is.
-     *
-     * @param keep how many clients it keeps
-     */
+    /** Migrates all but {@code keep} clients at the rebalancing rate. The reply carries the member's load. */
     record Shed(int keep) implements PeerCommand {
 
         @Override
@@ -176,11 +147,7 @@ public sealed interface PeerCommand {
         }
     }
 
-    /**
-     * Asks what records the node has of a service: for sums of all.
-     *
-     * @param wanted the buckets whose records are told one by one
-     */
+    /** Requests all bucket checksums of a service, and the individual records of the {@code wanted} buckets. */
     record Records(ServiceKey service, Buckets wanted) implements PeerCommand {
 
         @Override
@@ -189,11 +156,7 @@ public sealed interface PeerCommand {
         }
     }
 
-    /**
-     * Asks the node to ask the others for all that they own in some buckets. The reply is how many it has asked.
-     *
-     * @param buckets which
-     */
+    /** Makes the member fetch buckets from their owners again. The reply carries the number of owners asked. */
     record AskAgain(Buckets buckets) implements PeerCommand {
 
         @Override
@@ -202,11 +165,7 @@ public sealed interface PeerCommand {
         }
     }
 
-    /**
-     * Asks who subscribes on the node.
-     *
-     * @param after what was told last; null at first
-     */
+    /** Requests a page of subscriptions. {@code after} is the last entry of the previous page, or null. */
     record ListSubscriptions(
             SubscriptionFilter filter, @Nullable Subscription after) implements PeerCommand {
 
@@ -216,7 +175,7 @@ public sealed interface PeerCommand {
         }
     }
 
-    /** Asks what is wrong with the node, as it sees it. */
+    /** Requests the member's current problems. */
     record Problems() implements PeerCommand {
 
         @Override
@@ -225,7 +184,7 @@ public sealed interface PeerCommand {
         }
     }
 
-    /** Asks whether the node can read configuration in the log: one of an earlier version does not know this question either. */
+    /** Probes whether the member can read configuration entries in the Raft log. Older versions reject the probe. */
     record ReadsConfig() implements PeerCommand {
 
         @Override

@@ -17,11 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The bytes of what members ask each other to do, and of the replies, as {@code forward.proto} describes them.
- *
- * <p><b>Threading</b>: any.
- */
+/** Encodes commands and replies between members as defined in {@code forward.proto}. Thread-safe. */
 public final class PeerCommandCodec {
 
     private static final int KIND_REGISTER = 0;
@@ -152,39 +148,29 @@ public final class PeerCommandCodec {
 
     private PeerCommandCodec() {}
 
-    /** Returns the bytes of a command. */
     public static byte[] encode(PeerCommand command) {
         return MessageWriter.write(COMMAND, command);
     }
 
-    /**
-     * Returns the command that bytes hold.
-     *
-     * @throws DecodeException where they hold none that this server knows
-     */
+    /** Decodes a command; throws {@link DecodeException} if it is malformed or of an unknown kind. */
     public static PeerCommand command(byte[] bytes) {
         return MessageReader.readKnown(ByteBuffer.wrap(bytes), COMMAND);
     }
 
-    /** Returns the bytes of a reply. */
     public static byte[] encode(PeerReply reply) {
         return MessageWriter.write(REPLY, reply);
     }
 
-    /**
-     * Returns the reply that bytes hold.
-     *
-     * @throws DecodeException where they hold none
-     */
+    /** Decodes a reply; throws {@link DecodeException} if it is malformed. */
     public static PeerReply reply(byte[] bytes) {
         return MessageReader.readKnown(ByteBuffer.wrap(bytes), REPLY);
     }
 
     /**
-     * Returns the reply that bytes hold, of a node that has carried out what it was asked.
+     * Decodes a successful reply.
      *
-     * @throws RegistryException {@code UNREACHABLE}, with the node's words, where it has refused, or where the bytes hold
-     *     no reply
+     * @throws RegistryException {@code UNREACHABLE} if the reply is malformed or a rejection, whose message it then
+     *     carries
      */
     public static PeerReply carriedOut(byte[] bytes) {
         PeerReply reply;
@@ -299,7 +285,7 @@ public final class PeerCommandCodec {
         long[] buckets = in.repeatedFixed64(9);
         Origin given = in.optionalMessage(10, ORIGIN);
         PeerCommand.ListSubscriptions list = in.optionalMessage(11, SubscriptionCodec.LIST_SUBSCRIPTIONS);
-        // A node of an earlier version does not say.
+        // Older versions send no origin.
         Origin origin = given == null ? Origin.of(Origin.Protocol.HTTP, "") : given;
         return switch (kind) {
             case KIND_REGISTER -> new PeerCommand.Register(origin, there(2, service), there(5, instance));

@@ -3,21 +3,17 @@ package io.registry.server.cluster;
 import java.util.Arrays;
 
 /**
- * Something that is wrong now, for whoever has to do something about it.
+ * A current problem that needs an operator's attention. Long texts are truncated.
  *
- * @param kind what it is, for programs
- * @param severity how bad it is
- * @param subject what it is about, the same on every member that sees it: an address, a service, an application
- * @param text what is wrong and why, in a sentence
- * @param advice what to do, in a sentence
- * @param sinceMillis since when, in milliseconds since 1970; 0 where only who looks again can tell
+ * @param subject the affected address, service or application; equal on every member that reports the problem
+ * @param text one sentence on the problem and its cause
+ * @param advice one sentence on the remedy
+ * @param sinceMillis when it began, in epoch milliseconds; 0 if the source does not track that
  */
 public record Problem(Kind kind, Severity severity, String subject, String text, String advice, long sinceMillis) {
 
-    /** More says nobody about one thing. */
     private static final int TEXT_MAX = 600;
 
-    /** Keeps texts at a length that others can take. */
     public Problem {
         subject = brief(subject);
         text = brief(text);
@@ -32,24 +28,23 @@ public record Problem(Kind kind, Severity severity, String subject, String text,
         return text.length() <= max ? text : text.substring(0, max - 3) + "...";
     }
 
-    /** Returns this with something more said, however long the text is. */
+    /** Appends to the text, truncating the existing text if necessary. */
     public Problem with(String more) {
         String whole = brief(text, TEXT_MAX - more.length()) + more;
         return new Problem(kind, severity, subject, whole, advice, sinceMillis);
     }
 
-    /** Returns this, since a time. */
     public Problem since(long millis) {
         return new Problem(kind, severity, subject, text, advice, millis);
     }
 
-    /** How bad something is; the worst first. */
+    /** Ordered from most to least severe. */
     public enum Severity {
-        /** Something does not work. */
+        /** A function is unavailable. */
         CRITICAL("critical"),
-        /** Something has failed, and others have taken over, or it is about to fail. */
+        /** A component has failed over or is about to fail. */
         WARNING("warning"),
-        /** Good to know. */
+        /** Informational. */
         NOTICE("notice");
 
         private final String word;
@@ -58,12 +53,11 @@ public record Problem(Kind kind, Severity severity, String subject, String text,
             this.word = word;
         }
 
-        /** Returns what it is called in answers. */
         public String word() {
             return word;
         }
 
-        /** Returns the one that is called so; of one that is not known, {@link #WARNING}. */
+        /** Returns {@link #WARNING} for an unknown name. */
         public static Severity of(String word) {
             return Arrays.stream(values())
                     .filter(severity -> severity.word.equals(word))
@@ -72,7 +66,7 @@ public record Problem(Kind kind, Severity severity, String subject, String text,
         }
     }
 
-    /** What there may be; of equal severity, in this order. */
+    /** Problems of equal severity are listed in this order. */
     public enum Kind {
         NO_MAJORITY("no-majority"),
         NOT_SERVING("not-serving"),
@@ -91,7 +85,7 @@ public record Problem(Kind kind, Severity severity, String subject, String text,
         REFUSED("refused"),
         OWN_MISTAKES("own-mistakes"),
         NOT_RECORDED("not-recorded"),
-        /** What only a newer member knows of. */
+        /** A kind that only a newer member knows. */
         OTHER("other");
 
         private final String externalName;
@@ -100,12 +94,11 @@ public record Problem(Kind kind, Severity severity, String subject, String text,
             this.externalName = externalName;
         }
 
-        /** Returns what it is called in answers and figures. */
         public String externalName() {
             return externalName;
         }
 
-        /** Returns the one that is called so. */
+        /** Returns {@link #OTHER} for an unknown name. */
         public static Kind of(String externalName) {
             return Arrays.stream(values())
                     .filter(kind -> kind.externalName.equals(externalName))

@@ -9,11 +9,7 @@ import io.registry.server.core.service.ServiceManager;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The records that say something about a service.
- *
- * <p><b>Threading</b>: on the loop only.
- */
+/** Finds the records that publish instances of a service. On the loop only. */
 final class PublishedRecords {
 
     private final DistroProtocol<ServiceKey, ClientData> distro;
@@ -24,7 +20,6 @@ final class PublishedRecords {
         this.services = services;
     }
 
-    /** Returns them, as this node has them; none where it does not know the service. */
     List<DistroRecord<ClientData>> of(ServiceKey service) {
         List<DistroRecord<ClientData>> records = new ArrayList<>();
         for (ClientId client : services.publishers(service).keySet()) {

@@ -19,29 +19,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the connections of a cluster spread evenly. Clients stay with the member that they found first, so after a restart
- * or a new member some have many and others few: a member that has more than its share asks some of its clients to go to
- * the one that has the fewest, slowly, when all members have been ready for a while. Each member decides for itself, from
- * what the others say they have; all together keep within the pace.
+ * Keeps client connections evenly distributed. Clients stay with the first member they reach, so a restart or a new
+ * member leaves the load uneven. Once all members have been ready for a while, a member with more than its share
+ * gradually migrates clients to the least loaded one. Each member decides on its own from the reported loads; together
+ * they stay within the configured rate.
  *
- * <p>Operators may have clients moved, too; and all are when the node stops.
+ * <p>Also migrates clients on an operator's request and on shutdown.
  *
- * <p><b>Threading</b>: from any thread, but for what runs on the loop.
+ * <p><b>Threading</b>: public methods on any thread; the state belongs to the loop.
  */
 public final class Rebalancer {
 
-    /** The pause between two looks at how many clients the others have. */
+    /** The interval between load checks. */
     private static final Duration LOOK = Duration.ofSeconds(2);
 
-    /** How long the others may take to say it. */
+    /** The deadline of a load query. */
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(1);
 
-    /** How long nothing is moved after clients were asked and most have stayed, or have come back; twice as long each time. */
+    /** The initial backoff after a round in which most clients stayed or came back. Doubles each time. */
     private static final Duration PAUSE = Duration.ofMinutes(5);
 
     private static final Duration PAUSE_MAX = Duration.ofHours(1);
 
-    /** How many clients are asked within a second at least when the node stops. */
+    /** The minimum migration rate during shutdown. */
     private static final double LEAVE_PER_SECOND_MIN = 100;
 
     private static final Duration LEAVE_LOOK = Duration.ofMillis(20);
@@ -63,10 +63,9 @@ public final class Rebalancer {
     private @Nullable Episode episode;
     private boolean leaving;
 
-    /** What one round was for, to see what came of it. */
+    /** The connection count before a round and the number of clients asked, for judging its effect. */
     private record Episode(int before, int asked, long endMillis) {}
 
-    /** Makes a balance that has not started. */
     public Rebalancer(
             RegistryLoop loop,
             DistroClock clock,
@@ -86,25 +85,23 @@ public final class Rebalancer {
         this.moves = new ConnectionMigration(loop, clock, jitter, clients, resets);
     }
 
-    /** Begins to look at how clients are spread, where that is wanted. */
+    /** Starts the periodic load check if rebalancing is enabled. */
     public void start() {
         if (config.enabled()) {
             loop.after(LOOK, this::look);
         }
     }
 
-    /** Returns how many clients have been asked to go elsewhere. */
+    /** Returns how many clients were asked to migrate. */
     public long asked() {
         return moves.asked();
     }
 
     /**
-     * Asks clients to go elsewhere until so many are left, at the pace of balancing. What else is being moved is not any
-     * more.
+     * Migrates all but {@code keep} clients at the rebalancing rate, replacing any running round.
      *
-     * @param keep how many stay
-     * @param to where to; null for the members that have the fewest
-     * @return how busy this node is now
+     * @param to the target; null for the least loaded members
+     * @return this node's current load
      */
     public CompletableFuture<MemberLoad> drainTo(int keep, @Nullable HostPort to) {
         return loads.everywhere(ANSWER_WITHIN)
@@ -120,20 +117,20 @@ public final class Rebalancer {
     }
 
     /**
-     * Asks one client to go elsewhere, at once.
+     * Asks one client to migrate immediately.
      *
-     * @param to where to; null for any other member
-     * @return whether there is such a client
+     * @param to the target; null for any other member
+     * @return whether the client exists
      */
     public CompletableFuture<Boolean> move(ClientId client, @Nullable HostPort to) {
         return loop.call(() -> moves.ask(client, to));
     }
 
     /**
-     * Has every member that has more than its share move what is above it, although balance has not been found wanting.
+     * Makes overloaded members migrate their excess now, regardless of the automatic threshold.
      *
-     * @param factor how much more than the mean is enough, 0 to 1
-     * @return how many members do; it fails with {@code UNREACHABLE} where one of the members could not be asked
+     * @param factor how far above the mean a member counts as overloaded, 0 to 1
+     * @return the number of such members; fails with {@code UNREACHABLE} if a member does not reply
      */
     public CompletableFuture<Integer> even(double factor) {
         return loads.everywhere(PeerCalls.DEADLINE).thenCompose(known -> {
@@ -158,10 +155,10 @@ public final class Rebalancer {
     }
 
     /**
-     * Asks all clients to go to the other members, since this node stops or is no longer one, and takes no new ones. Asks
-     * nobody where no other member serves.
+     * Rejects new clients and migrates all current ones, provided that another member accepts clients. Called when this
+     * node stops or is removed.
      *
-     * @return completes when they have gone, or when their time is over; never failed
+     * @return completes when all clients have left or the timeout expires; never fails
      */
     public CompletableFuture<@Nullable Void> leave() {
         CompletableFuture<@Nullable Void> gone = new CompletableFuture<>();
@@ -198,7 +195,7 @@ public final class Rebalancer {
         if (leaving) {
             return;
         }
-        // First, whatever comes of this one; the others have answered by then.
+        // Schedule first, so that a failure cannot end the checks. The query's deadline is shorter than the interval.
         loop.after(LOOK, this::look);
         if (membership.members().size() >= 2) {
             var unused = loads.everywhere(ANSWER_WITHIN).thenAccept(known -> loop.post(() -> consider(known)));
@@ -236,7 +233,7 @@ public final class Rebalancer {
         }
     }
 
-    /** Looks at what came of a round when its clients had time to go; returns false where they have not had it yet. */
+    /** Evaluates a finished round; returns false while its clients still have time to leave. */
     private boolean isOver(Episode of, long now) {
         if (now - of.endMillis() < ConnectionMigration.PATIENCE.toMillis()) {
             return false;

@@ -21,10 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The life of replication on this node: starts when the node knows that it is a member, follows who the others are, and
- * says when there is nothing left to load.
+ * The lifecycle of Distro replication: starts it once this node is a member, passes on membership changes, and signals
+ * the end of the initial load.
  *
- * <p><b>Threading</b>: what is not of a listener from any thread; the rest on the loop.
+ * <p><b>Threading</b>: listener methods on the loop, the others on any thread.
  */
 public final class Replication implements DistroListener<ServiceKey, ClientData> {
 
@@ -39,19 +39,18 @@ public final class Replication implements DistroListener<ServiceKey, ClientData>
     private volatile Collection<SavedRecord<ClientData>> kept = List.of();
     private boolean started;
 
-    /** Makes replication that has not started. */
     public Replication(RegistryLoop loop, Membership membership, DistroProtocol<ServiceKey, ClientData> distro) {
         this.loop = loop;
         this.membership = membership;
         this.distro = distro;
     }
 
-    /** Takes what the node knew before it was restarted. Called before {@link #start}. */
+    /** Sets the records saved before a restart. Call before {@link #start}. */
     public void keep(Collection<SavedRecord<ClientData>> before) {
         kept = before;
     }
 
-    /** Starts, or waits for this node to become a member. Called when others can be reached. */
+    /** Starts replication as soon as this node is a member. Call once the peer transport is running. */
     public void start() {
         loop.post(() -> {
             membership.listen(members -> follow());
@@ -59,29 +58,24 @@ public final class Replication implements DistroListener<ServiceKey, ClientData>
         });
     }
 
-    /** Waits until the node knows what the others know. */
+    /** Blocks until the initial load is complete. */
     public void awaitReady() {
         ready.join();
     }
 
-    /** Returns what is complete when the node knows what the others know, in the turn in which it has learnt it. */
+    /** Completes on the loop, in the turn that finishes the initial load. */
     public CompletionStage<@Nullable Void> whenReady() {
         return ready;
     }
 
-    /** Says to the others that this node is about to stop. */
+    /** Announces this node's shutdown to the other members. */
     public void leave() {
         loop.post(distro::leave);
     }
 
-    /**
-     * Waits until every member that is up has acknowledged what has changed here.
-     *
-     * @param within how long to wait at most
-     * @return whether all have
-     */
+    /** Blocks until all live members have acknowledged the local changes; returns false on timeout. */
     public boolean awaitAcknowledged(Duration within) {
-        // By another clock than the loop's: a loop that is stuck may be why the node is stopped.
+        // Do not use the loop's timer: a stuck loop may be the reason for the shutdown.
         CompletableFuture<Boolean> acknowledged =
                 new CompletableFuture<Boolean>().completeOnTimeout(false, within.toMillis(), TimeUnit.MILLISECONDS);
         loop.post(() -> lookWhetherAcknowledged(acknowledged));
@@ -100,7 +94,7 @@ public final class Replication implements DistroListener<ServiceKey, ClientData>
         List<NodeId> ids = membership.members().stream().map(ClusterMember::id).toList();
         boolean member = ids.contains(membership.self());
         if (started && !member) {
-            // For good: who is taken in again is so under another id.
+            // Removal is final: a node that rejoins has a new id.
             distro.stop();
         } else if (started) {
             distro.members(ids);

@@ -14,22 +14,19 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * What the ephemeral records of a node say about one service, in so few bytes that nodes can compare it: who publishes,
- * which node owns the publisher, and each instance to the last byte. Not what replication needs besides, such as stamps:
- * two nodes with the same digest show the same.
+ * A hash of a service's ephemeral records, for comparison between members. It covers publishers, their owners and the
+ * bytes of every instance, but not versions.
  *
- * @param hex the digest, 64 hexadecimal digits; the same in every process for the same records
- * @param instances how many instances there are
- * @param publishers how many clients publish them
+ * @param hex 64 hexadecimal digits; equal in every process for equal records
  */
 public record ServiceDigest(String hex, int instances, int publishers) {
 
     private static final Comparator<DistroRecord<ClientData>> BY_CLIENT = Comparator.comparing(DistroRecord::client);
 
     /**
-     * Returns the digest of a service. Costs as much as the service has bytes.
+     * Takes time linear in the service's size.
      *
-     * @param records one for each client, in any order; those that say nothing about the service count for nothing
+     * @param records one per client, in any order; those without instances of the service are ignored
      */
     public static ServiceDigest of(ServiceKey service, List<DistroRecord<ClientData>> records) {
         MessageDigest sum = Sha256.begin();
@@ -54,7 +51,7 @@ public record ServiceDigest(String hex, int instances, int publishers) {
         return new ServiceDigest(HexFormat.of().formatHex(sum.digest()), instances, publishers);
     }
 
-    /** Adds bytes after their length, so that no other parts come to the same. */
+    /** The length prefix keeps different sequences of parts from producing the same input. */
     private static void add(MessageDigest sum, byte[] bytes) {
         add(sum, bytes.length);
         sum.update(bytes);

@@ -12,10 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the nodes have of one service, for operators who want to know whether all have the same. What is on its way between
- * nodes at the moment shows as a difference, so a difference means something only where it lasts.
+ * Compares a service's digest across members. Changes in flight appear as differences, so only a lasting difference is
+ * significant.
  *
- * <p><b>Threading</b>: from any thread; never blocks.
+ * <p><b>Threading</b>: any thread; never blocks.
  */
 public final class ServiceDigests {
 
@@ -25,33 +25,26 @@ public final class ServiceDigests {
     private final PeerCalls peers;
 
     /**
-     * What another member has answered.
+     * Another member's reply.
      *
-     * @param digest what it has; null where it could not be asked, or has not answered
-     * @param problem why there is no digest; empty where there is one
+     * @param digest null if the call failed
+     * @param problem why the call failed; otherwise empty
      */
     public record Answered(ClusterMember member, @Nullable ServiceDigest digest, String problem) {}
 
-    /**
-     * What all members have.
-     *
-     * @param here what this node has
-     * @param others what each other member has, in the order of their ids
-     */
+    /** The local digest and those of the other members, ordered by id. */
     public record Comparison(ServiceDigest here, List<Answered> others) {
 
-        /** Keeps the answers as they are now. */
         public Comparison {
             others = List.copyOf(others);
         }
 
-        /** Returns whether every member has answered, and has what this node has. */
+        /** Returns whether every member replied with the local digest. */
         public boolean isEqual() {
             return others.stream().allMatch(other -> here.equals(other.digest()));
         }
     }
 
-    /** Makes the operator. */
     public ServiceDigests(
             RegistryLoop loop,
             DistroProtocol<ServiceKey, ClientData> distro,
@@ -64,12 +57,12 @@ public final class ServiceDigests {
         this.peers = peers;
     }
 
-    /** Returns the digest of what this node has; one of nothing where it does not know the service. */
+    /** Returns the local digest. An unknown service has the digest of an empty one. */
     public CompletableFuture<ServiceDigest> here(ServiceKey service) {
         return loop.call(() -> ServiceDigest.of(service, records.of(service)));
     }
 
-    /** Asks every other member, all at once, and says what each has; answers within {@link PeerCalls#DEADLINE}. */
+    /** Queries the other members in parallel; completes within {@link PeerCalls#DEADLINE}. */
     public CompletableFuture<Comparison> compare(ServiceKey service) {
         byte[] question = PeerCommandCodec.encode(new PeerCommand.Digest(service));
         List<CompletableFuture<Answered>> answers = membership.others().stream()

@@ -18,34 +18,28 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * What a node has of one service, record by record, in so few bytes that nodes can find what differs between them: a sum
- * for each bucket, and of the buckets that are asked for the records themselves.
+ * A summary of a member's records of one service, for locating differences between members.
  *
- * @param sums of all that a record is told apart by, and of what it says about the service; equal for equal records
- * @param count how many records there are
- * @param orphans how many records nobody speaks for
- * @param hidden whether the service is persistent here, so that nobody is shown any of them
- * @param entries the records of the buckets that were asked for, in the order of their clients
+ * @param sums per bucket, a checksum over each record's identity, version and instances of the service
+ * @param count the total number of records
+ * @param orphans the number of records without a live owner
+ * @param hidden whether the service is persistent on this member, which hides its ephemeral records
+ * @param entries the records of the requested buckets, ordered by client
  */
 public record ServiceRecords(BucketSums sums, int count, int orphans, boolean hidden, List<Entry> entries) {
 
-    /** So many records are told at once, some hundred bytes each; who asks for more has to ask for fewer buckets. */
+    /** The limit per reply, at a few hundred bytes each. Above it the caller must request fewer buckets. */
     public static final int ENTRIES_MAX = 20_000;
 
-    /** Keeps the entries as they are now. */
     public ServiceRecords {
         entries = List.copyOf(entries);
     }
 
     /**
-     * One client that publishes in the service.
+     * One publisher of the service.
      *
-     * @param owner the node that may write its record
-     * @param ownerIncarnation the life of that node
-     * @param stamp when it was written
-     * @param sum of what it says about the service
-     * @param instances how many instances it publishes there
-     * @param orphan whether nobody speaks for it
+     * @param sum the checksum of its instances in the service
+     * @param orphan whether the record has no live owner
      */
     public record Entry(
             ClientId client,
@@ -56,7 +50,7 @@ public record ServiceRecords(BucketSums sums, int count, int orphans, boolean hi
             int instances,
             boolean orphan) {
 
-        /** Returns whether another node has the same. */
+        /** Compares version, content and owner. */
         public boolean isSame(Entry other) {
             return stamp.equals(other.stamp)
                     && sum == other.sum
@@ -77,12 +71,11 @@ public record ServiceRecords(BucketSums sums, int count, int orphans, boolean hi
     }
 
     /**
-     * Returns what there is of a service. Costs as much as the service has bytes.
+     * Takes time linear in the service's size.
      *
-     * @param records those that say something about the service, in any order
-     * @param orphan whether nobody speaks for a client
-     * @param wanted the buckets whose records are told
-     * @throws RegistryException {@code OVER_LIMIT} where these are too many
+     * @param records in any order
+     * @param wanted the buckets whose records are listed individually
+     * @throws RegistryException {@code OVER_LIMIT} if they hold more than {@link #ENTRIES_MAX} records
      */
     public static ServiceRecords of(
             ServiceKey service,

@@ -8,7 +8,7 @@ import io.registry.distro.model.Version;
 import io.registry.server.codec.Codec;
 import io.registry.server.codec.DecodeException;
 
-/** What members tell each other of the records that say something about a service. */
+/** Encodes {@link ServiceRecords}. */
 final class ServiceRecordsCodec {
 
     private static final Codec<Version> STAMP = new Codec<>(
@@ -56,7 +56,6 @@ final class ServiceRecordsCodec {
 
     private ServiceRecordsCodec() {}
 
-    /** Returns the set of buckets that words describe. */
     static Buckets buckets(long[] words) {
         try {
             return Buckets.ofWords(words);

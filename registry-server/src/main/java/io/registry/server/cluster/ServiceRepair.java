@@ -18,20 +18,19 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks, for operators, whether all members have the same of one service, record by record, and has them ask the owners
- * again where they have not. What is on its way between nodes at the moment shows as a difference, so a difference means
- * something only where it lasts.
+ * Compares one service across members, and repairs differences by fetching the records from their owners again. Changes
+ * in flight appear as differences, so only a lasting difference is significant.
  *
- * <p><b>Threading</b>: from any thread; never blocks.
+ * <p><b>Threading</b>: any thread; never blocks.
  */
 public final class ServiceRepair {
 
-    /** So many records are looked at, about, of each member; the rest is told as a number of buckets. */
+    /** Roughly how many records per member are compared individually. Further differences are reported as buckets. */
     private static final int LOOKED_AT = 5_000;
 
     private static final Duration LOOK = Duration.ofMillis(250);
 
-    /** How long a repair is waited for: a bucket is there within a second, unless much else is under way. */
+    /** How long to wait for a repair. A bucket arrives within a second unless replication is busy. */
     private static final Duration WAIT = Duration.ofSeconds(4);
 
     private final RegistryLoop loop;
@@ -42,29 +41,26 @@ public final class ServiceRepair {
     private final PeerCalls peers;
 
     /**
-     * What came of a repair.
+     * The result of a repair.
      *
-     * @param before what was found
-     * @param asked how many members each member has asked again, in the order of their ids; nobody where nothing differed
-     * @param after what is found then, at most some seconds later
+     * @param asked one entry per member, ordered by id; empty if nothing differed
+     * @param after the state at most a few seconds later
      */
     public record Repaired(ServiceVerification before, List<Asked> asked, ServiceVerification after) {
 
-        /** Keeps the list as it is now. */
         public Repaired {
             asked = List.copyOf(asked);
         }
     }
 
     /**
-     * A member that was told to ask again.
+     * One member's reply to the resync request.
      *
-     * @param owners how many members it has asked
-     * @param problem why it has not; empty where it has
+     * @param owners how many members it asked to resend
+     * @param problem why the request failed; otherwise empty
      */
     public record Asked(ClusterMember member, int owners, String problem) {}
 
-    /** Makes the operator. */
     public ServiceRepair(
             RegistryLoop loop,
             DistroProtocol<ServiceKey, ClientData> distro,
@@ -79,11 +75,7 @@ public final class ServiceRepair {
         this.peers = peers;
     }
 
-    /**
-     * Returns what this node has of a service.
-     *
-     * @param wanted the buckets whose records are told, besides the sums of all
-     */
+    /** Returns the local checksums of all buckets and the records of the {@code wanted} ones. */
     public CompletableFuture<ServiceRecords> here(ServiceKey service, Buckets wanted) {
         return loop.call(() -> {
             boolean hidden = !services.hidden(service).isEmpty();
@@ -91,19 +83,19 @@ public final class ServiceRepair {
         });
     }
 
-    /** Returns the clients that publish in a service and that nobody speaks for, as this node knows it, in order. */
+    /** Returns the service's publishers that have no live owner, in order. */
     public CompletableFuture<List<ClientId>> orphans(ServiceKey service) {
         return loop.call(() -> services.publishers(service).keySet().stream()
                 .filter(distro::isOrphan)
                 .toList());
     }
 
-    /** Has this node ask the others for all that they own in some buckets; returns how many were asked. */
+    /** Asks the other members to resend their records in these buckets; returns how many were asked. */
     public CompletableFuture<Integer> askAgain(Buckets buckets) {
         return loop.call(() -> distro.requestResync(buckets).size());
     }
 
-    /** Asks every member what it has of a service, and says in what they differ. */
+    /** Compares the service's records across all members. */
     public CompletableFuture<ServiceVerification> verify(ServiceKey service) {
         List<Told> nothing = membership.members().stream()
                 .sorted(Comparator.comparing(ClusterMember::id))
@@ -124,10 +116,9 @@ public final class ServiceRepair {
     }
 
     /**
-     * Has every member ask the owners again for the buckets in which members differ, and says what came of it. May be done
-     * at any time, and again.
+     * Makes every member fetch the differing buckets from their owners. Safe to run at any time and to repeat.
      *
-     * @throws RegistryException {@code ILLEGAL_STATE} where this node stands alone, or is no member
+     * @throws RegistryException {@code ILLEGAL_STATE} if this node is standalone or not a member
      */
     public CompletableFuture<Repaired> repair(ServiceKey service) {
         if (!membership.includesSelf() || membership.members().size() < 2) {
@@ -161,7 +152,7 @@ public final class ServiceRepair {
                 failure == null ? new Asked(member, count, "") : new Asked(member, 0, problem(failure)));
     }
 
-    /** Looks again and again until what differed is equal, and at the end once more. */
+    /** Polls until the checksums agree or the attempts run out, then verifies once more. */
     private CompletableFuture<ServiceVerification> settled(ServiceKey service, List<Told> before, long looks) {
         CompletableFuture<Boolean> pause = new CompletableFuture<>();
         loop.after(LOOK, () -> pause.complete(true));
@@ -171,7 +162,7 @@ public final class ServiceRepair {
         });
     }
 
-    /** Asks those again that have told something, or were not asked yet. Who has not answered would only be waited for. */
+    /** Skips members that already failed, which would only cost another timeout. */
     private CompletableFuture<List<Told>> ask(ServiceKey service, List<Told> before, Buckets wanted) {
         byte[] question = PeerCommandCodec.encode(new PeerCommand.Records(service, wanted));
         return all(before.stream()
@@ -199,7 +190,7 @@ public final class ServiceRepair {
         return member.id().equals(membership.self());
     }
 
-    /** Returns as many of the buckets as have about the number of records that are looked at. */
+    /** Selects as many differing buckets as hold about {@link #LOOKED_AT} records. */
     private static Buckets some(Buckets differing, List<Told> told) {
         long most = 1;
         for (Told each : told) {

@@ -12,55 +12,51 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the members have of one service, record by record, and in what they differ.
+ * The result of comparing one service's records across members.
  *
- * @param members what each member has told, in the order of their ids, the one that was asked among them
- * @param differing the buckets in which those that have told something differ
- * @param looked those of them that were looked at record by record; the rest were too many
- * @param differences the clients in these of which not all have the same, in order
+ * @param members the reply of every member, including this one, ordered by id
+ * @param differing the buckets in which the replies differ
+ * @param looked the differing buckets that were compared record by record; the rest exceeded the limit
+ * @param differences the clients in those buckets whose records differ, in order
  */
 public record ServiceVerification(List<Told> members, Buckets differing, Buckets looked, List<Difference> differences) {
 
-    /** Keeps the lists as they are now. */
     public ServiceVerification {
         members = List.copyOf(members);
         differences = List.copyOf(differences);
     }
 
     /**
-     * What a member has told.
+     * One member's reply.
      *
-     * @param records what it has; null where it could not be asked, or has not answered
-     * @param problem why there is nothing; empty where there is
+     * @param records null if the call failed
+     * @param problem why the call failed; otherwise empty
      */
     public record Told(ClusterMember member, @Nullable ServiceRecords records, String problem) {}
 
-    /** What a member has of a client, beside the record that counts. */
+    /** How a member's copy relates to the newest record. */
     public enum Has {
-        /** The record that counts. */
         NEWEST,
-        /** An older one. */
         OLDER,
-        /** One of the same write with other content, or of another owner: one of the two is damaged. */
+        /** The same version with different content or owner: one of the copies is corrupt. */
         OTHER,
-        /** None. */
         NOTHING
     }
 
     /**
-     * A client of which not all have the same.
+     * A client whose record differs between members.
      *
-     * @param newest the record that counts: the one with the greatest stamp; of equal ones the owner's
-     * @param members what each member has that has told something
+     * @param newest the copy with the highest version; on a tie, the owner's
+     * @param members the state of each member that replied
      */
     public record Difference(Entry newest, Map<NodeId, Has> members) {}
 
-    /** Returns whether all members have told what they have, and have the same. */
+    /** Returns whether all members replied and agree. */
     public boolean isEqual() {
         return differing.isEmpty() && members.stream().allMatch(told -> told.records() != null);
     }
 
-    /** Compares what members have told, sums and, in some buckets, records. */
+    /** Compares the checksums of all buckets and the records that the replies list. */
     static ServiceVerification of(List<Told> members, Buckets looked) {
         Map<ClientId, Map<NodeId, Entry>> byClient = new TreeMap<>();
         List<NodeId> told = new ArrayList<>();
@@ -111,7 +107,7 @@ public record ServiceVerification(List<Told> members, Buckets differing, Buckets
         return same ? null : new Difference(newest, has);
     }
 
-    /** Returns the buckets in which those that have told something differ. */
+    /** Returns the buckets whose checksums differ among the members that replied. */
     static Buckets differing(List<Told> members) {
         Buckets differing = Buckets.NONE;
         ServiceRecords first = null;

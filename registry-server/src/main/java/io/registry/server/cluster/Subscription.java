@@ -4,17 +4,13 @@ import io.registry.api.model.ServiceKey;
 import java.util.Comparator;
 
 /**
- * That somebody subscribes to a service, as operators see it. In their order, those of one application at one address follow
- * each other.
+ * A subscription as listed for operators. The order keeps those of one application and address together.
  *
- * @param client the subscriber's id
- * @param connected whether it is a connection; otherwise it pulls over HTTP and is sent datagrams
- * @param service the service
- * @param clusters the filter
- * @param ip the subscriber's address
- * @param port the port of the connection, or the one that takes datagrams
- * @param agent its name and version
- * @param app its application, or empty
+ * @param connected true for a gRPC connection, false for a client that polls over HTTP and receives UDP pushes
+ * @param clusters the cluster filter
+ * @param port the connection's remote port, or the UDP port
+ * @param agent the client's name and version
+ * @param app the application name, or empty
  */
 public record Subscription(
         String client,
@@ -35,12 +31,12 @@ public record Subscription(
             .thenComparing(Subscription::clusters)
             .thenComparing(Subscription::client);
 
-    /** Returns the port by which the subscriber is known; 0 for a connection, whose port says nothing. */
+    /** Returns the port that identifies the subscriber; 0 for a connection, whose port is arbitrary. */
     public int ownPort() {
         return connected ? 0 : port;
     }
 
-    /** Returns how long the texts are together. */
+    /** Returns the total length of the strings. */
     int length() {
         return client.length()
                 + service.namespace().length()

@@ -3,7 +3,7 @@ package io.registry.server.cluster;
 import io.registry.server.codec.Codec;
 import io.registry.server.core.persistent.ValueCodecs;
 
-/** What members tell each other of who subscribes. */
+/** Encodes subscription queries and their replies. */
 final class SubscriptionCodec {
 
     private static final Codec<Subscription> SUBSCRIPTION = new Codec<>(

@@ -6,26 +6,20 @@ import java.util.List;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Some subscriptions of a node, in their order.
- *
- * @param entries these
- * @param more whether others follow them
- */
+/** A sorted page of one member's subscriptions. {@code more} is true if further pages follow. */
 public record Subscriptions(List<Subscription> entries, boolean more) {
 
-    /** So many are told to another member at once; who wants more asks again. */
+    /** The maximum number of entries in a reply to another member. */
     public static final int TOLD_MAX = 20_000;
 
-    /** So many characters, of up to three bytes, they have together: a fraction of what a message between members may. */
+    /** The maximum number of characters in a reply. At three bytes each, this is well below the frame limit. */
     private static final int CHARACTERS_MAX = 2 * 1024 * 1024;
 
-    /** Keeps the entries as they are now. */
     public Subscriptions {
         entries = List.copyOf(entries);
     }
 
-    /** Returns as many of these as another member is told at once, one at least. */
+    /** Truncates the page to the size limit of a reply, keeping at least one entry. */
     public Subscriptions told() {
         long characters = 0;
         for (int i = 0; i < entries.size(); i++) {
@@ -37,7 +31,7 @@ public record Subscriptions(List<Subscription> entries, boolean more) {
         return this;
     }
 
-    /** Takes subscriptions in any order, and keeps the first: what follows them is not held. */
+    /** Collects one page from unsorted input, holding only that page in memory. */
     public static final class First {
 
         private final @Nullable Subscription after;
@@ -45,18 +39,12 @@ public record Subscriptions(List<Subscription> entries, boolean more) {
         private final PriorityQueue<Subscription> kept = new PriorityQueue<>(Collections.reverseOrder());
         private boolean more;
 
-        /**
-         * Makes it empty.
-         *
-         * @param after keeps only those that follow this one; null for all
-         * @param max how many it keeps
-         */
+        /** Keeps the first {@code max} entries that follow {@code after}; null starts at the beginning. */
         public First(@Nullable Subscription after, int max) {
             this.after = after;
             this.max = max;
         }
 
-        /** Takes another one. */
         public void add(Subscription subscription) {
             if (after != null && subscription.compareTo(after) <= 0) {
                 return;
@@ -68,7 +56,6 @@ public record Subscriptions(List<Subscription> entries, boolean more) {
             }
         }
 
-        /** Returns those that it has kept. */
         public Subscriptions toSubscriptions() {
             List<Subscription> entries = new ArrayList<>(kept);
             Collections.sort(entries);

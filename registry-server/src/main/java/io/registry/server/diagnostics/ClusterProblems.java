@@ -18,9 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What is wrong in the whole cluster: what each member says, and who says nothing.
+ * Collects the problems of all members. A member that does not reply is itself a problem.
  *
- * <p><b>Threading</b>: from any thread; never blocks.
+ * <p><b>Threading</b>: any thread; never blocks.
  */
 public final class ClusterProblems {
 
@@ -30,11 +30,7 @@ public final class ClusterProblems {
     private final String address;
     private final DistroClock clock;
 
-    /**
-     * A problem, and who sees it.
-     *
-     * @param members their HTTP addresses
-     */
+    /** A problem and the HTTP addresses of the members that report it. */
     public record Seen(Problem problem, List<String> members) {
 
         private static final Comparator<Seen> WORST_FIRST =
@@ -43,7 +39,7 @@ public final class ClusterProblems {
         private Seen plus(Seen other) {
             List<String> all = new ArrayList<>(members);
             other.members.stream().filter(member -> !members.contains(member)).forEach(all::add);
-            // The worse one has more to say; it has been so since the first of them saw it.
+            // Keep the more severe report and the earlier start time.
             Problem worse = other.problem.severity().compareTo(problem.severity()) < 0 ? other.problem : problem;
             return new Seen(
                     worse.since(Math.min(problem.sinceMillis(), other.problem.sinceMillis())), List.copyOf(all));
@@ -52,11 +48,7 @@ public final class ClusterProblems {
 
     private record Id(Problem.Kind kind, String subject) {}
 
-    /**
-     * Makes it.
-     *
-     * @param address how operators know this node
-     */
+    /** {@code address} is this node's HTTP address. */
     public ClusterProblems(
             Membership membership, PeerCalls peers, ProblemWatch here, String address, DistroClock clock) {
         this.membership = membership;
@@ -66,7 +58,7 @@ public final class ClusterProblems {
         this.clock = clock;
     }
 
-    /** Asks every member, and returns what is wrong, the worst first. */
+    /** Returns the problems of all members, most severe first. */
     public CompletionStage<List<Seen>> everywhere() {
         CompletableFuture<List<Seen>> all = CompletableFuture.completedFuture(seen(here.now(), address));
         for (ClusterMember member : membership.others()) {

@@ -12,16 +12,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * From where calls were refused lately, for lack of a login or of a right. Not of whom: some type their password as their name,
- * and what is wrong may be read by all.
+ * Reports the addresses whose calls recently failed authentication or authorization. It omits user names, because
+ * people sometimes type their password there and all users can read the problems.
  *
- * <p><b>Threading</b>: from any thread.
+ * <p><b>Threading</b>: any thread.
  */
 public final class DeniedCalls implements Consumer<RegistryEvent>, ProblemSource {
 
     private static final Duration SHOWN = Duration.ofMinutes(5);
 
-    /** Whoever tries many names fills no memory; who is refused after these is in the log and in the record. */
+    /** Bounds memory use. Further addresses appear only in the log and the audit log. */
     private static final int CALLERS_MAX = 100;
 
     private record Last(long count, long sinceMillis, long atMillis, String action, String reason) {}
@@ -29,7 +29,6 @@ public final class DeniedCalls implements Consumer<RegistryEvent>, ProblemSource
     private final DistroClock clock;
     private final Map<String, Last> callers = new ConcurrentHashMap<>();
 
-    /** Makes a source that knows of nobody. */
     public DeniedCalls(DistroClock clock) {
         this.clock = clock;
     }

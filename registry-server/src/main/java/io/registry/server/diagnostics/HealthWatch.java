@@ -16,16 +16,16 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Knows which instances are unhealthy, and since when, from what happens to them.
+ * Tracks from events which instances are unhealthy, and since when.
  *
- * <p><b>Threading</b>: on the loop, but for {@link #size}.
+ * <p><b>Threading</b>: on the loop, except {@link #size}.
  */
 public final class HealthWatch implements Consumer<RegistryEvent>, ProblemSource {
 
-    /** Of so many services it is told, those first that have been so for longest: who looks must not hold up the loop. */
+    /** Limits the services reported, oldest first, so that a scan cannot stall the loop. */
     private static final int TOLD_MAX = 1_000;
 
-    /** So many are named. */
+    /** Limits the instances named per service. */
     private static final int NAMED_MAX = 5;
 
     private record Id(ClientId client, String ip, int port, String cluster) {}
@@ -35,7 +35,6 @@ public final class HealthWatch implements Consumer<RegistryEvent>, ProblemSource
     private final Map<ServiceKey, Map<Id, Long>> unhealthy = new LinkedHashMap<>();
     private volatile int size;
 
-    /** Makes a watch that knows of none. */
     public HealthWatch(ServiceManager services, DistroClock clock) {
         this.services = services;
         this.clock = clock;

@@ -7,12 +7,11 @@ import io.registry.server.core.service.MassLossProtection;
 import io.registry.server.core.service.RetainedLoss;
 import java.util.function.Consumer;
 
-/** The losses that are held back. On the loop. */
+/** Reports the instances that mass-loss protection retains. On the loop. */
 public final class LossProblems implements ProblemSource {
 
     private final MassLossProtection guard;
 
-    /** Makes the source. */
     public LossProblems(MassLossProtection guard) {
         this.guard = guard;
     }

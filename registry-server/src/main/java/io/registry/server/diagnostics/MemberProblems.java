@@ -12,10 +12,10 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** What is wrong between this node and the other members. On the loop. */
+/** Reports replication problems between this node and the other members. On the loop. */
 public final class MemberProblems implements ProblemSource {
 
-    /** What is on its way is no problem: replication mends a difference within seconds. */
+    /** Shorter differences are normal: replication repairs them within seconds. */
     private static final Duration DIFFERENCE_MAX = Duration.ofSeconds(30);
 
     private static final Duration DRIFT_MAX = Duration.ofSeconds(5);
@@ -24,7 +24,6 @@ public final class MemberProblems implements ProblemSource {
     private final Membership membership;
     private final DistroClock clock;
 
-    /** Makes the source over a picture of replication. */
     public MemberProblems(Supplier<DistroStatus> replication, Membership membership, DistroClock clock) {
         this.replication = replication;
         this.membership = membership;

@@ -7,18 +7,14 @@ import io.registry.server.core.command.Readiness;
 import io.registry.server.core.persistent.Switches;
 import java.util.function.Consumer;
 
-/** What is wrong with this node itself, or was switched off by somebody. From any thread. */
+/** Reports that this node is not serving, or that an operator has disabled a feature. Any thread. */
 public final class NodeProblems implements ProblemSource {
 
     private final String address;
     private final Readiness readiness;
     private final Switches switches;
 
-    /**
-     * Makes the source.
-     *
-     * @param address how operators know this node
-     */
+    /** {@code address} is this node's HTTP address. */
     public NodeProblems(String address, Readiness readiness, Switches switches) {
         this.address = address;
         this.readiness = readiness;

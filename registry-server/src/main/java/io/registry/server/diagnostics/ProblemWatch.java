@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks every few seconds at what is wrong on this node, and remembers since when.
+ * Polls this node's problem sources every few seconds and tracks when each problem began.
  *
- * <p><b>Threading</b>: from any thread; sources are asked on the loop, or aside where they may block.
+ * <p><b>Threading</b>: any thread. Sources run on the loop; blocking ones on a separate executor.
  */
 public final class ProblemWatch {
 
@@ -27,7 +27,7 @@ public final class ProblemWatch {
     private static final Duration EVERY = Duration.ofSeconds(5);
     private static final Duration HANGS_AFTER = Duration.ofSeconds(20);
 
-    /** Of one kind no more are told one by one: nobody reads more, and others have to take them in. */
+    /** Limits the problems listed per kind, which keeps the list readable and replies small. */
     private static final int OF_A_KIND_MAX = 20;
 
     static final Comparator<Problem> WORST_FIRST = Comparator.comparing(Problem::severity)
@@ -46,7 +46,7 @@ public final class ProblemWatch {
     private final Problem hanging;
     private Map<Id, Long> sinceMillis = new HashMap<>();
 
-    /** What was found aside when it was looked last, and whether somebody is looking there now, since when. */
+    /** The latest result of the blocking sources. */
     private List<Problem> foundAside = List.of();
 
     private boolean isAside;
@@ -54,12 +54,10 @@ public final class ProblemWatch {
     private volatile List<Problem> now = List.of();
 
     /**
-     * Makes a watch that has not looked yet.
+     * Creates a watch.
      *
-     * @param aside runs what may block
-     * @param sources asked on the loop
-     * @param blocking asked aside
-     * @param hanging what is wrong where these do not come back
+     * @param aside runs the blocking sources
+     * @param hanging the problem to report if they do not return
      */
     public ProblemWatch(
             RegistryLoop loop,
@@ -76,7 +74,7 @@ public final class ProblemWatch {
         this.hanging = hanging;
     }
 
-    /** Looks now, and every few seconds from then on. */
+    /** Polls now and then periodically. */
     public void start() {
         loop.post(this::look);
     }
@@ -110,7 +108,7 @@ public final class ProblemWatch {
         }
     }
 
-    /** Asks each; one that fails is no reason to say nothing of the others. */
+    /** A failing source does not suppress the others. */
     private void ask(List<ProblemSource> each, List<Problem> found) {
         for (ProblemSource source : each) {
             try {
@@ -139,7 +137,7 @@ public final class ProblemWatch {
         now = few(all);
     }
 
-    /** Returns the first ones of each kind, and how many more there are. */
+    /** Truncates each kind. Its last entry states how many were omitted. */
     private static List<Problem> few(List<Problem> all) {
         Map<Problem.Kind, Integer> counts = new HashMap<>();
         all.forEach(problem -> counts.merge(problem.kind(), 1, Integer::sum));
@@ -161,12 +159,12 @@ public final class ProblemWatch {
         return last.with(" And " + more + " more of this kind.");
     }
 
-    /** Returns what was wrong when it was looked last, the worst first. */
+    /** Returns the latest poll's problems, most severe first. */
     public List<Problem> now() {
         return now;
     }
 
-    /** Returns how many there are of a kind, up to a bound. */
+    /** Counts the listed problems of a kind, so at most {@value #OF_A_KIND_MAX}. */
     public int count(Problem.Kind kind) {
         return (int) now.stream().filter(problem -> problem.kind() == kind).count();
     }

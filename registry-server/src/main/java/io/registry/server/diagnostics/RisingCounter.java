@@ -7,7 +7,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** A count that ought to stay as it is: a problem for an hour after it has risen. Asked by one thread at a time. */
+/** Reports a problem for an hour after an error counter rises. Not thread-safe. */
 public final class RisingCounter implements ProblemSource {
 
     private static final Duration SHOWN = Duration.ofHours(1);
@@ -20,11 +20,7 @@ public final class RisingCounter implements ProblemSource {
     private long sinceMillis;
     private long lastMillis;
 
-    /**
-     * Makes the source.
-     *
-     * @param problem makes the problem, of how many more there are and since when
-     */
+    /** {@code problem} receives the increase and its start time in epoch milliseconds. */
     public RisingCounter(LongSupplier count, DistroClock clock, BiFunction<Long, Long, Problem> problem) {
         this.count = count;
         this.clock = clock;

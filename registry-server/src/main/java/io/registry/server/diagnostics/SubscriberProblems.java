@@ -17,17 +17,16 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** The subscribers that may call somebody who has gone, since they do not acknowledge what they are told. On the loop. */
+/** Reports subscribers that do not acknowledge pushes and may still call removed instances. On the loop. */
 public final class SubscriberProblems implements ProblemSource {
 
-    /** A client that pauses for a moment is told again, and takes it. */
+    /** A shorter lag is normal: a briefly paused client acknowledges the retry. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final PushService pushes;
     private final ClientManager clients;
     private final DistroClock clock;
 
-    /** Makes the source. */
     public SubscriberProblems(PushService pushes, ClientManager clients, DistroClock clock) {
         this.pushes = pushes;
         this.clients = clients;

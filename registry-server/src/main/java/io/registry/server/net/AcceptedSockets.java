@@ -15,14 +15,14 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sockets that a port has accepted, by their remote address.
+ * Tracks a port's accepted sockets by remote address.
  *
- * <p>gRPC lets a server see a transport but not end it, and tells of one only after its handshake. Here every socket is
- * known from the moment it is accepted, so that there can be a bound on them and a way to close one.
+ * <p>gRPC reports a transport only after its handshake and offers no way to close it. This class sees every socket on
+ * accept, so it can limit and close them.
  *
- * <p><b>Threading</b>: all methods may be called from any thread; the maps are the only state.
+ * <p><b>Threading</b>: any thread.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // closing a socket that is closed, or closes badly, is nobody's concern
+@SuppressWarnings("FutureReturnValueIgnored") // a failed close needs no handling
 public final class AcceptedSockets implements ChannelFactory<ServerChannel>, Sockets {
 
     private final ConcurrentMap<SocketAddress, Channel> open = new ConcurrentHashMap<>();
@@ -34,20 +34,20 @@ public final class AcceptedSockets implements ChannelFactory<ServerChannel>, Soc
     private final Duration patience;
 
     /**
-     * Makes the books.
+     * For a port without TLS.
      *
-     * @param max how many sockets may be open; what is accepted above is closed at once
-     * @param refused told of each socket that was closed for that
+     * @param max the limit on open sockets; further ones are closed immediately
+     * @param refused runs for each socket closed because of the limit
      */
     public AcceptedSockets(int max, Runnable refused) {
         this(max, refused, null, Duration.ZERO);
     }
 
     /**
-     * Makes the books of a port that may speak TLS.
+     * For a port that may use TLS.
      *
-     * @param tls how; null where it does not
-     * @param patience how long it may take until a connection says whether it is encrypted
+     * @param tls null for plain text only
+     * @param patience the timeout for the first byte, which shows whether a connection uses TLS
      */
     public AcceptedSockets(int max, Runnable refused, @Nullable PortTls tls, Duration patience) {
         this.max = max;
@@ -56,7 +56,7 @@ public final class AcceptedSockets implements ChannelFactory<ServerChannel>, Soc
         this.patience = patience;
     }
 
-    /** Makes event loops of the kind that the sockets need. */
+    /** Creates event loops that match the socket type. */
     public EventLoopGroup loops(int threads, String name) {
         return loops.start(threads, name);
     }
@@ -80,23 +80,17 @@ public final class AcceptedSockets implements ChannelFactory<ServerChannel>, Soc
     public void close(SocketAddress remote) {
         Channel channel = open.get(remote);
         if (channel != null) {
-            // What was given to the stream before is flushed by a later task of the event loop: this one comes behind
-            // it.
+            // A later event loop task flushes earlier writes. Queue the close behind it.
             threadOf(channel).execute(() -> channel.eventLoop().execute(() -> close(channel)));
         }
     }
 
-    /**
-     * Returns what runs tasks on the thread of a transport.
-     *
-     * @return where the transport has ended, what runs them at once
-     */
+    /** Returns the executor of a socket's event loop, or a direct executor if the socket is closed. */
     public Executor thread(SocketAddress remote) {
         Channel channel = open.get(remote);
         return channel == null ? Runnable::run : threadOf(channel);
     }
 
-    /** Returns how many sockets are open. */
     public int count() {
         return open.size();
     }
@@ -110,7 +104,7 @@ public final class AcceptedSockets implements ChannelFactory<ServerChannel>, Soc
         if (first == null) {
             channel.close();
         } else {
-            // From the first handler outwards: past the HTTP/2 handler, which would wait for open streams.
+            // Bypass the HTTP/2 handler, which would wait for open streams.
             first.close();
         }
     }
@@ -130,7 +124,7 @@ public final class AcceptedSockets implements ChannelFactory<ServerChannel>, Soc
         return true;
     }
 
-    /** Sees what the listening socket accepts before anybody else does: each new socket passes as a message. */
+    /** The listening channel's first handler. Netty passes each accepted socket as a message. */
     private final class Door extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {

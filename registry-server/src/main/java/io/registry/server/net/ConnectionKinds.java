@@ -3,14 +3,10 @@ package io.registry.server.net;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/**
- * Which connections a port takes, by how they begin, and how many there were.
- *
- * <p><b>Threading</b>: any.
- */
+/** Decides whether a port accepts plain text, and counts connections by kind. Thread-safe. */
 final class ConnectionKinds {
 
-    /** The type of the record that a TLS handshake begins with. Neither HTTP/2 nor what members say begins with it. */
+    /** The first byte of a TLS handshake. Neither HTTP/2 nor the Raft port's protocol starts with it. */
     static final int TLS_HANDSHAKE = 0x16;
 
     private final boolean tlsRequired;
@@ -22,18 +18,17 @@ final class ConnectionKinds {
         this.tlsRequired = tlsRequired;
     }
 
-    /** Counts a connection that begins with TLS, taken or not. */
     void encrypted(boolean taken) {
         (taken ? encrypted : refused).increment();
     }
 
-    /** Returns whether a connection that begins without TLS is taken, and counts it. */
+    /** Counts a plain-text connection and returns whether it is accepted. */
     boolean takesPlain() {
         (tlsRequired ? refused : plain).increment();
         return !tlsRequired;
     }
 
-    /** Returns how many there were, by how they began: {@code tls}, {@code plain}, {@code refused}. */
+    /** Returns the counters {@code tls}, {@code plain} and {@code refused}. */
     Map<String, LongAdder> counts() {
         return Map.of("tls", encrypted, "plain", plain, "refused", refused);
     }

@@ -8,12 +8,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How members speak TLS with each other, over the cluster port and the Raft port: each shows its certificate to the other
- * one, whichever of them has called.
- *
- * <p><b>Threading</b>: any.
- */
+/** Mutual TLS between members, on the cluster port and the Raft port. Thread-safe. */
 public final class MemberTls {
 
     private final PortTls incoming;
@@ -22,10 +17,10 @@ public final class MemberTls {
     private volatile @Nullable SslContext outgoing;
 
     /**
-     * Makes it without certificates yet; nothing is taken and nobody called encrypted before {@link #use}.
+     * TLS connections fail until {@link #use} supplies certificates.
      *
-     * @param required whether connections without TLS are closed
-     * @param calls whether this node's own connections are encrypted
+     * @param required whether to reject plain-text connections
+     * @param calls whether outgoing connections use TLS
      */
     public MemberTls(boolean required, boolean calls) {
         this.incoming = new PortTls(required);
@@ -34,11 +29,10 @@ public final class MemberTls {
     }
 
     /**
-     * Sets what connections from now on are made and served with.
+     * Sets the certificates for new connections.
      *
-     * @param keys the certificate of this node and its key
-     * @param members who signs the certificates of members
-     * @throws SSLException where that cannot be used; what was used before stays
+     * @param members the authorities that sign member certificates
+     * @throws SSLException if they are unusable; the previous ones stay in effect
      */
     public void use(KeyManagerFactory keys, TrustManagerFactory members) throws SSLException {
         SslContext next = GrpcSslContexts.configure(
@@ -49,20 +43,19 @@ public final class MemberTls {
         outgoing = next;
     }
 
-    /** Returns how they speak it over the Raft port. */
     public SocketTls raft() {
         return raft;
     }
 
-    /** Returns how connections of other members to the cluster port are served. */
+    /** Returns the server side of the cluster port. */
     public PortTls incoming() {
         return incoming;
     }
 
     /**
-     * Returns what a connection to the cluster port of another member is made with; null where it is not encrypted.
+     * Returns the client context for cluster ports; null for plain text.
      *
-     * @throws IllegalStateException where it would have to be, and there is no certificate yet
+     * @throws IllegalStateException if TLS is enabled and there is no certificate yet
      */
     public @Nullable SslContext outgoing() {
         SslContext present = outgoing;

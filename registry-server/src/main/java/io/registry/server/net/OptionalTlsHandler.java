@@ -16,14 +16,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at the first byte of a connection, puts TLS beneath what follows where it is that of a TLS handshake, and leaves.
- * What the server says of itself meanwhile waits, since it cannot know yet in which form to send it: also that it gives the
- * connection up, so what has no first byte in time is closed here. Later gRPC bounds the time until its own handshake is
- * over, in which the TLS handshake is.
+ * Inspects a connection's first byte, installs TLS if it starts a TLS handshake, and removes itself.
  *
- * <p><b>Threading</b>: the event loop of its connection.
+ * <p>Unlike Netty's {@code OptionalSslHandler}, it buffers writes until then: gRPC sends its HTTP/2 preface at once,
+ * which would reach a TLS client as plain text. The buffering also stalls gRPC's graceful close, so this handler
+ * enforces the timeout for the first byte. After that, gRPC's handshake timeout covers the TLS handshake.
+ *
+ * <p><b>Threading</b>: the connection's event loop.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // closing a socket that is closed, or closes badly, is nobody's concern
+@SuppressWarnings("FutureReturnValueIgnored") // a failed close needs no handling
 final class OptionalTlsHandler extends ChannelDuplexHandler {
 
     private record Held(Object message, ChannelPromise promise) {}
@@ -35,11 +36,7 @@ final class OptionalTlsHandler extends ChannelDuplexHandler {
     private boolean decided;
     private @Nullable Future<?> giveUp;
 
-    /**
-     * Makes the door of one connection.
-     *
-     * @param patience how long the first byte may take
-     */
+    /** Closes the connection if its first byte does not arrive in time. */
     OptionalTlsHandler(PortTls tls, Duration patience) {
         this.tls = tls;
         this.patience = patience;
@@ -93,7 +90,7 @@ final class OptionalTlsHandler extends ChannelDuplexHandler {
         if (decided) {
             context.write(message, promise);
         } else {
-            // The server's preface, and nothing else: gRPC says no more before it has heard something.
+            // Bounded: gRPC writes only its preface before it receives data.
             held.add(new Held(message, promise));
         }
     }

@@ -11,32 +11,26 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/**
- * With which certificate a port speaks TLS, and whether it also speaks without. The certificate may be another one at any
- * time: connections that are there keep theirs.
- *
- * <p><b>Threading</b>: any.
- */
+/** The TLS settings of a gRPC port. Replacing the certificate does not affect open connections. Thread-safe. */
 public final class PortTls {
 
     private final ConnectionKinds kinds;
     private volatile @Nullable SslContext context;
 
     /**
-     * Makes a port's TLS; it takes no connection before {@link #use}.
+     * TLS connections are rejected until {@link #use} supplies a certificate.
      *
-     * @param required whether connections without TLS are closed
+     * @param required whether to reject plain-text connections
      */
     public PortTls(boolean required) {
         this.kinds = new ConnectionKinds(required);
     }
 
     /**
-     * Sets what connections from now on are served with.
+     * Sets the certificates for new connections.
      *
-     * @param keys the certificate and its key
-     * @param clients who signs the certificates of clients, which then have to show one; null where none is asked for
-     * @throws SSLException where that cannot be used; what was used before stays
+     * @param clients the authorities that sign client certificates; null if clients need none
+     * @throws SSLException if they are unusable; the previous ones stay in effect
      */
     public void use(KeyManagerFactory keys, @Nullable TrustManagerFactory clients) throws SSLException {
         SslContextBuilder builder = GrpcSslContexts.configure(SslContextBuilder.forServer(keys));
@@ -46,12 +40,12 @@ public final class PortTls {
         context = builder.build();
     }
 
-    /** Returns how many connections there were, by how they began: {@code tls}, {@code plain}, {@code refused}. */
+    /** Returns the counters {@code tls}, {@code plain} and {@code refused}. */
     public Map<String, LongAdder> connections() {
         return kinds.counts();
     }
 
-    /** Returns what a connection that begins with TLS is served with, and counts it; null where there is nothing yet. */
+    /** Counts a TLS connection and returns its context; null if there is no certificate yet. */
     @Nullable
     SslContext begunEncrypted() {
         SslContext present = context;
@@ -59,7 +53,7 @@ public final class PortTls {
         return present;
     }
 
-    /** Returns whether a connection that begins without TLS is taken, and counts it. */
+    /** Counts a plain-text connection and returns whether it is accepted. */
     boolean begunPlain() {
         return kinds.takesPlain();
     }

@@ -4,11 +4,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
-/**
- * Lets one log line through in a while, so that a condition that others can repeat at will cannot flood the log.
- *
- * <p><b>Threading</b>: any thread.
- */
+/** Permits one log message every 30 s, so that remote callers cannot flood the log. Thread-safe. */
 public final class RateLimitedLog {
 
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -16,17 +12,13 @@ public final class RateLimitedLog {
     private final LongSupplier nanos;
     private final AtomicLong next;
 
-    /**
-     * Makes a gate that is open.
-     *
-     * @param nanos the clock that the pause is measured by
-     */
+    /** {@code nanos} is a monotonic clock. The first message is permitted immediately. */
     public RateLimitedLog(LongSupplier nanos) {
         this.nanos = nanos;
         this.next = new AtomicLong(nanos.getAsLong());
     }
 
-    /** Returns whether a line may be written now; then none may for half a minute. */
+    /** Acquires the permit if it is available. */
     public boolean open() {
         long now = nanos.getAsLong();
         long due = next.get();

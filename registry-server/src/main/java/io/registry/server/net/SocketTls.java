@@ -20,21 +20,18 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How members speak TLS with each other on a port that is served with a thread for each connection: each shows its
- * certificate to the other one, whichever of them has called. The certificate may be another one at any time: connections
- * that are there keep theirs.
+ * Mutual TLS between members on blocking sockets. Replacing the certificate does not affect open connections.
  *
- * <p><b>Threading</b>: any; {@link #accepted} and {@link #called} block, until who has the socket closes it.
+ * <p><b>Threading</b>: any thread. {@link #accepted} and {@link #called} block; close the socket to abort them.
  */
 public final class SocketTls {
 
     /**
-     * What is read from a connection and written to it. To end it is to close the socket beneath: the seals of what
-     * members say show what is missing, so nobody has to say good-bye, which could block.
+     * A connection's streams. Close the underlying socket instead of these: sending the TLS close notification could
+     * block, and frame MACs already detect missing data.
      */
     public record Streams(InputStream in, OutputStream out) {
 
-        /** Returns those of a socket. */
         public static Streams of(Socket socket) throws IOException {
             return new Streams(socket.getInputStream(), socket.getOutputStream());
         }
@@ -45,10 +42,10 @@ public final class SocketTls {
     private volatile @Nullable SSLSocketFactory sockets;
 
     /**
-     * Makes it without certificates yet; nothing is taken and nobody called encrypted before {@link #use}.
+     * TLS connections fail until {@link #use} supplies certificates.
      *
-     * @param required whether connections without TLS are closed
-     * @param calls whether this node's own connections are encrypted
+     * @param required whether to reject plain-text connections
+     * @param calls whether outgoing connections use TLS
      */
     public SocketTls(boolean required, boolean calls) {
         this.kinds = new ConnectionKinds(required);
@@ -56,11 +53,10 @@ public final class SocketTls {
     }
 
     /**
-     * Sets what connections from now on are made and served with.
+     * Sets the certificates for new connections.
      *
-     * @param keys the certificate of this node and its key
-     * @param members who signs the certificates of members
-     * @throws SSLException where that cannot be used; what was used before stays
+     * @param members the authorities that sign member certificates
+     * @throws SSLException if they are unusable; the previous ones stay in effect
      */
     public void use(KeyManagerFactory keys, TrustManagerFactory members) throws SSLException {
         try {
@@ -72,20 +68,20 @@ public final class SocketTls {
         }
     }
 
-    /** Returns how many connections there were, by how they began: {@code tls}, {@code plain}, {@code refused}. */
+    /** Returns the counters {@code tls}, {@code plain} and {@code refused}. */
     public Map<String, LongAdder> connections() {
         return kinds.counts();
     }
 
     /**
-     * Returns the streams of a connection that has come in, when it is clear whether it is encrypted, and by whom.
+     * Detects TLS on an incoming connection and completes the handshake.
      *
-     * @throws IOException where it is not taken; nothing was said then but, to who speaks TLS, what TLS says
+     * @throws IOException if the connection is rejected; no application data was sent
      */
     public Streams accepted(Socket socket) throws IOException {
         int first = socket.getInputStream().read();
         if (first < 0) {
-            // Whoever looks whether the port is open is nobody who has begun in one way or the other.
+            // A port probe sends no bytes; it counts neither as TLS nor as plain text.
             throw new EOFException("ended before its first byte");
         }
         SSLSocketFactory factory = sockets;
@@ -106,10 +102,10 @@ public final class SocketTls {
     }
 
     /**
-     * Returns the streams of a connection that this node has made, encrypted where that is wanted.
+     * Starts TLS on an outgoing connection, if enabled.
      *
-     * @param host as it was configured, which the other's certificate has to be for
-     * @throws IOException where the other one speaks no TLS, or shows a certificate that is not taken
+     * @param host the configured name, which the peer's certificate must match
+     * @throws IOException if the peer does not use TLS or its certificate is rejected
      */
     public Streams called(Socket socket, String host) throws IOException {
         if (!calls) {

@@ -2,12 +2,12 @@ package io.registry.server.net;
 
 import java.net.SocketAddress;
 
-/** How sockets are ended from this side. From any thread; nothing happens where there is no socket to the address. */
+/** Closes sockets by remote address, ignoring unknown addresses. Thread-safe. */
 public interface Sockets {
 
-    /** Closes a socket at once, whatever was written to it. */
+    /** Closes immediately, discarding pending writes. */
     void refuse(SocketAddress remote);
 
-    /** Closes a socket after what was written to it before. */
+    /** Closes after flushing pending writes. */
     void close(SocketAddress remote);
 }

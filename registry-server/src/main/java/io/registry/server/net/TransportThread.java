@@ -10,13 +10,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What other threads want done on one event loop. However much is given at once, the event loop is woken once for all of
- * it: a wave of pushes to its connections costs one wake-up and not one for each.
+ * Batches tasks for one event loop, so that pushes to many connections cost one wake-up.
  *
- * <p>Tasks run in the order in which they were given; none runs on the giver's stack, even where the giver is on this
- * event loop.
+ * <p>Tasks run in submission order and never inline, even when submitted from the event loop.
  *
- * <p><b>Threading</b>: {@link #execute} from any thread.
+ * <p><b>Threading</b>: {@link #execute} on any thread.
  */
 final class TransportThread implements Executor {
 
@@ -40,7 +38,7 @@ final class TransportThread implements Executor {
     }
 
     private void runAll() {
-        // What is given meanwhile waits for the next time, so that sockets are read in between.
+        // Tasks added meanwhile wait for the next batch, so that sockets are read in between.
         int taken = waiting.get();
         for (int i = 0; i < taken; i++) {
             Runnable task = tasks.poll();
@@ -57,7 +55,7 @@ final class TransportThread implements Executor {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
-            // An error, too: Netty has one for want of memory outside the heap, and the others have to go on.
+            // Netty throws an Error when direct memory runs out. The remaining tasks must still run.
             LOG.error("a task of a transport failed", e);
         }
     }
@@ -66,7 +64,7 @@ final class TransportThread implements Executor {
         try {
             loop.execute(running);
         } catch (RejectedExecutionException e) {
-            // The event loop has ended, and with it every transport that the tasks are about.
+            // The event loop has stopped and closed the connections that these tasks use.
             tasks.clear();
         }
     }

@@ -12,51 +12,34 @@ import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 
 /**
- * The bytes of the messages of one sender. Who that is stands in no message: it is known from the stream, so no node can
- * speak for another.
- *
- * <p><b>Threading</b>: any.
+ * Encodes the Distro messages of one sender. The sender's identity comes from the authenticated stream rather than from
+ * the message, so a member cannot impersonate another. Thread-safe.
  */
 public final class DistroCodec {
 
     private final MessageCodecs forms;
 
-    /**
-     * Makes the codec of a sender's messages.
-     *
-     * @param shared finds what many instances have in common
-     */
     public DistroCodec(NodeId sender, long incarnation, InstanceInterner shared) {
         this.forms = new MessageCodecs(sender, incarnation, new RecordCodecs(sender, shared));
     }
 
-    /**
-     * Returns the bytes of a message, with room around them.
-     *
-     * @param before how many bytes are left free in front
-     * @param after how many bytes are left free behind
-     */
+    /** Encodes a message, leaving {@code before} and {@code after} bytes free for the frame. */
     public byte[] encode(int before, DistroMessage<ServiceKey, ClientData> message, int after) {
         return MessageWriter.framed(before, forms.message, message, after);
     }
 
-    /**
-     * Returns the message that bytes hold. What it takes in memory is in proportion to their number.
-     *
-     * @param from where it begins
-     * @param length how many bytes it has
-     */
+    /** Decodes a message. Memory use is proportional to {@code length}. */
     public DistroMessage<ServiceKey, ClientData> decode(byte[] bytes, int from, int length)
             throws MalformedMessageException {
         try {
             return MessageReader.readKnown(ByteBuffer.wrap(bytes, from, length), forms.message);
         } catch (RuntimeException e) {
-            // Also of the values' own checks, and of whatever else one record of a peer brings about.
+            // Includes validation failures: one bad record must not break the stream.
             throw new MalformedMessageException(e, sequence(ByteBuffer.wrap(bytes, from, length)));
         }
     }
 
-    /** Returns the number by which the sender knows a message, where that much of it can be read and it has one. */
+    /** Extracts the sequence number of a malformed message, if it has a readable one. */
     private static OptionalLong sequence(ByteBuffer message) {
         try {
             return MessageReader.readKnown(message, MessageCodecs.SEQUENCE);

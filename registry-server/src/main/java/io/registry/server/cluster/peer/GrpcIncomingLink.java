@@ -6,7 +6,7 @@ import io.grpc.Status;
 import io.registry.server.net.AcceptedSockets;
 import org.jspecify.annotations.Nullable;
 
-/** A stream that another node has opened. */
+/** A gRPC stream opened by another member. */
 final class GrpcIncomingLink extends ServerCall.Listener<byte[]> implements IncomingLink {
 
     private final ServerCall<byte[], byte[]> call;
@@ -21,7 +21,7 @@ final class GrpcIncomingLink extends ServerCall.Listener<byte[]> implements Inco
         this.sockets = sockets;
     }
 
-    /** Answers the call, and says who hears it. */
+    /** Sends the response headers and requests the first frame. */
     void start(PeerLink.Listener hearing) {
         listener = hearing;
         call.sendHeaders(new Metadata());
@@ -63,7 +63,7 @@ final class GrpcIncomingLink extends ServerCall.Listener<byte[]> implements Inco
         if (caller == null) {
             return;
         }
-        // A stranger is told why it is refused, and has its time to hear that and go.
+        // An unauthenticated caller keeps its socket until the handshake timeout, so that it can read the reason.
         if (end == End.OVER || end == End.REFUSED && caller.admitted) {
             caller.admitted = false;
             sockets.close(caller.remote);

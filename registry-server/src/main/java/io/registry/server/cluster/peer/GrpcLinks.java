@@ -4,17 +4,13 @@ import io.registry.server.cluster.ClusterMember;
 import io.registry.server.net.MemberTls;
 import org.jspecify.annotations.Nullable;
 
-/** Lines over the cluster port of each member. */
+/** Carries links as gRPC streams on the cluster port. */
 public final class GrpcLinks implements LinkTransport {
 
     private final PeerConfig config;
     private final @Nullable MemberTls tls;
 
-    /**
-     * Makes what carries lines as the settings say.
-     *
-     * @param tls how they are encrypted; null where they are not
-     */
+    /** A null {@code tls} means plain text. */
     public GrpcLinks(PeerConfig config, @Nullable MemberTls tls) {
         this.config = config;
         this.tls = tls;

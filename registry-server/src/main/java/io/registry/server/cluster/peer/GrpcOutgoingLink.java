@@ -17,12 +17,12 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A stream that this node has opened, on a connection of its own. */
+/** A gRPC stream opened by this node, on its own connection. */
 final class GrpcOutgoingLink extends ClientCall.Listener<byte[]> implements OutgoingLink {
 
     private static final int CONNECT_MILLIS = 2_000;
 
-    /** A digest a second is under way, so that a dead connection is found by the system before gRPC asks. */
+    /** A digest is sent every second, so TCP usually detects a dead connection before the keepalive does. */
     private static final Duration PING_EVERY = Duration.ofSeconds(10);
 
     private static final Duration PONG_WITHIN = Duration.ofSeconds(5);

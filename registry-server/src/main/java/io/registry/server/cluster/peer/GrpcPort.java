@@ -24,19 +24,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The port that other nodes connect to, and the streams to theirs. A stranger costs a socket, for as long as a handshake
- * may take, and a few kilobytes.
+ * The cluster port and the outgoing gRPC streams. An unauthenticated caller can hold one socket and a few kilobytes
+ * until the handshake times out.
  */
 final class GrpcPort implements LinkPort {
 
     private static final Logger LOG = LoggerFactory.getLogger(GrpcPort.class);
 
-    /** What a connection may send before it has proved itself: a handshake needs a few hundred bytes. */
+    /** The limit before authentication. A handshake needs a few hundred bytes. */
     private static final int STRANGER_BYTES_MAX = 4_096;
 
     private static final int HEADER_BYTES_MAX = 4_096;
 
-    /** How much a peer may send that nobody has asked for yet. */
+    /** How many bytes a peer may send ahead of the receiver's demand. */
     private static final int FLOW_WINDOW_BYTES = 1 << 20;
 
     private static final int PING_EVERY_SECONDS = 5;
@@ -150,7 +150,7 @@ final class GrpcPort implements LinkPort {
         return line;
     }
 
-    /** Knows each connection, and ends it where it has not proved itself in time. */
+    /** Closes connections that do not authenticate in time. */
     private final class Callers extends ServerTransportFilter {
 
         @Override
@@ -169,7 +169,7 @@ final class GrpcPort implements LinkPort {
         }
     }
 
-    /** Counts what arrives of a call until its caller has proved itself. */
+    /** Limits the bytes received before authentication. */
     private static final class Arriving extends ServerStreamTracer {
 
         static final class Factory extends ServerStreamTracer.Factory {

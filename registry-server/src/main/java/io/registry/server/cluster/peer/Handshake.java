@@ -12,18 +12,16 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How two nodes get to know one another: who calls says who it is, is told who was called, and proves that it knows the
- * secret; then the other proves the same. Each proof is over all that both have said. The caller goes first, so that who
- * does not know the secret is given nothing to guess it from.
- *
- * <p><b>Threading</b>: for one thread.
+ * Mutual authentication by the cluster secret: hello, challenge, the caller's proof, the callee's proof. Each proof
+ * covers the hello and the challenge. The caller proves itself first, so an unauthenticated caller receives nothing
+ * from which to guess the secret. Not thread-safe.
  */
 final class Handshake {
 
     private static final String CALLER = "peer caller";
     private static final String CALLED = "peer called";
 
-    /** Names from strangers are shown up to here. */
+    /** The maximum length of a node id, and of an untrusted name in a message. */
     private static final int SHOWN_MAX = 64;
 
     private final PeerConfig config;
@@ -38,7 +36,6 @@ final class Handshake {
         this.config = config;
     }
 
-    /** Returns the caller's first message. */
     byte[] hello() {
         byte[] hello = MessageWriter.write(
                 StreamCodecs.HELLO,
@@ -53,7 +50,7 @@ final class Handshake {
         return hello;
     }
 
-    /** Takes the caller's first message and returns the called's. */
+    /** Callee: validates the hello and returns the challenge. */
     byte[] challenge(byte[] hello) throws RefusedException {
         Hello caller = read(hello, StreamCodecs.HELLO);
         if (!caller.cluster().equals(config.secret().cluster())) {
@@ -78,7 +75,7 @@ final class Handshake {
         return challenge;
     }
 
-    /** Takes the called's first message and returns the caller's proof. */
+    /** Caller: validates the challenge and returns its proof. */
     byte[] prove(byte[] challenge, NodeId expected) throws RefusedException {
         Challenge called = read(challenge, StreamCodecs.CHALLENGE);
         learn(called.node(), called.incarnation(), called.nonce());
@@ -95,18 +92,17 @@ final class Handshake {
         return MessageWriter.write(StreamCodecs.PROOF, proof(CALLER, nonce, otherNonce));
     }
 
-    /** Takes the caller's proof and returns the session. */
+    /** Callee: verifies the caller's proof. Only then may it send {@link #proveCalled}. */
     Session accept(byte[] proof) throws RefusedException {
         check(proof, proof(CALLER, otherNonce, nonce));
         return session(CALLED, CALLER, otherNonce, nonce);
     }
 
-    /** Returns the called's proof, once it has accepted the caller's. */
     byte[] proveCalled() {
         return MessageWriter.write(StreamCodecs.PROOF, proof(CALLED, otherNonce, nonce));
     }
 
-    /** Takes the called's proof and returns the session. */
+    /** Caller: verifies the callee's proof. */
     Session confirm(byte[] proof) throws RefusedException {
         check(proof, proof(CALLED, nonce, otherNonce));
         return session(CALLER, CALLED, nonce, otherNonce);
@@ -148,7 +144,7 @@ final class Handshake {
         otherNonce = itsNonce;
     }
 
-    /** Both sides add the same messages in the same order, each with its length before it. */
+    /** Both sides append the same messages in the same order, each prefixed with its length. */
     private void say(byte[] message) {
         said = ByteBuffer.allocate(said.length + Integer.BYTES + message.length)
                 .put(said)
@@ -165,7 +161,7 @@ final class Handshake {
         }
     }
 
-    /** A stranger's word must not write lines of its own into the log. */
+    /** Truncates untrusted text and replaces non-printable characters to prevent log injection. */
     static String shown(String text) {
         return shown(text, SHOWN_MAX);
     }

@@ -6,15 +6,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The highest incarnation of each member that has proved itself to this node: one that is lower is a life that is over.
+ * The highest incarnation with which each member has authenticated. A lower one belongs to an outdated process.
  *
- * <p><b>Threading</b>: on the thread of the port.
+ * <p><b>Threading</b>: on the peer thread.
  */
 final class Incarnations {
 
     private final Map<NodeId, Long> highest = new HashMap<>();
 
-    /** Takes note of an incarnation, or refuses it. */
+    /** Records an incarnation, or rejects it as outdated. */
     void see(NodeId node, long incarnation) throws RefusedException {
         long seen = highest.getOrDefault(node, Long.MIN_VALUE);
         if (incarnation < seen) {
@@ -24,7 +24,6 @@ final class Incarnations {
         highest.put(node, incarnation);
     }
 
-    /** Forgets who is no member. */
     void keepOnly(Set<NodeId> members) {
         highest.keySet().retainAll(members);
     }

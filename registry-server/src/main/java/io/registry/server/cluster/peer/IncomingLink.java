@@ -1,24 +1,24 @@
 package io.registry.server.cluster.peer;
 
-/** A line that another node has opened. Until it is {@link #admitted}, what may come over it is little, and not for long. */
+/** A link opened by another member. It is limited in bytes and time until it is {@link #admitted}. */
 public interface IncomingLink extends PeerLink {
 
-    /** Why a line is ended from this side. */
+    /** Why this side closes a link. */
     enum End {
         /** This node is stopping. */
         STOPPING,
-        /** It has had its time: its node is no member any more, or has opened another one. */
+        /** The member was removed, has opened a newer link, or has timed out. */
         OVER,
-        /** Who has opened it is not listened to. */
+        /** The caller failed authentication or violated the protocol. */
         REFUSED
     }
 
-    /** Takes away the bounds of a stranger: the caller has proved itself. */
+    /** Lifts the limits after the caller has authenticated. */
     void admitted();
 
-    /** Ends the line now; the other side is told the cause, as far as it still listens. */
+    /** Closes the link immediately and tries to send the cause to the caller. */
     void end(End end, String cause);
 
-    /** Returns where it comes from, as far as that is known. */
+    /** Returns the remote address for log messages. */
     String remote();
 }

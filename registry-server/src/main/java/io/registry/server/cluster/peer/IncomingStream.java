@@ -17,12 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One stream that another node has opened: who it is, and what it says.
+ * Authenticates a stream opened by another member and dispatches its frames.
  *
- * <p>The next message is asked for when the loop has taken the last one, so that a peer that says more than this node
- * takes is held up by the network, and one message of it is in memory.
+ * <p>The next frame is requested only after the loop has processed the previous message. This applies backpressure and
+ * keeps one message per peer in memory.
  *
- * <p><b>Threading</b>: on the thread of the port.
+ * <p><b>Threading</b>: on the peer thread.
  */
 final class IncomingStream implements PeerLink.Listener {
 
@@ -30,29 +30,25 @@ final class IncomingStream implements PeerLink.Listener {
 
     private static final byte[] NOTHING = {};
 
-    /** What a stream needs of the port that it came to. */
+    /** The callbacks into the channel that owns the stream. */
     interface Host {
 
-        /** Takes the stream of a node that has proved itself; refuses it where it is not a member, or an old one. */
+        /** Registers an authenticated stream. Rejects non-members and outdated incarnations. */
         PeerCounters admit(IncomingStream stream, Session session) throws RefusedException;
 
-        /** Gives a message to the loop, and runs a task when it has been taken. */
+        /** Passes a message to the loop and runs {@code taken} after it is processed. */
         void deliver(DistroMessage<ServiceKey, ClientData> message, Runnable taken);
 
-        /** Says to a peer that its message with a number cannot be read. */
+        /** Notifies the peer that a message could not be decoded. */
         void unreadable(Session session, long sequence);
 
-        /** Returns what carries out commands. */
         PeerCalls.Answers answers();
 
-        /** Takes note that somebody was refused. */
         void refused(IncomingStream stream, String cause);
 
-        /** Takes note that a stream has ended. */
         void ended(IncomingStream stream);
     }
 
-    /** A stream that was admitted. */
     private record Admitted(Session session, DistroCodec codec, PeerCounters counters) {}
 
     private final IncomingLink line;
@@ -74,12 +70,11 @@ final class IncomingStream implements PeerLink.Listener {
         this.handshake = new Handshake(port.config());
     }
 
-    /** Returns where it comes from. */
     String remote() {
         return line.remote();
     }
 
-    /** Returns the node that has proved itself, or null. */
+    /** Returns null before authentication. */
     @Nullable
     NodeId peer() {
         return admitted == null ? null : admitted.session.peer();
@@ -207,7 +202,7 @@ final class IncomingStream implements PeerLink.Listener {
         known.counters.sentBytes.add(frame.length);
     }
 
-    /** Asks for the next message, unless the peer does not read what it is answered. */
+    /** Requests the next frame unless the peer has stopped reading replies. */
     private void next() {
         if (over) {
             return;
@@ -233,7 +228,7 @@ final class IncomingStream implements PeerLink.Listener {
         host.ended(this);
     }
 
-    /** Ends the stream; the other side is told the cause. */
+    /** Closes the stream and sends the cause to the peer. */
     void end(IncomingLink.End end, String cause) {
         if (!over) {
             over = true;

@@ -4,40 +4,32 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 
 /**
- * Where the lines of one node begin and end.
+ * Accepts and opens the links of one node.
  *
- * <p><b>Threading</b>: {@link #call} on the thread of the port, the rest by the one thread that starts and stops it.
+ * <p><b>Threading</b>: {@link #call} on the peer thread, the rest on the thread that starts and stops the port.
  */
 public interface LinkPort {
 
-    /**
-     * Takes a line that another node has opened.
-     *
-     * <p><b>Threading</b>: called on the thread of the port.
-     */
+    /** Accepts incoming links, on the peer thread. */
     @FunctionalInterface
     interface Acceptor {
 
-        /** Returns what hears the line. Nothing is heard before, and what is sent on it is not said before. */
+        /** Returns the link's listener. No frame is received or transmitted before this returns. */
         PeerLink.Listener accept(IncomingLink line);
     }
 
-    /** Returns the thread on which everything happens; whoever has made the port ends it, after the port. */
+    /** Returns the peer thread. The port's creator closes it after closing the port. */
     PeerThread thread();
 
-    /**
-     * Takes lines from now on.
-     *
-     * @throws IOException where the port cannot be opened
-     */
+    /** Starts accepting links. */
     void listen(Acceptor acceptor) throws IOException;
 
-    /** Returns the number of the port that was opened; 0 where there is none of its own. */
+    /** Returns the bound port; 0 if the transport has no port of its own. */
     int number();
 
-    /** Opens a line. Whether it comes about is told to the listener only, and not before this has come back. */
+    /** Opens a link. Only the listener learns the outcome, and not before this method returns. */
     OutgoingLink call(InetSocketAddress address, PeerLink.Listener listener);
 
-    /** Takes no line any more, and ends what there is. */
+    /** Stops accepting links and closes the accepted ones. */
     void close();
 }

@@ -2,20 +2,16 @@ package io.registry.server.cluster.peer;
 
 import io.registry.server.cluster.ClusterMember;
 
-/**
- * What carries lines.
- *
- * <p><b>Threading</b>: immutable.
- */
+/** The transport that carries links: gRPC or HTTP. Immutable. */
 public interface LinkTransport {
 
-    /** Returns where a member takes them, {@code host:port}; empty where it has no such address. */
+    /** Returns the member's {@code host:port} for this transport; empty if it has none. */
     String addressOf(ClusterMember member);
 
     /**
-     * Makes a port that is not open yet, with its thread.
+     * Creates an unopened port and its thread.
      *
-     * @param refused told of each caller that was turned away before it had a line
+     * @param refused runs for each caller that the transport itself rejects
      */
     LinkPort port(Runnable refused);
 }

@@ -2,10 +2,7 @@ package io.registry.server.cluster.peer;
 
 import java.util.OptionalLong;
 
-/**
- * The bytes of a message are damaged, or say what this server does not understand. The message is of no use; those before
- * and after it are.
- */
+/** A message is corrupt or uses an unknown format. The stream remains usable. */
 public final class MalformedMessageException extends Exception {
 
     private static final long serialVersionUID = 1L;
@@ -17,7 +14,7 @@ public final class MalformedMessageException extends Exception {
         this.sequence = sequence;
     }
 
-    /** Returns the number of the message that its sender waits to be acknowledged, where it has one that can be read. */
+    /** Returns the sequence number to acknowledge, if the message has a readable one. */
     public OptionalLong sequence() {
         return sequence;
     }

@@ -26,13 +26,13 @@ import java.util.OptionalLong;
 /** The messages of one sender. */
 final class MessageCodecs {
 
-    /** The states by their numbers: a new one is appended, none is ever moved. */
+    /** The index is the wire number: append only. */
     private static final List<NodeState> STATES = List.of(NodeState.LOADING, NodeState.READY, NodeState.SETTLED);
 
     private static final int BUCKET_SYNC = 3;
     private static final int SYNC = 4;
 
-    /** Of a message that cannot be read, the number that is to be acknowledged; none where it has none. Only read. */
+    /** Reads only a message's sequence number, if it has one. Not used for writing. */
     static final Codec<OptionalLong> SEQUENCE = new Codec<>("Message", (out, sequence) -> {}, in -> {
         int kind = in.field();
         return kind == BUCKET_SYNC || kind == SYNC

@@ -16,9 +16,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one peer is asked: what waits to be sent, and what was sent and is not answered yet.
+ * The calls to one peer that are queued or await a reply.
  *
- * <p><b>Threading</b>: {@link #ask} from any thread, the rest on the thread of the port, which completes the answers too.
+ * <p><b>Threading</b>: {@link #ask} on any thread; the rest, including the completion of replies, on the peer thread.
  */
 final class OutgoingCalls {
 
@@ -76,11 +76,7 @@ final class OutgoingCalls {
         this.counters = counters;
     }
 
-    /**
-     * Asks.
-     *
-     * @param wake runs on the thread of the port when there is something to send
-     */
+    /** Queues a call, then runs {@code wake} on the peer thread. */
     CompletableFuture<byte[]> ask(byte[] command, Duration within, Runnable wake) {
         Asking asking = new Asking(command);
         if (underWay.incrementAndGet() > max) {
@@ -109,12 +105,12 @@ final class OutgoingCalls {
         }
     }
 
-    /** Begins to take calls: there is a stream. */
+    /** Starts accepting calls once the stream is open. */
     void opened() {
         open = true;
     }
 
-    /** Returns the next call that is sent, or null. */
+    /** Returns the next call to send, or null. */
     StreamCodecs.@Nullable Call next() {
         Asking asking = waiting.poll();
         if (asking == null) {
@@ -126,7 +122,7 @@ final class OutgoingCalls {
         return new StreamCodecs.Call(asking.id, asking.command);
     }
 
-    /** Takes an answer; one that nobody waits for any more is dropped. */
+    /** Completes a call. A reply after the deadline is dropped. */
     void answered(StreamCodecs.Answer answer) {
         Asking asking = sent.remove(answer.id());
         if (asking == null) {
@@ -139,7 +135,7 @@ final class OutgoingCalls {
         }
     }
 
-    /** Ends every call: the stream has ended. */
+    /** Fails all calls when the stream closes. */
     void closed(String cause) {
         open = false;
         List<Asking> unsent = new ArrayList<>(waiting);

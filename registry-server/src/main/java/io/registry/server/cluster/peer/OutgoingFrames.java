@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the frames of what waits for one peer: heartbeats, then calls, which somebody waits for, then the rest.
+ * Builds the frames for one peer in order of priority: the digest, then calls, then other messages.
  *
- * <p><b>Threading</b>: on the thread of the port.
+ * <p><b>Threading</b>: on the peer thread.
  */
 final class OutgoingFrames {
 
@@ -31,7 +31,7 @@ final class OutgoingFrames {
         this.calls = calls;
     }
 
-    /** Returns the next frame; null where there is none. What cannot be sent is passed over. */
+    /** Returns the next frame, or null. Skips messages that cannot be sent. */
     byte @Nullable [] next(Session session) {
         while (true) {
             DistroMessage<ServiceKey, ClientData> message = queue.pollDigest();
@@ -58,7 +58,7 @@ final class OutgoingFrames {
         try {
             frame = port.codec().encode(Session.HEAD_BYTES, message, Session.EXTRA_BYTES - Session.HEAD_BYTES);
         } catch (RuntimeException e) {
-            // A fault of ours; the stream is not to be blamed for it.
+            // A local bug: keep the stream open.
             counters.malformed.increment();
             if (port.log().open()) {
                 LOG.error("message not sent, as it cannot be encoded: peer={}", peer, e);

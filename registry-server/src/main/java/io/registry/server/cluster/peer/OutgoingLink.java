@@ -1,11 +1,11 @@
 package io.registry.server.cluster.peer;
 
-/** A line that this node has opened. */
+/** A link opened by this node. */
 public interface OutgoingLink extends PeerLink {
 
-    /** Says that nothing more is sent: the other side ends the line when it has taken what was. */
+    /** Half-closes the link. The peer closes it after processing the remaining frames. */
     void finish();
 
-    /** Ends the line now. */
+    /** Closes the link immediately. */
     void close();
 }

@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this node says to one other: the stream that it opens to it, again and again, and what waits for that.
+ * The stream to one peer, with its send queues. Reconnects with backoff.
  *
- * <p><b>Threading</b>: {@link #send} and {@link #ask} from any thread, the rest on the thread of the port.
+ * <p><b>Threading</b>: {@link #send} and {@link #ask} on any thread, the rest on the peer thread.
  */
 final class OutgoingStream {
 
@@ -40,7 +40,7 @@ final class OutgoingStream {
     private final OutgoingCalls calls;
     private final OutgoingFrames frames;
 
-    /** Why there has been no stream since there was one: each cause is logged once. */
+    /** The failures since the last successful connect, so that each is logged once. */
     private final Set<String> causes = new HashSet<>();
 
     private final AtomicBoolean woken = new AtomicBoolean();
@@ -63,7 +63,7 @@ final class OutgoingStream {
         this.frames = new OutgoingFrames(peer, port, counters, queue, calls);
     }
 
-    /** Sends a message as soon as the stream takes it, or drops it. */
+    /** Queues a message, or drops it if the stream is down or the queue is full. */
     void send(DistroMessage<ServiceKey, ClientData> message) {
         if (!counters.isUp()) {
             counters.unconnected.increment();
@@ -78,17 +78,15 @@ final class OutgoingStream {
         }
     }
 
-    /** Asks the peer, once. */
     CompletableFuture<byte[]> ask(byte[] command, Duration deadline) {
         return calls.ask(command, deadline, this::pump);
     }
 
-    /** Connects for the first time. */
     void open() {
         connect();
     }
 
-    /** Goes to another address from now on, at once where it differs. */
+    /** Reconnects if the address has changed. */
     void moveTo(String newHost, int newPort) {
         if (newHost.equals(host) && newPort == portNumber) {
             return;
@@ -102,7 +100,7 @@ final class OutgoingStream {
         wake();
     }
 
-    /** Connects soon, where an attempt is due only later: the peer has just shown that it is there. */
+    /** Cuts the backoff short because the peer is probably reachable now. */
     void wake() {
         if (!closed && retry != null) {
             retryAfter(Duration.ofMillis(
@@ -111,9 +109,9 @@ final class OutgoingStream {
     }
 
     /**
-     * Ends the stream after what waits, as far as the peer takes it, and opens none any more.
+     * Sends as many queued frames as the link accepts, then closes for good.
      *
-     * @param done runs when it has ended, at once where there is none
+     * @param done runs after the close; immediately if the stream is down
      */
     void finish(Runnable done) {
         closed = true;
@@ -129,7 +127,7 @@ final class OutgoingStream {
         attempt.finish();
     }
 
-    /** Ends the stream now and opens none any more. */
+    /** Closes immediately and stops reconnecting. */
     void close(String cause) {
         closed = true;
         cancelRetry();
@@ -193,7 +191,7 @@ final class OutgoingStream {
             }
             return;
         }
-        // A peer that takes a stream and ends it at once is not asked ten times a second.
+        // Keep backing off from a peer that accepts streams and closes them at once.
         boolean lasted = wasUp
                 && port.nanos() - attempt.upSince
                         > port.config().limits().retryMax().toNanos();
@@ -218,7 +216,7 @@ final class OutgoingStream {
         retryAfter(delay);
     }
 
-    /** Returns a pause that doubles with each failure, between half of it and all of it. */
+    /** Returns an exponential backoff, reduced by up to half by jitter. */
     private Duration backOff() {
         PeerConfig.Limits limits = port.config().limits();
         int doublings = Math.min(Math.max(0, failuresInRow - 1), 16);
@@ -227,7 +225,7 @@ final class OutgoingStream {
         return Duration.ofMillis(millis / 2 + port.jitter().upTo(millis / 2));
     }
 
-    /** One connection, from the look-up of its address to its end. */
+    /** One connection, from name resolution to close. */
     private final class Attempt implements PeerLink.Listener {
 
         private final Handshake handshake = new Handshake(port.config());
@@ -239,7 +237,7 @@ final class OutgoingStream {
         private long upSince;
 
         void begin() {
-            // Twice as long as the called waits: the first stream of a process takes a while where the machine is busy.
+            // Twice the callee's timeout: a process's first connection is slow on a busy machine.
             Duration within = port.config().limits().handshake().multipliedBy(2);
             deadline = port.thread().after(within, () -> fail("no stream within " + within.toMillis() + " ms"));
             String name = host;
@@ -253,7 +251,7 @@ final class OutgoingStream {
 
         private void lookUp(String name, int number) {
             try {
-                // Resolved anew each time: a member may come back elsewhere.
+                // Resolve on every attempt: a restarted member may have a new address.
                 InetSocketAddress address = new InetSocketAddress(InetAddress.getByName(name), number);
                 port.thread().execute(() -> start(address));
             } catch (UnknownHostException e) {
@@ -323,7 +321,7 @@ final class OutgoingStream {
             pump();
         }
 
-        /** Sends what waits, while the line takes it. */
+        /** Sends queued frames while the link is ready. */
         void pump() {
             Session known = session;
             OutgoingLink stream = line;

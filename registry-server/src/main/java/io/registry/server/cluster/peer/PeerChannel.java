@@ -34,30 +34,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How this node and the other members speak: each opens one stream to each other one, on which it says what it has to
- * say and is answered what it asks. So neither waits for the other to connect, and which way a network lets nobody
- * through is seen for each way alone.
+ * Connects this node to the other members. Each member opens one stream to every other, sends its messages and calls on
+ * it, and receives the replies. The two directions are independent, so a one-way partition is visible as such.
  *
- * <p>A message is in order with those before it and arrives at most once; it is lost where there is no stream, where the
- * stream breaks, and where too many wait. A digest passes what waits.
+ * <p>Messages arrive at most once and in order, except that a digest overtakes queued messages. They are lost if the
+ * stream is down or breaks, or if the queue is full.
  *
- * <p><b>Threading</b>: {@link #start} and {@link #stop} by one thread; the rest from any, and nothing blocks.
+ * <p><b>Threading</b>: {@link #start} and {@link #stop} on one thread; the other methods on any thread, without
+ * blocking.
  */
 public final class PeerChannel implements DistroTransport<ServiceKey, ClientData>, PeerCalls {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerChannel.class);
 
-    /** How long the last words may take: the peers are near, and will notice the end without them. */
+    /** Bounds each step of a graceful close. Peers detect the shutdown anyway. */
     private static final Duration FAREWELL_WITHIN = Duration.ofMillis(500);
 
-    /** Takes what comes of the others, in turns of the loop. */
+    /** Receives the messages of other members, on the loop. */
     @FunctionalInterface
     public interface Receiver {
 
-        /** Takes a message. */
         void received(DistroMessage<ServiceKey, ClientData> message);
 
-        /** Takes note that a message to a member cannot be sent: it has no bytes, or too many. */
+        /** Called for a message that cannot be encoded or exceeds the frame limit. */
         default void unsendable(NodeId peer, DistroMessage<ServiceKey, ClientData> message) {}
     }
 
@@ -75,14 +74,13 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
     private volatile @Nullable Running running;
 
     /**
-     * Makes a channel; its port is not open yet.
+     * Creates a channel without opening its port.
      *
-     * @param lines what carries the streams; the same on every member
-     * @param membership with whom to speak
-     * @param loop takes facts and runs them one after another
-     * @param names looks up host names; may block
-     * @param nanos a clock that never goes back
-     * @param appeared told of each member, once, and where its figures are; on the thread of the port
+     * @param lines must be the same transport on every member
+     * @param loop runs tasks one at a time and never rejects them
+     * @param names resolves host names; may block
+     * @param nanos a monotonic clock
+     * @param appeared receives each member's counters once, on the peer thread
      */
     public PeerChannel(
             PeerConfig config,
@@ -103,12 +101,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
         this.appeared = appeared;
     }
 
-    /**
-     * Opens the port and begins to connect to the members.
-     *
-     * @param receiver takes each message
-     * @param answers carries out what others ask
-     */
+    /** Opens the port and starts connecting to the members. */
     public void start(Receiver receiver, PeerCalls.Answers answers) throws IOException {
         Running started = new Running(receiver, answers);
         try {
@@ -122,18 +115,18 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
         started.thread().execute(started::update);
     }
 
-    /** Returns the port that is open; 0 where there is none of its own. */
+    /** Returns the bound port; 0 if the transport has no port of its own. */
     public int port() {
         Running now = running;
         return now == null ? 0 : now.context.lines().number();
     }
 
-    /** Returns how many connections were refused: of strangers, and above the bound. */
+    /** Counts connections rejected by authentication or by a limit. */
     public LongAdder refusals() {
         return refusals;
     }
 
-    /** Returns how many messages were for nodes that are no members. */
+    /** Counts messages addressed to non-members. */
     public LongAdder unknown() {
         return unknown;
     }
@@ -158,7 +151,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
         return stream.ask(command, deadline);
     }
 
-    /** Says what waits to be said, as far as that takes no time, and closes every stream and the port. */
+    /** Briefly tries to flush the queues, then closes all streams and the port. */
     public void stop() {
         Running now = running;
         if (now == null) {
@@ -192,7 +185,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
         }
     }
 
-    /** What is there while the port is open. */
+    /** The state that exists while the port is open. */
     private final class Running implements IncomingStream.Host {
 
         private final PortContext context;
@@ -226,7 +219,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
             return context.thread();
         }
 
-        /** Speaks with those who are members now, and with nobody else. */
+        /** Opens and closes streams to match the current membership. */
         void update() {
             if (running != this) {
                 return;
@@ -289,7 +282,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
             return fresh;
         }
 
-        /** Ends every stream of this node's; runs a task when all have ended. */
+        /** Closes all outgoing streams gracefully, then runs {@code done}. */
         void finish(Runnable done) {
             List<OutgoingStream> streams = new ArrayList<>(outgoing.values());
             if (streams.isEmpty()) {
@@ -307,7 +300,6 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
             }
         }
 
-        /** Ends every stream of the others. */
         void sayGoodbye() {
             List.copyOf(incoming.values())
                     .forEach(stream -> stream.end(IncomingLink.End.STOPPING, "the node is stopping"));

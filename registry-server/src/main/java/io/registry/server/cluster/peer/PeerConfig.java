@@ -6,30 +6,18 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 
 /**
- * The settings of what members say to each other.
+ * Settings of the streams between members.
  *
- * @param self this node
- * @param incarnation the incarnation of this node
- * @param secret what all members share
- * @param listen where the cluster port is opened, where there is one; port 0 for any free one
- * @param versions what this node speaks
- * @param limits what it takes, keeps and waits for
+ * @param listen the address of the cluster port, if the transport has one; port 0 picks a free port
  */
 public record PeerConfig(
         NodeId self, long incarnation, PeerSecret secret, InetSocketAddress listen, Versions versions, Limits limits) {
 
-    /**
-     * The versions of {@code distro.proto} that a node speaks. Two nodes speak the newest that both know.
-     *
-     * @param min the oldest
-     * @param max the newest
-     */
+    /** The supported versions of {@code distro.proto}, inclusive. Two members use the newest common one. */
     public record Versions(int min, int max) {
 
-        /** What this server speaks. */
         public static final Versions CURRENT = new Versions(1, 1);
 
-        /** Refuses a range of none. */
         public Versions {
             if (min < 1 || max < min) {
                 throw new IllegalArgumentException(
@@ -39,16 +27,14 @@ public record PeerConfig(
     }
 
     /**
-     * What a node takes, keeps and waits for.
+     * Resource limits and timeouts.
      *
-     * @param sockets how many connections others may have to the cluster port; over HTTP, how many streams that have not
-     *     proved themselves
-     * @param handshake how long a stream may take to prove itself; a caller waits twice as long
-     * @param messagesMax how many messages wait for one peer; more are dropped
-     * @param frameBytesMax the longest frame, in bytes
-     * @param callsMax how many calls to one peer, and of one peer, are under way
-     * @param retryMin the pause before the first attempt to connect again
-     * @param retryMax the longest such pause
+     * @param sockets connections to the cluster port; over HTTP, unauthenticated streams
+     * @param handshake the authentication timeout; a caller waits twice as long
+     * @param messagesMax queued messages per peer; further ones are dropped
+     * @param callsMax calls in flight per peer and direction
+     * @param retryMin the initial reconnect backoff
+     * @param retryMax the maximum reconnect backoff
      */
     public record Limits(
             int sockets,

@@ -4,11 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/**
- * What has passed between this node and one other since the start, counted. Whoever shows figures reads them from here.
- *
- * <p><b>Threading</b>: written and read from any thread.
- */
+/** Traffic counters for one peer since this node started. Thread-safe. */
 public final class PeerCounters {
 
     final LongAdder sent = new LongAdder();
@@ -38,9 +34,8 @@ public final class PeerCounters {
     }
 
     /**
-     * Returns messages that were dropped, by reason: {@code unconnected}, {@code overflow} where too many waited, {@code
-     * outdated} where a newer digest took the place, {@code too-long}, and {@code malformed}, which this node or the peer did
-     * not understand.
+     * Returns dropped messages by reason: {@code unconnected}, {@code overflow} (queue full), {@code outdated}
+     * (replaced by a newer digest), {@code too-long} and {@code malformed} (encoding or decoding failed).
      */
     public Map<String, LongAdder> drops() {
         Map<String, LongAdder> byReason = new LinkedHashMap<>();
@@ -52,7 +47,7 @@ public final class PeerCounters {
         return byReason;
     }
 
-    /** Returns what became of streams to the peer: {@code connected}, and {@code failed} attempts and streams. */
+    /** Returns outgoing streams by event: {@code connected}, and {@code failed}, which includes attempts. */
     public Map<String, LongAdder> streams() {
         Map<String, LongAdder> byEvent = new LinkedHashMap<>();
         byEvent.put("connected", connects);

@@ -1,38 +1,34 @@
 package io.registry.server.cluster.peer;
 
 /**
- * An ordered way for frames to another node and back. What is sent arrives once and in its order, or the line ends.
+ * A two-way transport for frames. Each frame arrives once and in order, or the link closes.
  *
- * <p><b>Threading</b>: on the thread of the port.
+ * <p><b>Threading</b>: on the peer thread.
  */
 public interface PeerLink {
 
-    /** Sends a frame, or keeps it until the other side takes it; dropped where the line has ended. */
+    /** Sends or buffers a frame. Drops it if the link is closed. */
     void send(byte[] frame);
 
-    /** Returns whether it takes a frame without keeping much; where not, {@link Listener#ready} says when. */
+    /** Returns whether the send buffer has room. If not, {@link Listener#ready} is called when it does. */
     boolean isReady();
 
-    /** Lets one more frame come, after the first, which nobody has to ask for. Meanwhile the other side is held up. */
+    /** Requests one more frame; the first needs no request. Without demand the sender gets backpressure. */
     void next();
 
-    /**
-     * Hears what comes.
-     *
-     * <p><b>Threading</b>: called on the thread of the port; not while it is called already.
-     */
+    /** Receives a link's events on the peer thread, never re-entrantly. */
     interface Listener {
 
-        /** A frame has come: the first one, or one that was asked for. The array is the listener's. */
+        /** Receives a frame. The listener owns the array. */
         void frame(byte[] frame);
 
-        /** The line takes frames again. */
+        /** The send buffer has room again. */
         void ready();
 
         /**
-         * The line has ended, and not because its owner has ended it; the last call.
+         * The link was closed other than by its owner. This is the last event.
          *
-         * @param cause why, in the words of whoever noticed; not to be trusted where it came over the line
+         * @param cause untrusted, since it may come from the peer
          */
         void ended(String cause);
     }

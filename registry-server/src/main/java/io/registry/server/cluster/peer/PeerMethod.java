@@ -18,7 +18,7 @@ final class PeerMethod {
 
     private PeerMethod() {}
 
-    /** Messages are bytes: what they mean depends on their place in the stream. */
+    /** Passes raw bytes, because a message's type depends on its position in the stream. */
     private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
 
         @Override
@@ -29,7 +29,7 @@ final class PeerMethod {
         @Override
         public byte[] parse(InputStream stream) {
             try {
-                // Its length is bounded before it comes here.
+                // gRPC has already limited the length.
                 return stream.readAllBytes();
             } catch (IOException e) {
                 throw Status.INTERNAL

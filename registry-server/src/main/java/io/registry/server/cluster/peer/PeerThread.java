@@ -9,23 +9,22 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The one thread of the lines to other members. It reads and writes each and owns its state. It is not shared with
- * the port of the SDKs: a wave of pushes to ten thousand clients must not hold up a heartbeat.
+ * The thread that does the I/O of all links and owns their state. It is separate from the SDK port's threads, so that
+ * pushes to thousands of clients cannot delay a heartbeat.
  *
- * <p><b>Threading</b>: any. After its end, what it is given is dropped.
+ * <p><b>Threading</b>: any thread. Tasks submitted after {@link #close} are dropped.
  */
 public final class PeerThread implements Executor {
 
     private final EventLoopGroup group;
     private final EventLoop loop;
 
-    /** Makes it of a group with one thread. */
+    /** The group must have exactly one thread. */
     public PeerThread(EventLoopGroup group) {
         this.group = group;
         this.loop = group.next();
     }
 
-    /** Returns the thread as gRPC wants it. */
     public EventLoopGroup group() {
         return group;
     }
@@ -35,7 +34,7 @@ public final class PeerThread implements Executor {
         tryExecute(task);
     }
 
-    /** Runs a task, and returns whether it will be run. */
+    /** Submits a task; returns false if the thread has stopped. */
     public boolean tryExecute(Runnable task) {
         try {
             loop.execute(task);
@@ -45,7 +44,7 @@ public final class PeerThread implements Executor {
         }
     }
 
-    /** Runs a task here and now where this is the thread, and on it otherwise. */
+    /** Runs a task inline when called on this thread, and submits it otherwise. */
     public void run(Runnable task) {
         if (loop.inEventLoop()) {
             task.run();
@@ -54,12 +53,12 @@ public final class PeerThread implements Executor {
         }
     }
 
-    /** Runs a task later; called on the thread itself. */
+    /** Schedules a task. Call on this thread only. */
     public Future<?> after(Duration delay, Runnable task) {
         return loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Ends the thread; returns whether it has ended in time. */
+    /** Stops the thread; returns false on timeout. */
     public boolean close() {
         return group.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
     }

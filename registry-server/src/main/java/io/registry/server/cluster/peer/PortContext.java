@@ -11,15 +11,13 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * What every stream of the port uses.
+ * The dependencies that all streams of a port share.
  *
- * @param lines where streams begin and end
- * @param codec writes what this node says
- * @param incarnations those that peers have proved
- * @param names looks up host names, and may block for that
- * @param clock nanoseconds that never go back
- * @param unsendable told of each message to a peer that cannot be sent, whoever would have taken it
- * @param log lets lines through that others could make many of
+ * @param codec encodes this node's messages
+ * @param names resolves host names; may block
+ * @param clock monotonic nanoseconds
+ * @param unsendable receives messages that cannot be encoded or are too long
+ * @param log limits log messages that a peer can trigger repeatedly
  */
 record PortContext(
         PeerConfig config,

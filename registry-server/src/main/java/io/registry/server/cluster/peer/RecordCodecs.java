@@ -22,14 +22,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What the messages of one sender say of records. */
+/** Encodes the record updates in one sender's messages. */
 final class RecordCodecs {
 
     private static final int WHOLE = 0;
     private static final int PIECE = 1;
     private static final int MENTION = 2;
 
-    /** The causes by their numbers: a new one is appended, none is ever moved. */
+    /** The index is the wire number: append only. */
     private static final List<Cause> CAUSES = List.of(
             Cause.PUBLISHED,
             Cause.HEARD,
@@ -39,7 +39,7 @@ final class RecordCodecs {
             Cause.OMITTED,
             Cause.DISCONNECTED);
 
-    /** The kinds by their numbers: a new one is appended, none is ever moved. */
+    /** The index is the wire number: append only. */
     private static final List<ClientKind> KINDS = List.of(ClientKind.CONNECTION, ClientKind.BEAT);
 
     final Codec<Version> stamp;
@@ -77,7 +77,7 @@ final class RecordCodecs {
         return number;
     }
 
-    /** Most records name their sender, and none of them needs an id of its own for that. */
+    /** Omits the id if it is the sender's, as it is in most records. */
     private void node(MessageWriter out, int field, NodeId node) {
         out.string(field, node.equals(sender) ? "" : node.value());
     }
@@ -181,7 +181,7 @@ final class RecordCodecs {
         out.message(6, stamp, written);
     }
 
-    /** A newer server may know causes that this one does not; whether the client lives can be told by what it publishes. */
+    /** A newer member may send an unknown cause. The publications then show whether the client is alive. */
     private static Cause cause(int number, Cause otherwise) {
         return number < 0 || number >= CAUSES.size() ? otherwise : CAUSES.get(number);
     }

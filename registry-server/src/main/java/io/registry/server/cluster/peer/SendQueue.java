@@ -10,11 +10,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What waits until the stream to a peer takes more: the newest digest, which is a heartbeat and passes the rest, and a
- * bounded number of other messages in their order. What comes above the bound is dropped; replication says again what
- * matters.
+ * The messages queued for one peer: the newest digest, which serves as a heartbeat and has priority, and a bounded FIFO
+ * of others. Overflow is dropped; Distro retransmits as needed.
  *
- * <p><b>Threading</b>: filled by any thread, emptied by one.
+ * <p><b>Threading</b>: many producers, one consumer.
  */
 final class SendQueue {
 
@@ -56,7 +55,6 @@ final class SendQueue {
         return next;
     }
 
-    /** Drops what waits. */
     void clear() {
         if (pollDigest() != null) {
             counters.unconnected.increment();

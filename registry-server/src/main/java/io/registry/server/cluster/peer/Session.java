@@ -7,26 +7,19 @@ import io.registry.server.net.FrameMac;
 import io.registry.server.net.PeerSecret;
 import java.util.Arrays;
 
-/**
- * What two nodes have agreed on when both have proved themselves, and the frames of their stream from then on.
- *
- * <p><b>Threading</b>: for one thread.
- */
+/** The result of a handshake: the peer's identity and the keys that authenticate frames. Not thread-safe. */
 final class Session {
 
-    /** A message of replication. */
     static final int MESSAGE = 1;
 
-    /** A question. */
     static final int CALL = 2;
 
-    /** The answer to one. */
     static final int ANSWER = 3;
 
-    /** What stands before the content of a frame: its kind. */
+    /** The header is the frame's kind: {@link #MESSAGE}, {@link #CALL} or {@link #ANSWER}. */
     static final int HEAD_BYTES = 1;
 
-    /** What a frame has beside its content. */
+    /** The overhead per frame. */
     static final int EXTRA_BYTES = HEAD_BYTES + FrameMac.BYTES;
 
     private final NodeId peer;
@@ -43,27 +36,24 @@ final class Session {
         this.receiving = new FrameMac(receiveKey);
     }
 
-    /** Returns the other node. */
     NodeId peer() {
         return peer;
     }
 
-    /** Returns the incarnation of the other node. */
     long incarnation() {
         return incarnation;
     }
 
-    /** Returns the version that both speak. */
     int version() {
         return version;
     }
 
-    /** Returns the next frame that is sent. */
+    /** Builds the next outgoing frame. */
     <T> byte[] frame(int kind, Codec<T> form, T content) {
         return seal(kind, MessageWriter.framed(HEAD_BYTES, form, content, FrameMac.BYTES));
     }
 
-    /** Makes bytes with room for a head and a seal the next frame that is sent. */
+    /** Fills in the header and MAC of the next outgoing frame, which must have room for both. */
     byte[] seal(int kind, byte[] frame) {
         frame[0] = (byte) kind;
         int length = frame.length - EXTRA_BYTES;
@@ -73,10 +63,10 @@ final class Session {
     }
 
     /**
-     * Takes the next frame that was received.
+     * Verifies the next incoming frame.
      *
-     * @return its kind; its content is between the head and the seal
-     * @throws RefusedException where it is not what was sent
+     * @return its kind; the content lies between header and MAC
+     * @throws RefusedException if the frame is truncated or its MAC is wrong
      */
     int open(byte[] frame) throws RefusedException {
         int length = frame.length - EXTRA_BYTES;

@@ -2,22 +2,22 @@ package io.registry.server.cluster.peer;
 
 import io.registry.server.codec.Codec;
 
-/** What is said on a stream beside the messages of replication. */
+/** The handshake and call messages of a stream. */
 final class StreamCodecs {
 
-    /** Who calls. */
+    /** Identifies the caller. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Hello(int versionMin, int versionMax, String cluster, String node, long incarnation, byte[] nonce) {}
 
-    /** Who was called. */
+    /** Identifies the callee. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Challenge(int version, String node, long incarnation, byte[] nonce) {}
 
-    /** What is asked. */
+    /** An encoded command. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Call(long id, byte[] command) {}
 
-    /** How it is answered. */
+    /** The reply to the call with the same id. {@code refusal} is empty on success. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Answer(long id, byte[] answer, String refusal) {}
 

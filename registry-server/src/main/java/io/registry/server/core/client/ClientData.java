@@ -5,15 +5,13 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * All that one client publishes, as one immutable value that shares its structure with the values before and after it:
- * a change of one publication costs the same for a client with one and nearly the same for a client with 10,000.
+ * All publications of one client. Immutable, with structural sharing: changing one publication costs little more with
+ * 10,000 of them than with one.
  *
- * @param publications by service, in the order of the keys
- * @param contentSum a sum of the content that is the same on every node
+ * @param contentSum a checksum that is equal on every member
  */
 public record ClientData(TreePMap<ServiceKey, Publication> publications, long contentSum) {
 
-    /** A client that publishes nothing. */
     public static final ClientData EMPTY = new ClientData(TreePMap.empty(), 0);
 
     /** Returns this with one publication added or replaced. */
@@ -23,19 +21,17 @@ public record ClientData(TreePMap<ServiceKey, Publication> publications, long co
         return new ClientData(publications.plus(service, publication), sum);
     }
 
-    /** Returns this without the publication about a service. */
     public ClientData without(ServiceKey service) {
         Publication before = publications.get(service);
         return before == null ? this : new ClientData(publications.minus(service), contentSum - sum(service, before));
     }
 
-    /** Returns what the client says about a service, or null. */
     public @Nullable Publication about(ServiceKey service) {
         return publications.get(service);
     }
 
     private static long sum(ServiceKey service, Publication publication) {
-        // String.hashCode is fixed by its specification, so it may stand in a sum that other nodes compare.
+        // String.hashCode is specified, so it is equal on every member.
         long hash = service.name().hashCode();
         hash = hash * 31 + service.group().hashCode();
         hash = hash * 31 + service.namespace().hashCode();

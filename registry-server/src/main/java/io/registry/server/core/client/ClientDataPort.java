@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Tells replication what it must know of a client's data: what differs, and its content sum. */
+/** Lets Distro compare, split, patch and checksum {@link ClientData}. */
 public final class ClientDataPort implements DataPort<ServiceKey, ClientData> {
 
     @Override

@@ -18,29 +18,27 @@ public final class ClientManager {
 
     private final ConcurrentMap<ClientId, ConnectionDetails> connections = new ConcurrentHashMap<>();
 
-    /** Takes in a connection. */
     public void connected(ClientId client, ConnectionDetails details) {
         connections.putIfAbsent(client, details);
     }
 
-    /** Forgets a connection; returns whether it was known. */
+    /** Removes a connection; returns whether it was registered. */
     public boolean gone(ClientId client) {
         return connections.remove(client) != null;
     }
 
-    /** Refuses a connection that is not, or no longer, registered. */
+    /** Throws {@code UNREGISTERED} unless the connection is registered. */
     public void checkConnected(ClientId client) {
         if (!connections.containsKey(client)) {
             throw new RegistryException(ErrorCode.UNREGISTERED, "Connection is unregistered.");
         }
     }
 
-    /** Returns what is known of a connection, or null. */
     public @Nullable ConnectionDetails details(ClientId client) {
         return connections.get(client);
     }
 
-    /** Returns all connections; a live, unmodifiable picture. */
+    /** Returns a live, unmodifiable view. */
     public Map<ClientId, ConnectionDetails> connections() {
         return Collections.unmodifiableMap(connections);
     }

@@ -4,21 +4,21 @@ import io.registry.distro.model.ClientId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks clients on connections to leave for another node.
+ * Asks connected clients to migrate to another member.
  *
- * <p><b>Threading</b>: from any thread; never blocks.
+ * <p><b>Threading</b>: any thread; never blocks.
  */
 public interface ClientResets {
 
     /**
-     * Asks a client to connect elsewhere. What it publishes stays for the drain grace when its connection ends.
+     * Asks a client to reconnect elsewhere. Its instances stay for the drain grace period after it disconnects.
      *
-     * @param host where to, as clients know the node, without brackets; null for any other node
-     * @param port the HTTP port of that node
-     * @return whether there is such a client
+     * @param host the target as clients address it, without brackets; null for any other member
+     * @param port the target's HTTP port
+     * @return whether the client exists
      */
     boolean reset(ClientId client, @Nullable String host, int port);
 
-    /** Takes no client from now on: the node stops. */
+    /** Rejects new clients from now on, for shutdown. */
     void takeNoMore();
 }

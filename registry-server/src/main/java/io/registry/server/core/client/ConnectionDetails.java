@@ -4,15 +4,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What is known of a connection.
+ * Describes a client connection.
  *
- * @param remoteIp the address of the socket
- * @param remotePort the port of the socket
- * @param clientIp the address that the client reports of itself; may be a host name or empty; not to be trusted
+ * @param remoteIp the socket's remote address
+ * @param clientIp the address that the client reports; untrusted, and may be a host name or empty
  * @param version the client's name and version, such as {@code Nacos-Java-Client:v2.5.1}
  * @param appName the application's name, or {@code unknown}
- * @param labels all labels of the client, in its order
- * @param connectedMillis when it was registered, in milliseconds of the wall clock
+ * @param labels in the order sent
+ * @param connectedMillis the registration time in epoch milliseconds
  */
 public record ConnectionDetails(
         String remoteIp,
@@ -23,7 +22,6 @@ public record ConnectionDetails(
         Map<String, String> labels,
         long connectedMillis) {
 
-    /** Keeps the labels as they are now. */
     public ConnectionDetails {
         labels = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(labels));
     }

@@ -3,21 +3,17 @@ package io.registry.server.core.client;
 import io.registry.distro.model.ClientId;
 import java.net.InetSocketAddress;
 
-/** The identities of clients on connections: when the connection was made, and where it comes from. */
+/** The client ids of connections: {@code openedMillis_ip_port}. */
 public final class ConnectionIds {
 
     private ConnectionIds() {}
 
-    /**
-     * Returns the identity of a connection.
-     *
-     * @param openedMillis when it was made, by the wall clock; with the port it tells connections of one address apart
-     */
+    /** The wall-clock time and the port distinguish connections from the same address. */
     public static ClientId of(long openedMillis, InetSocketAddress remote) {
         return new ClientId(openedMillis + "_" + remote.getAddress().getHostAddress() + "_" + remote.getPort());
     }
 
-    /** Returns the address that a connection comes from, without the port; the whole identity where it shows none. */
+    /** Returns the IP address in an id, or the whole id if it contains none. */
     public static String address(ClientId connection) {
         String id = connection.value();
         int first = id.indexOf('_');

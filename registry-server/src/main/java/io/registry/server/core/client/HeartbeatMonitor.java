@@ -14,50 +14,50 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When each beating instance of this node was last heard, and what follows when it is not.
+ * Detects heartbeat timeouts of the instances that this node owns.
  *
- * <p>A beat writes one number. Instances wait in buckets of half a second for the time at which they could first be
- * overdue, a minute at most; only then is one looked at, and moved to its next bucket. So the cost is one look per instance
- * and time-out, and nothing per instance and tick, however often it beats or registers.
+ * <p>A heartbeat only updates a timestamp. Each instance waits in a half-second bucket for its earliest possible
+ * timeout, at most a minute away, and is then checked and rescheduled. The cost is one check per instance and timeout
+ * period, regardless of the heartbeat rate.
  *
  * <p><b>Threading</b>: on the loop only.
  */
 public final class HeartbeatMonitor {
 
-    /** The width of a bucket: half of the second to which expiry is promised. */
+    /** Half of the promised expiry precision of one second. */
     private static final long BUCKET_MILLIS = 500;
 
-    /** How often an instance is looked at that would be removed, if any might be. */
+    /** The recheck interval while expiry is suspended, or after a failed check. */
     private static final long KEPT_LOOK_MILLIS = 5_000;
 
-    /** How long it takes at most until an instance is looked at: an operator may have given it other times. */
+    /** The maximum interval between checks, since an operator may change an instance's timeouts. */
     private static final long LOOK_MILLIS_MAX = 60_000;
 
-    /** The bucket of an instance that waits in none. */
+    /** Marks an instance that is in no bucket. */
     private static final long NOWHERE = Long.MAX_VALUE;
 
-    /** What happens when an instance falls silent. */
+    /** Supplies the timeouts and acts on them. */
     public interface ExpirationListener {
 
-        /** Returns the times of an instance as they are now; read each time one is due. */
+        /** Returns an instance's current timeouts. Called for every check. */
         Times times(ClientId client);
 
-        /** An instance has not been heard for its time-out. Called once for each silence. */
+        /** Called once each time an instance exceeds its heartbeat timeout. */
         void unhealthy(ClientId client);
 
-        /** Returns whether instances may be removed for silence now, or are kept until that is so. */
+        /** Returns false while expiry is suspended. */
         boolean mayExpire();
 
-        /** An instance has not been heard for its delete time-out; the monitor forgets it. */
+        /** Called when an instance exceeds its delete timeout. The monitor then drops it. */
         void expired(ClientId client);
     }
 
     /**
-     * The times of one instance.
+     * The timeouts of one instance, measured from its last heartbeat.
      *
-     * @param timeoutMillis without a beat after which it is unhealthy
-     * @param deleteMillis without a beat after which it is removed
-     * @param exempt whether it never expires
+     * @param timeoutMillis until it is unhealthy
+     * @param deleteMillis until it is removed
+     * @param exempt whether it never times out
      */
     public record Times(long timeoutMillis, long deleteMillis, boolean exempt) {}
 
@@ -104,18 +104,17 @@ public final class HeartbeatMonitor {
     private @Nullable Cancellable armed;
     private long armedFor;
 
-    /** Makes a monitor that watches nobody yet. */
     public HeartbeatMonitor(DistroTimer timer, DistroClock clock) {
         this.timer = timer;
         this.clock = clock;
     }
 
-    /** Sets what happens when an instance falls silent. Called once, before the first beat. */
+    /** Call once, before the first heartbeat. */
     public void onSilence(ExpirationListener what) {
         this.silence = what;
     }
 
-    /** Notes a registration: the instance counts as heard now. */
+    /** Starts monitoring an instance. The registration counts as a heartbeat. */
     public void registered(ClientId client, ServiceKey service, String ip, int port) {
         Beating entry = beating.get(client);
         if (entry == null) {
@@ -128,11 +127,7 @@ public final class HeartbeatMonitor {
         place(entry);
     }
 
-    /**
-     * Notes a beat.
-     *
-     * @return false where the instance is not watched here
-     */
+    /** Records a heartbeat; returns false if the instance is not monitored here. */
     public boolean renew(ClientId client) {
         Beating entry = beating.get(client);
         if (entry == null) {
@@ -140,14 +135,14 @@ public final class HeartbeatMonitor {
         }
         entry.lastMillis = clock.monotonicMillis();
         if (entry.marked) {
-            // It waits for its removal, and may be unhealthy again long before.
+            // It is scheduled for the delete timeout, but may become unhealthy again earlier.
             entry.marked = false;
             place(entry);
         }
         return true;
     }
 
-    /** Returns whether an instance has been heard within its time-out, so that nobody may call it silent. */
+    /** Returns whether the instance's last heartbeat is within its timeout. */
     public boolean isAlive(ClientId client) {
         Beating entry = beating.get(client);
         return entry != null
@@ -155,7 +150,7 @@ public final class HeartbeatMonitor {
                         <= silence.times(client).timeoutMillis();
     }
 
-    /** Notes that the client's word is old: it is asked to register at each beat until it does. */
+    /** Marks the record as possibly stale. Every heartbeat reply then asks the client to register, until it does. */
     public void mustRegister(ClientId client) {
         Beating entry = beating.get(client);
         if (entry != null) {
@@ -163,7 +158,6 @@ public final class HeartbeatMonitor {
         }
     }
 
-    /** Returns whether the client is to be asked to register. */
     public boolean isAskedToRegister(ClientId client) {
         Beating entry = beating.get(client);
         return entry != null && entry.mustRegister;
@@ -177,7 +171,6 @@ public final class HeartbeatMonitor {
         }
     }
 
-    /** Returns how many instances are watched. */
     public int size() {
         return beating.size();
     }
@@ -202,7 +195,7 @@ public final class HeartbeatMonitor {
         placeAt(entry, nowMillis + Math.max(0, Math.min(left, LOOK_MILLIS_MAX)));
     }
 
-    /** Has an instance wait for a time, unless it waits for an earlier one: then it is placed anew. */
+    /** Schedules a check unless an earlier one is pending, which will reschedule the instance. */
     private void placeAt(Beating entry, long dueMillis) {
         long bucket = dueMillis / BUCKET_MILLIS + 1;
         if (bucket < entry.bucket) {
@@ -243,12 +236,12 @@ public final class HeartbeatMonitor {
                 }
             }
         } finally {
-            // Where one has failed, the others of its bucket are still there, and have their turn next.
+            // If a check throws, the rest of its bucket runs in the next turn.
             arm();
         }
     }
 
-    /** Looks at an instance, and has it looked at again where that fails: what is in no bucket would live for ever. */
+    /** Reschedules after a failed check, because an instance in no bucket would never expire. */
     private void lookOrLater(Beating entry, long now) {
         try {
             look(entry, now);

@@ -8,9 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance and the JSON that every answer and push shows of it, encoded once, when it is accepted.
- *
- * <p>Equality is equality of the bytes: they hold all that there is to know of the instance.
+ * An instance and its JSON, encoded once at registration and reused in every response and push. Equality compares the
+ * JSON, which covers all fields.
  */
 public final class InstanceBytes implements Publication {
 
@@ -22,26 +21,19 @@ public final class InstanceBytes implements Publication {
         this.json = json;
     }
 
-    /** Encodes an instance of a service. */
     public static InstanceBytes of(Instance instance, ServiceKey service) {
         return new InstanceBytes(instance, InstanceJson.encode(instance, service));
     }
 
-    /**
-     * Returns an instance that another node has encoded.
-     *
-     * @param json the JSON object of that instance, whole and well formed; kept, so not to be written to any more
-     */
+    /** Wraps JSON that another member encoded. It must be well formed, and must not be modified afterwards. */
     public static InstanceBytes encoded(Instance instance, byte[] json) {
         return new InstanceBytes(instance, json);
     }
 
-    /** Returns the instance. */
     public Instance instance() {
         return instance;
     }
 
-    /** Returns this alone. */
     @Override
     public List<InstanceBytes> instances() {
         return List.of(this);
@@ -52,14 +44,14 @@ public final class InstanceBytes implements Publication {
         return 1;
     }
 
-    /** Returns the JSON object, in UTF-8. Shared: not to be written to. */
+    /** Returns the shared UTF-8 bytes. Do not modify them. */
     public byte[] json() {
         return json;
     }
 
     @Override
     public long sum() {
-        // FNV-1a: fixed by its definition, and good enough to tell two contents of one owner apart.
+        // FNV-1a: equal on every member, and strong enough to distinguish one owner's contents.
         long hash = 0xcbf29ce484222325L;
         for (byte b : json) {
             hash ^= b & 0xff;

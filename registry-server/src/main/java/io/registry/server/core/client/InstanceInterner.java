@@ -4,14 +4,14 @@ import io.registry.api.model.Instance;
 import java.util.Map;
 
 /**
- * Finds the parts that many instances have in common (addresses, clusters, metadata), so that they are kept once. It
- * remembers a bounded number of them and forgets one for another; what it misses is kept twice, and nothing else happens.
+ * Deduplicates the addresses, cluster names and metadata that instances have in common. The cache has a fixed size and
+ * overwrites on collision; a miss only costs memory.
  *
- * <p><b>Threading</b>: any thread; without locks, for the parts are immutable, and who reads an old one only misses.
+ * <p><b>Threading</b>: any thread. It needs no lock, because values are immutable and a stale read is just a miss.
  */
 public final class InstanceInterner {
 
-    /** How many parts are remembered: with what they hold, a few megabytes at most. */
+    /** Bounds the cache, including its values, to a few megabytes. */
     private static final int SLOTS = 1 << 14;
 
     /** Longer texts and larger metadata are rarely shared, and would make the bound on memory a loose one. */
@@ -21,7 +21,6 @@ public final class InstanceInterner {
 
     private final Object[] parts = new Object[SLOTS];
 
-    /** Returns an equal text, the remembered one where there is one. */
     public String text(String text) {
         if (text.length() > TEXT_MAX) {
             return text;
@@ -34,11 +33,7 @@ public final class InstanceInterner {
         return text;
     }
 
-    /**
-     * Returns equal metadata, the remembered ones where there are some.
-     *
-     * @param metadata those of an {@link Instance}, immutable therefore
-     */
+    /** The map must be immutable, as that of an {@link Instance} is. */
     public Map<String, String> metadata(Map<String, String> metadata) {
         if (metadata.isEmpty() || metadata.size() > PAIRS_MAX) {
             return metadata;
@@ -49,7 +44,7 @@ public final class InstanceInterner {
             }
         }
         int slot = slot(metadata.hashCode());
-        // Maps with equal pairs in another order are equal and not the same: clients see the order.
+        // Map.equals ignores the order of entries, but clients see it.
         if (parts[slot] instanceof Shape seen && seen.sameAs(metadata)) {
             return seen.metadata;
         }
@@ -57,7 +52,6 @@ public final class InstanceInterner {
         return metadata;
     }
 
-    /** Returns an equal instance that shares its parts. */
     public Instance instance(Instance read) {
         return new Instance(
                 read.id(),
@@ -76,7 +70,7 @@ public final class InstanceInterner {
         return (hash ^ hash >>> 16 ^ hash >>> 7) & SLOTS - 1;
     }
 
-    /** Metadata, to be compared with regard to their order. */
+    /** Metadata with an order-sensitive comparison. */
     private record Shape(Map<String, String> metadata) {
 
         boolean sameAs(Map<String, String> other) {

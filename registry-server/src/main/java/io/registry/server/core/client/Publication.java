@@ -3,27 +3,20 @@ package io.registry.server.core.client;
 import java.util.List;
 
 /**
- * What one client says about one service: one instance, or a batch. One instance, which is nearly always what there is,
- * stands for itself.
- *
- * <p><b>Threading</b>: immutable.
+ * The instances that one client registers in one service. A single instance, the usual case, needs no wrapper.
+ * Immutable.
  */
 public sealed interface Publication permits InstanceBytes, Publication.Batch {
 
     /** Returns the instances, at least one; unmodifiable. */
     List<InstanceBytes> instances();
 
-    /** Returns how many instances there are. */
     int size();
 
-    /** Returns a sum of the content that is the same on every node. */
+    /** Returns a checksum that is equal on every member. */
     long sum();
 
-    /**
-     * Returns the publication of some instances.
-     *
-     * @throws IllegalArgumentException where there are none: a client that says nothing about a service has none
-     */
+    /** Throws {@link IllegalArgumentException} for an empty list: a publication is never empty. */
     static Publication of(List<InstanceBytes> instances) {
         if (instances.isEmpty()) {
             throw new IllegalArgumentException("instances: none (expected: at least one)");
@@ -31,14 +24,9 @@ public sealed interface Publication permits InstanceBytes, Publication.Batch {
         return instances.size() == 1 ? instances.get(0) : new Batch(instances);
     }
 
-    /**
-     * Several instances.
-     *
-     * @param instances at least two; unmodifiable
-     */
+    /** Two or more instances. */
     record Batch(List<InstanceBytes> instances) implements Publication {
 
-        /** Keeps the instances as they are now. */
         public Batch {
             instances = List.copyOf(instances);
         }

@@ -15,21 +15,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes on what happens in the replica store, to each listener in turn. One that throws is logged and counted, the others
- * are told all the same, and the index is brought in line with the record: so a mistake about one record costs neither
- * another record nor this one.
+ * Dispatches replica store events to each listener in order. If one throws, the failure is logged and counted, the
+ * others still run, and the index is rebuilt from the record.
  *
- * <p><b>Threading</b>: on the loop, but for {@link #failures}; the listeners are set once, before the first change.
+ * <p><b>Threading</b>: on the loop, except {@link #failures}. The listeners are set once, before the first change.
  */
 public final class ReplicaListeners implements DistroListener<ServiceKey, ClientData> {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaListeners.class);
 
-    /** What is derived from the records, and has to agree with them whatever a listener throws. */
+    /** State derived from the records, which must match them even if a listener throws. */
     @FunctionalInterface
     public interface Index {
 
-        /** Shows of a client what its record says, whatever was shown before. */
+        /** Rebuilds a client's entries from its record, regardless of their previous state. */
         void follow(DistroChange<ServiceKey, ClientData> change);
     }
 
@@ -37,22 +36,17 @@ public final class ReplicaListeners implements DistroListener<ServiceKey, Client
     private List<DistroListener<ServiceKey, ClientData>> listeners = List.of();
     private Index index = change -> {};
 
-    /**
-     * Sets who is told, in this order.
-     *
-     * @param derived is told of a change once more where somebody has thrown
-     */
+    /** Sets the listeners in call order, and the index to repair after one of them throws. */
     public void subscribers(Index derived, List<DistroListener<ServiceKey, ClientData>> all) {
         index = derived;
         listeners = List.copyOf(all);
     }
 
-    /** Returns who is told, in order. */
     public List<DistroListener<ServiceKey, ClientData>> subscribers() {
         return listeners;
     }
 
-    /** Returns how often a listener has thrown: each is a bug. From any thread. */
+    /** Counts listener exceptions, each of which is a bug. */
     public long failures() {
         return failures.sum();
     }
@@ -105,7 +99,7 @@ public final class ReplicaListeners implements DistroListener<ServiceKey, Client
         return new IllegalStateException("a listener goes too deep", e);
     }
 
-    /** Returns whether all have taken it in. */
+    /** Returns false if a listener threw. */
     private boolean tell(@Nullable ClientId client, Consumer<DistroListener<ServiceKey, ClientData>> what) {
         boolean all = true;
         for (DistroListener<ServiceKey, ClientData> listener : listeners) {

@@ -1,6 +1,4 @@
-/**
- * Who is here: connections and beating instances, and what each of them publishes.
- */
+/** Connections, heartbeat clients and their publications. */
 @NullMarked
 package io.registry.server.core.client;
 

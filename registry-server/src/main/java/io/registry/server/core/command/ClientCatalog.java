@@ -19,12 +19,12 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who publishes, as operators see it. A connection has its own id; everything else is known as {@code ip:port#true} where
- * it lives by beats and {@code ip:port#false} where it is persistent, whatever number of services it is in.
+ * Lists clients and their publications for operators. A connection has its own id. Other clients appear as {@code
+ * ip:port#true} (heartbeat) or {@code ip:port#false} (persistent), across all their services.
  *
- * <p>Each question walks the whole index: for people and scripts, not for the path of a client.
+ * <p>Queries scan the whole index, so keep them off the request path of clients.
  *
- * <p><b>Threading</b>: from any thread.
+ * <p><b>Threading</b>: any thread.
  */
 public final class ClientCatalog {
 
@@ -35,31 +35,17 @@ public final class ClientCatalog {
     private final ServiceManager services;
     private final PersistentStore store;
 
-    /**
-     * What a client says about a service.
-     *
-     * @param client the client's public id
-     * @param service the service
-     * @param instance the instance, as registered
-     */
+    /** An instance as registered, with its client's public id. */
     public record Published(String client, ServiceKey service, Instance instance) {}
 
-    /**
-     * A client.
-     *
-     * @param id its public id
-     * @param ephemeral whether what it publishes lives only as long as it is heard
-     * @param connection what is known of its connection, or null where it has none
-     */
+    /** A client with its public id. {@code connection} is null for heartbeat and persistent clients. */
     public record Summary(
             String id, boolean ephemeral, @Nullable ConnectionDetails connection) {
 
-        /** Returns its address: of the connection, or what the id says. */
         public String ip() {
             return connection != null ? connection.remoteIp() : id.substring(0, id.lastIndexOf(':'));
         }
 
-        /** Returns its port: of the connection, or what the id says. */
         public int port() {
             return connection != null
                     ? connection.remotePort()
@@ -67,7 +53,6 @@ public final class ClientCatalog {
         }
     }
 
-    /** Makes the catalogue. */
     public ClientCatalog(ClientManager clients, ServiceManager services, PersistentStore store) {
         this.clients = clients;
         this.services = services;
@@ -82,7 +67,6 @@ public final class ClientCatalog {
         return ids;
     }
 
-    /** Returns a client, or null where nobody has this id. */
     public @Nullable Summary find(String id) {
         ConnectionDetails connection = clients.details(new ClientId(id));
         if (connection != null) {
@@ -92,7 +76,6 @@ public final class ClientCatalog {
         return named && !publishedBy(id).isEmpty() ? new Summary(id, id.endsWith(EPHEMERAL), null) : null;
     }
 
-    /** Returns everything that a client publishes, by service. */
     public List<Published> publishedBy(String id) {
         List<Published> found = new ArrayList<>();
         for (ServiceKey service : services.services()) {
@@ -105,7 +88,6 @@ public final class ClientCatalog {
         return found;
     }
 
-    /** Returns everything that is published about a service. */
     public List<Published> publishedIn(ServiceKey service) {
         List<Published> found = new ArrayList<>();
         publications(service, (client, instance) -> found.add(new Published(client, service, instance)));

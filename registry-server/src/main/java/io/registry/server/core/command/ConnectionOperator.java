@@ -33,16 +33,16 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client on a connection may do.
+ * Executes the requests of connected clients.
  *
- * <p><b>Threading</b>: from any thread. A stage completes after the turn that did the work; where nothing else is under
- * way, that is before the call returns.
+ * <p><b>Threading</b>: any thread. A stage completes after its turn on the loop; if the loop is idle, before the call
+ * returns.
  *
- * <p><b>Errors</b>: a stage fails with a {@link RegistryException}, and nothing has changed then.
+ * <p><b>Errors</b>: a stage that fails with a {@link RegistryException} has changed nothing.
  */
 public final class ConnectionOperator {
 
-    /** These clients name any instance when they take back all that they have published for a service. */
+    /** This project's client names an arbitrary instance to deregister its whole publication. */
     private static final String OWN_CLIENT = "Registry-Java-Client:";
 
     private final RegistryLoop loop;
@@ -82,7 +82,7 @@ public final class ConnectionOperator {
         this.limits = limits;
     }
 
-    /** Takes in a connection. A fact: never refused. */
+    /** Registers a connection. Never rejected for overload. */
     public void connected(ClientId client, ConnectionDetails details, Pusher pusher) {
         loop.post(() -> {
             clients.connected(client, details);
@@ -91,18 +91,18 @@ public final class ConnectionOperator {
     }
 
     /**
-     * Takes in that a connection has ended; no effect the second time. A fact: never refused.
+     * Removes a closed connection. Idempotent, and never rejected for overload.
      *
-     * @param drained whether we asked it to go elsewhere: what it published stays a little, since it registers there
-     *     only some seconds later
+     * @param drained whether the client was asked to migrate; its instances then stay for a grace period, because it
+     *     needs a few seconds to register again
      */
     public void gone(ClientId client, boolean drained) {
         gone(client, () -> drained);
     }
 
     /**
-     * Takes in that a connection was ended since no sign of life came; no effect the second time. A fact: never refused.
-     * Where this node sees no majority the client may be heard there, and what it published stays until there is one.
+     * Like {@link #gone}, for a connection that timed out. If this node sees no majority, the client may be alive on
+     * the other side of a partition, so its instances stay until a majority is back.
      */
     public void silent(ClientId client) {
         gone(client, () -> !distro.mayForget());
@@ -130,14 +130,14 @@ public final class ConnectionOperator {
         if (stays.getAsBoolean()) {
             distro.connectionMoved(client);
         } else if (ephemeral.data(client).publications().isEmpty()) {
-            // It had said that all is gone, which other nodes may hear of only now.
+            // The client had deregistered everything. Other members may learn that only from this tombstone.
             distro.withdraw(client);
         } else {
             distro.disconnected(client);
         }
     }
 
-    /** Returns what goes on for a connection; nothing where there is none. */
+    /** Returns a connection's publications, subscriptions and watches; empty for an unknown connection. */
     public CompletionStage<ConnectionResources> held(ClientId client) {
         return loop.call(() -> new ConnectionResources(
                 distro.record(client) == null
@@ -147,18 +147,13 @@ public final class ConnectionOperator {
                 watches.patterns(client)));
     }
 
-    /**
-     * Registers one instance; it replaces whatever this connection published about the service.
-     *
-     * @param origin who asks, for the record
-     * @param instance its id may be empty, and is made then
-     */
+    /** Replaces the connection's publication in the service with one instance. An empty instance id is generated. */
     public CompletionStage<@Nullable Void> register(
             Origin origin, ClientId client, ServiceKey service, Instance instance) {
         return publish(origin, client, service, List.of(instance));
     }
 
-    /** Registers a batch, which replaces whatever this connection published about the service; it may be empty. */
+    /** Replaces the connection's publication in the service with a batch, which may be empty. */
     public CompletionStage<@Nullable Void> registerBatch(
             Origin origin, ClientId client, ServiceKey service, List<Instance> instances) {
         if (instances.size() > limits.batch()) {
@@ -169,15 +164,16 @@ public final class ConnectionOperator {
         return publish(origin, client, service, instances);
     }
 
-    /** Removes whatever this connection published about the service; no effect where that is nothing. */
+    /** Removes the connection's publication in the service, if any. */
     public CompletionStage<@Nullable Void> deregister(Origin origin, ClientId client, ServiceKey service) {
         return publish(origin, client, service, List.of());
     }
 
     /**
-     * Removes what this connection published about the service: of a batch the instance that is named, else all of it. Removes,
-     * too, what an earlier connection had published of the address that the client names: where that was lost and is still shown, the client has now said that it is gone. So it
-     * has of an orphan, where this connection published nothing that could have been meant.
+     * Removes the named instance from a batch, or otherwise the connection's whole publication in the service.
+     *
+     * <p>Also removes an earlier connection's instance at that address if mass-loss protection retains it, or if it is
+     * orphaned and this connection publishes nothing in the service.
      */
     public CompletionStage<@Nullable Void> deregister(
             Origin origin, ClientId client, ServiceKey service, String ip, int port) {
@@ -189,14 +185,14 @@ public final class ConnectionOperator {
             ClientId address = HeartbeatIds.of(service, ip, port);
             if (services.isLost(service, ip, port)
                     || (!meantOwn && distro.record(address) == null && isOrphaned(service, ip, port))) {
-                // In the way in which all nodes learn of it.
+                // A tombstone for the address reaches all members.
                 ephemeral.withdraw(origin, address);
             }
             return null;
         });
     }
 
-    /** Returns what stays of a batch: the others, where one of it is named; nothing, where none is, or it is always so meant. */
+    /** Returns the rest of a batch; empty if the address is not in it or the client is {@link #OWN_CLIENT}. */
     private List<InstanceBytes> others(ClientId client, Publication own, String ip, int port) {
         ConnectionDetails details = clients.details(client);
         if (details != null && details.version().startsWith(OWN_CLIENT)) {
@@ -222,7 +218,7 @@ public final class ConnectionOperator {
 
     private CompletionStage<@Nullable Void> publish(
             Origin origin, ClientId client, ServiceKey service, List<Instance> instances) {
-        // Who names an address twice in a batch means the last of the two.
+        // If a batch contains an instance twice, the last one wins.
         Map<InstanceKey, InstanceBytes> encoded = new LinkedHashMap<>();
         for (Instance instance : instances) {
             encoded.put(instance.key(), InstanceBytes.of(acceptance.accept(instance, service), service));
@@ -234,12 +230,12 @@ public final class ConnectionOperator {
         });
     }
 
-    /** Subscribes, and answers with the state as of now. */
+    /** Subscribes and returns the current instances. */
     public CompletionStage<ServiceAnswer> subscribe(ClientId client, ServiceKey service, String clusters) {
         return loop.call(() -> pushes.subscribe(client, service, clusters));
     }
 
-    /** Ends a subscription; no effect where there is none. */
+    /** Removes a subscription, if it exists. */
     public CompletionStage<@Nullable Void> unsubscribe(ClientId client, ServiceKey service, String clusters) {
         return loop.call(() -> {
             pushes.unsubscribe(client, service, clusters);
@@ -247,7 +243,7 @@ public final class ConnectionOperator {
         });
     }
 
-    /** Answers what a service looks like now. Never waits. */
+    /** Returns the current instances without waiting for the loop. */
     public ServiceAnswer query(ClientId client, ServiceKey service, String clusters, boolean healthyOnly) {
         pushes.answering(client, service);
         ServiceAnswer answer = services.viewOrAbsent(service).answer(clusters, healthyOnly, time);
@@ -256,11 +252,11 @@ public final class ConnectionOperator {
     }
 
     /**
-     * Begins or renews a watch of which services exist.
+     * Starts or renews a watch on the services that match a pattern.
      *
-     * @param initial whether the client knows nothing yet
-     * @param known the full names that the client knows
-     * @return how many services match; above {@link FuzzyWatch#MATCHES_MAX} the client is to be told so
+     * @param initial whether the client has no state yet
+     * @param known the full service names that the client has
+     * @return the number of matches; above {@link FuzzyWatch#MATCHES_MAX} the caller must notify the client
      */
     public CompletionStage<Integer> watch(
             ClientId client, FuzzyPattern pattern, boolean initial, Collection<String> known) {
@@ -271,7 +267,7 @@ public final class ConnectionOperator {
         });
     }
 
-    /** Ends a watch; no effect where there is none. */
+    /** Removes a watch, if it exists. */
     public CompletionStage<@Nullable Void> cancelWatch(ClientId client, FuzzyPattern pattern) {
         return loop.call(() -> {
             watches.cancel(client, pattern);
@@ -279,12 +275,12 @@ public final class ConnectionOperator {
         });
     }
 
-    /** Takes in an acknowledgement; an unknown number is ignored. A fact: never refused. */
+    /** Records a push acknowledgement, ignoring unknown ids. Never rejected for overload. */
     public void acknowledged(ClientId client, long push, boolean success) {
         loop.post(() -> pushes.acknowledged(client, push, success));
     }
 
-    /** Takes in that a connection takes more again. A fact: never refused. */
+    /** Resumes pushes when a connection is writable again. Never rejected for overload. */
     public void ready(ClientId client) {
         loop.post(() -> {
             pushes.ready(client);

@@ -18,8 +18,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The write path of ephemeral instances: checks, then one write into the replica store, from where the change reaches
- * the index as a peer's would. A turn checks first and writes last, so a refusal changes nothing.
+ * The write path of ephemeral instances. It validates first and then writes once to the replica store, so a rejection
+ * changes nothing. From there the change reaches the index like a replicated one.
  *
  * <p><b>Threading</b>: on the loop only.
  */
@@ -41,19 +41,18 @@ final class EphemeralOperator {
         this.limits = limits;
     }
 
-    /** Returns what a client publishes; empty where it publishes nothing. */
     ClientData data(ClientId client) {
         DistroRecord<ClientData> held = distro.record(client);
         ClientData data = held == null ? null : held.data();
         return data == null ? ClientData.EMPTY : data;
     }
 
-    /** Publishes for a connection; no effect where the same is published already. */
+    /** Publishes for a connection. An unchanged publication causes no write. */
     void publish(Origin origin, ClientId client, ServiceKey service, List<InstanceBytes> instances) {
         var unused = origins.during(origin, () -> publish(client, service, instances));
     }
 
-    /** Withdraws all that a client publishes, on behalf of somebody; other nodes learn of it even where that is nothing. */
+    /** Deregisters all of a client's instances. The tombstone is replicated even if there are none. */
     void withdraw(Origin origin, ClientId client) {
         var unused = origins.during(origin, () -> {
             distro.withdraw(client);
@@ -61,7 +60,7 @@ final class EphemeralOperator {
         });
     }
 
-    /** Returns whether something is new. */
+    /** Returns whether the record changed. */
     private boolean publish(ClientId client, ServiceKey service, List<InstanceBytes> instances) {
         ClientData before = data(client);
         Publication old = before.about(service);
@@ -80,7 +79,6 @@ final class EphemeralOperator {
         return true;
     }
 
-    /** Publishes for a beating instance. */
     void publishBeating(ClientId client, ServiceKey service, InstanceBytes instance) {
         Publication old = data(client).about(service);
         if (instance.equals(old) && !distro.isOrphan(client)) {
@@ -90,7 +88,7 @@ final class EphemeralOperator {
         write(client, ClientKind.BEAT, ClientData.EMPTY.with(services.known(service), instance), service);
     }
 
-    /** Refuses a service of the other kind, and what exceeds the limits of this node. */
+    /** Rejects a write to a persistent service or beyond this node's limits. */
     void checkRoom(ServiceKey service, @Nullable Publication old, int count) {
         Boolean ephemeral = services.ephemeral(service);
         if (ephemeral != null && !ephemeral) {
@@ -102,12 +100,10 @@ final class EphemeralOperator {
         limits.check(services, ephemeral == null, count - (old == null ? 0 : old.size()));
     }
 
-    /** Flips the health of a beating instance that has fallen silent. */
     void heartbeatTimedOut(ClientId client, ServiceKey service) {
         flip(client, service, false);
     }
 
-    /** Flips the health of a beating instance that is heard again. */
     void revive(ClientId client, ServiceKey service) {
         flip(client, service, true);
     }

@@ -21,13 +21,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Instances that live by HTTP beats, on the node that carries out what is asked of them: registration, beats, silence.
+ * Registers, renews and expires HTTP heartbeat instances on the responsible member.
  *
- * <p><b>Threading</b>: on the loop, but for what is done before a turn.
+ * <p><b>Threading</b>: on the loop, unless noted.
  */
 final class HeartbeatOperator {
 
-    /** The answer to what is no beat. */
+    /** The result of a registration or deregistration. */
     private static final HeartbeatResult DONE = new HeartbeatResult(HeartbeatResult.OK, 0, false);
 
     private final RegistryLoop loop;
@@ -56,15 +56,11 @@ final class HeartbeatOperator {
         monitor.onSilence(new Consequences());
     }
 
-    /**
-     * A command with what can be made of it before its turn.
-     *
-     * @param bytes the instance that it carries, encoded; null where it carries none
-     */
+    /** A command and its encoded instance, if it has one. */
     record Prepared(
             PeerCommand.OfInstance command, @Nullable InstanceBytes bytes) {}
 
-    /** Returns a command as a caller of this node gives it: what it registers is completed, and refused where it is wrong. */
+    /** Validates and completes a local caller's registration. Any thread. */
     PeerCommand.OfInstance accept(PeerCommand.OfInstance command) {
         if (command instanceof PeerCommand.Register register) {
             Instance accepted = acceptance.accept(register.instance(), register.service());
@@ -81,7 +77,6 @@ final class HeartbeatOperator {
         return new Prepared(command, bytes);
     }
 
-    /** Carries a command out. On the loop. */
     HeartbeatResult run(Prepared prepared) {
         loop.assertInLoop();
         PeerCommand.OfInstance command = prepared.command();
@@ -95,7 +90,7 @@ final class HeartbeatOperator {
             monitor.registered(client, service, command.ip(), command.port());
         } else {
             monitor.forget(client);
-            // Even where it is not known here: its registration may be under way from another node.
+            // Write a tombstone even for an unknown client: its registration may be in flight from another member.
             distro.withdraw(client);
         }
         return DONE;
@@ -149,7 +144,7 @@ final class HeartbeatOperator {
         return services.viewOrAbsent(service).shown(instance).metadata();
     }
 
-    /** What follows when an instance falls silent. On the loop. */
+    /** Applies heartbeat timeouts to the records. */
     private final class Consequences implements HeartbeatMonitor.ExpirationListener {
 
         @Override

@@ -1,17 +1,17 @@
 package io.registry.server.core.command;
 
 /**
- * What a beat is answered.
+ * The response to a heartbeat.
  *
- * @param code {@link #OK} or {@link #NOT_FOUND}
- * @param intervalMillis when to beat again
- * @param light whether beats without content will do from now on
+ * @param code {@link #OK} or {@link #NOT_FOUND}, as numbered by the Nacos protocol
+ * @param intervalMillis the time until the next heartbeat
+ * @param light whether later heartbeats may omit the instance
  */
 public record HeartbeatResult(int code, long intervalMillis, boolean light) {
 
-    /** The instance is known, or is now. The number is the wire protocol's. */
+    /** The heartbeat was accepted. */
     public static final int OK = 10_200;
 
-    /** The instance is not known, or known from an old word only: register again. The number is the wire protocol's. */
+    /** The instance is unknown or its record may be stale. The client must register again. */
     public static final int NOT_FOUND = 20_404;
 }

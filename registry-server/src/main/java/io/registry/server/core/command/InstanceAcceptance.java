@@ -11,15 +11,14 @@ import io.registry.server.core.client.InstanceInterner;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Brings instances into the form in which they are kept: with an id by the generator that their metadata name, and
- * sharing what they have in common with instances that came before. Whatever a caller registers comes this way; what is
- * read from disk or comes from other members does not, and is never refused for its address.
+ * Validates a caller's instance, generates its id as its metadata specify, and interns its strings. Instances from disk
+ * or from other members bypass this class, so they are never rejected for their address.
  *
- * <p><b>Threading</b>: from any thread.
+ * <p><b>Threading</b>: any thread.
  */
 public final class InstanceAcceptance {
 
-    /** Milliseconds are shifted by this many bits, which leaves room for so many ids in each of them. */
+    /** The low bits of a generated id, which count within one millisecond. */
     private static final int SEQUENCE_BITS = 22;
 
     private final DistroClock clock;
@@ -27,16 +26,15 @@ public final class InstanceAcceptance {
     private final InstanceInterner shared = new InstanceInterner();
     private final AtomicLong last = new AtomicLong();
 
-    /** Accepts instances. */
     public InstanceAcceptance(DistroClock clock, NodeLimits limits) {
         this.clock = clock;
         this.limits = limits;
     }
 
     /**
-     * Returns an instance as it is kept.
+     * Returns the instance as it will be stored.
      *
-     * @throws RegistryException where nothing can be at its address, its metadata are too long, or name a generator that is not known
+     * @throws RegistryException for an invalid address, oversized metadata or an unknown id generator
      */
     public Instance accept(Instance instance, ServiceKey service) {
         Names.checkAddress(instance.ip());

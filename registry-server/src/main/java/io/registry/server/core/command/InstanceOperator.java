@@ -28,11 +28,12 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Instances as callers over HTTP see them: an ephemeral one becomes a beating client, a persistent one a command in the
- * log; what an operator sets is kept apart from both.
+ * Executes HTTP requests about instances. An ephemeral instance becomes a heartbeat client, a persistent one a Raft
+ * command. Operator overrides are stored separately from both.
  *
- * <p><b>Threading</b>: from any thread. <b>Errors</b>: a method throws, or its stage fails with, a {@link
- * RegistryException}, and nothing has changed then.
+ * <p><b>Threading</b>: any thread.
+ *
+ * <p><b>Errors</b>: a method that throws or fails with a {@link RegistryException} has changed nothing.
  */
 public final class InstanceOperator {
 
@@ -67,7 +68,7 @@ public final class InstanceOperator {
         this.overrides = overrides;
     }
 
-    /** Registers an instance, or replaces what was registered of the same address; its kind is its own. */
+    /** Registers an instance, replacing the one at the same address. */
     public CompletionStage<@Nullable Void> register(Origin origin, ServiceKey service, Instance instance) {
         if (instance.ephemeral()) {
             return done(router.run(beats.accept(new PeerCommand.Register(origin, service, instance))));
@@ -87,17 +88,16 @@ public final class InstanceOperator {
     }
 
     /**
-     * Deregisters an address, in whatever cluster; no effect where none is registered.
+     * Deregisters an address in any cluster, if it is registered.
      *
-     * @throws RegistryException {@code INVALID_PARAMETER} where it is there, and of another kind than the caller says
+     * @throws RegistryException {@code INVALID_PARAMETER} if the instance exists and {@code ephemeral} does not match
      */
     public CompletionStage<@Nullable Void> deregister(Origin origin, ServiceKey service, InstanceRef instance) {
         Boolean ephemeral = services.ephemeral(service);
         if (services.viewOrAbsent(service).instance(instance.ip(), instance.port()) != null) {
             checkKind(service, ephemeral, instance);
         }
-        // What is not seen here may be known elsewhere already, or hidden behind the other kind: what the caller says
-        // counts.
+        // Prefer the caller's flag: the instance may not be replicated yet, or be hidden by the other kind.
         boolean meantEphemeral = instance.ephemeral() == null ? !isPersistent(service) : instance.ephemeral();
         if (meantEphemeral) {
             return done(router.run(new PeerCommand.Deregister(origin, service, instance.ip(), instance.port())));
@@ -109,7 +109,7 @@ public final class InstanceOperator {
         return origins.proposing(origin, service, instance.toString(), () -> log.propose(command));
     }
 
-    /** Returns whether the instances of a service are persistent; not, where it is not known. */
+    /** Returns false for an unknown service. */
     public boolean isPersistent(ServiceKey service) {
         return Boolean.FALSE.equals(services.ephemeral(service));
     }
@@ -124,11 +124,7 @@ public final class InstanceOperator {
         }
     }
 
-    /**
-     * Takes in a beat.
-     *
-     * @param full what the beat says of the instance, or null for a light beat
-     */
+    /** Processes a heartbeat. {@code full} is the instance that it carries; null for a light heartbeat. */
     public CompletionStage<HeartbeatResult> beat(
             Origin origin, ServiceKey service, String ip, int port, @Nullable Instance full) {
         return router.run(beats.accept(new PeerCommand.Beat(origin, service, ip, port, full)))
@@ -136,11 +132,11 @@ public final class InstanceOperator {
     }
 
     /**
-     * Sets what operators may set about an instance, all of it, for its present incarnation. What would be so without that is
-     * not set: people send back what they were shown, and mean the rest.
+     * Replaces the override of an instance's current registration. Values that apply anyway are not stored, because
+     * callers send back the whole instance to change one field.
      *
-     * @throws RegistryException {@code SERVICE_NOT_FOUND} or {@code INSTANCE_NOT_FOUND} where it is not there, {@code
-     *     INVALID_PARAMETER} where it is of another kind than the caller says
+     * @throws RegistryException {@code SERVICE_NOT_FOUND}, {@code INSTANCE_NOT_FOUND}, or {@code INVALID_PARAMETER} if
+     *     {@code ephemeral} does not match
      */
     public CompletionStage<@Nullable Void> update(
             ServiceKey service, InstanceRef instance, double weight, boolean enabled, Map<String, String> metadata) {
@@ -171,7 +167,7 @@ public final class InstanceOperator {
         return overrides.put(service, target, override);
     }
 
-    /** Sets some of what operators may set about an instance, which must be there, for its present incarnation. */
+    /** Changes part of the override of an instance's current registration. The instance must exist. */
     public CompletionStage<@Nullable Void> patch(ServiceKey service, InstanceRef instance, InstancePatch patch) {
         OverrideTarget target =
                 OverrideTarget.incarnation(detail(service, instance).key());
@@ -180,11 +176,11 @@ public final class InstanceOperator {
     }
 
     /**
-     * Adds metadata to, or removes keys from, what is set about the present incarnations of instances.
+     * Adds or removes metadata in the overrides of instances' current registrations.
      *
-     * @param wanted the instances; those that are not there are passed over; empty for all of the service
-     * @return the instances concerned, as consumers saw them before
-     * @throws RegistryException where one of them would have more metadata set than a registration may have
+     * @param wanted empty for all instances; unknown ones are skipped
+     * @return the affected instances before the change
+     * @throws RegistryException if an override would exceed the metadata limit
      */
     public CompletionStage<List<Instance>> mergeMetadata(
             ServiceKey service, List<InstanceKey> wanted, Map<String, String> metadata, boolean remove) {
@@ -203,11 +199,7 @@ public final class InstanceOperator {
         return overrides.merge(service, keys, metadata, remove).thenApply(change -> concerned);
     }
 
-    /**
-     * Returns an instance as consumers see it.
-     *
-     * @throws RegistryException {@code INSTANCE_NOT_FOUND} where it is not there
-     */
+    /** Returns an instance with overrides applied, or throws {@code INSTANCE_NOT_FOUND}. */
     public Instance detail(ServiceKey service, InstanceRef instance) {
         return found(services.viewOrAbsent(service), instance);
     }

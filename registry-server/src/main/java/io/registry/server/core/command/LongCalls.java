@@ -16,14 +16,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Questions to members whose answer may take its time. A few are under way to each member and the others wait their turn,
- * so that the calls of clients, which are soon over, find room beside them.
+ * Limits the long-running calls in flight to each member and queues the rest, which leaves room for forwarded client
+ * requests.
  *
- * <p><b>Threading</b>: on the loop; what is returned completes on any thread.
+ * <p><b>Threading</b>: on the loop; replies complete on any thread.
  */
 final class LongCalls {
 
-    /** Half of the calls that may be under way to a member. */
+    /** Half of the channel's limit per member. */
     private static final int UNDER_WAY_MAX = 128;
 
     private final RegistryLoop loop;
@@ -46,13 +46,13 @@ final class LongCalls {
     }
 
     /**
-     * Asks a member when it is its turn.
+     * Sends a command when a slot is free.
      *
-     * @param within how long it may take in all, until the member answers
-     * @param grace how much later its answer may arrive
-     * @param question what to ask, for the time that is left then
-     * @return the reply; or failed with a {@link io.registry.server.cluster.PeerCallException}, or with a {@link
-     *     io.registry.api.error.RegistryException} where the member refuses
+     * @param within the total time for queueing and execution
+     * @param grace extra time for the reply to arrive
+     * @param question builds the command from the remaining time
+     * @return the reply; fails with a {@link io.registry.server.cluster.PeerCallException}, or with a {@link
+     *     io.registry.api.error.RegistryException} if the member rejects the command
      */
     CompletableFuture<PeerReply> ask(
             NodeId member, Duration within, Duration grace, Function<Duration, PeerCommand> question) {

@@ -8,31 +8,26 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Losses that this node holds back, for operators.
+ * Lets operators list and release the instances that mass-loss protection retains on this node.
  *
- * <p><b>Threading</b>: from any thread; never blocks.
+ * <p><b>Threading</b>: any thread; never blocks.
  */
 public final class MassLossOperator {
 
     private final RegistryLoop loop;
     private final MassLossProtection guard;
 
-    /** Makes the operator. */
     public MassLossOperator(RegistryLoop loop, MassLossProtection guard) {
         this.loop = loop;
         this.guard = guard;
     }
 
-    /** Returns the holds that run on this node, in the order in which their losses began. */
+    /** Returns the retained losses, oldest first. */
     public CompletableFuture<List<RetainedLoss>> list() {
         return loop.call(guard::list);
     }
 
-    /**
-     * Ends the hold of a service on this node: what nobody publishes goes.
-     *
-     * @return how many instances; 0 where no hold runs
-     */
+    /** Removes a service's retained instances and returns their number. */
     public CompletableFuture<Integer> release(ServiceKey service) {
         return loop.call(() -> guard.release(service));
     }

@@ -15,36 +15,34 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The namespaces that operators have named. A name is all there is to a namespace: services may live in one that nobody
- * has named. The default namespace is always there, and its name is not to be changed.
+ * Manages namespaces. Creating one only gives it a name; services can also use a namespace that was never created. The
+ * default namespace always exists and cannot be renamed.
  *
- * <p><b>Threading</b>: from any thread.
+ * <p><b>Threading</b>: any thread.
  */
 public final class NamespaceOperator {
 
-    /** How many namespaces may be named. */
     private static final int NAMESPACES_MAX = 10_000;
 
-    /** The longest description, in UTF-16 units: as long as the longest name. */
+    /** In UTF-16 units; the same limit as for names. */
     private static final int DESCRIPTION_MAX = 256;
 
     private final PersistentLog log;
     private final PersistentStore store;
     private final ServiceManager services;
 
-    /** Makes the operator. */
     public NamespaceOperator(PersistentLog log, PersistentStore store, ServiceManager services) {
         this.log = log;
         this.store = store;
         this.services = services;
     }
 
-    /** Returns the named namespaces, without the default one, by id. */
+    /** Returns the created namespaces, ordered by id, without the default one. */
     public Collection<Namespace> all() {
         return store.state().namespaces().values();
     }
 
-    /** Returns the namespaces that nobody has named, though they have instances. */
+    /** Returns the namespaces that have instances but were never created. */
     public List<String> unnamed() {
         return services.namespaces().stream()
                 .filter(id -> !exists(id) && hasInstances(id))
@@ -56,21 +54,20 @@ public final class NamespaceOperator {
                 .anyMatch(service -> services.viewOrAbsent(service).hasInstances());
     }
 
-    /** Returns a named namespace, or null. */
     public @Nullable Namespace find(String id) {
         return store.state().namespaces().get(id);
     }
 
-    /** Returns whether an id is named, or is that of the default namespace. */
+    /** Returns whether the namespace was created or is the default one. */
     public boolean exists(String id) {
         return id.equals(ServiceKey.DEFAULT_NAMESPACE) || find(id) != null;
     }
 
     /**
-     * Names a namespace.
+     * Creates a namespace.
      *
-     * @return false where it has a name already, which stays
-     * @throws RegistryException {@code OVER_LIMIT} where there are too many
+     * @return false if it exists, in which case it is unchanged
+     * @throws RegistryException {@code OVER_LIMIT} if there are too many
      */
     public CompletionStage<Boolean> create(Namespace namespace) {
         check(namespace);
@@ -83,7 +80,7 @@ public final class NamespaceOperator {
         return log.propose(new PersistentCommand.PutNamespace(namespace)).thenApply(change -> true);
     }
 
-    /** Gives a namespace another name; no effect where it has none. */
+    /** Updates a namespace, if it was created. */
     public CompletionStage<@Nullable Void> update(Namespace namespace) {
         check(namespace);
         return find(namespace.id()) == null
@@ -92,9 +89,9 @@ public final class NamespaceOperator {
     }
 
     /**
-     * Forgets the name of a namespace; no effect where it has none.
+     * Deletes a namespace, if it was created.
      *
-     * @throws RegistryException {@code NAMESPACE_IN_USE} where it has instances, or is the default one
+     * @throws RegistryException {@code NAMESPACE_IN_USE} if it has instances or is the default one
      */
     public CompletionStage<@Nullable Void> delete(String id) {
         if (id.equals(ServiceKey.DEFAULT_NAMESPACE)) {

@@ -8,16 +8,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node takes in at the most.
+ * The capacity limits of this node.
  *
- * @param services how many services
- * @param instances how many instances, the same one counted once for each of its publishers
- * @param batch how many instances one batch may have
- * @param metadata how many UTF-16 units the keys and values of an instance, a service or a cluster may have together
+ * @param instances an instance counts once per publisher
+ * @param batch instances per batch
+ * @param metadata total UTF-16 units in the keys and values of one instance, service or cluster
  */
 public record NodeLimits(int services, int instances, int batch, int metadata) {
 
-    /** Refuses metadata that are too long. */
     public void checkMetadata(Map<String, String> given) {
         long length = Names.metadataLength(given);
         if (length > metadata) {
@@ -30,10 +28,9 @@ public record NodeLimits(int services, int instances, int batch, int metadata) {
     }
 
     /**
-     * Refuses a text that is too long, or none because half a character is missing; null passes.
+     * Rejects a string that exceeds {@code max} UTF-16 units or has an unpaired surrogate. Accepts null.
      *
-     * @param name what it is, as the caller knows it
-     * @param max the most UTF-16 units that it may have
+     * @param name the parameter's name for the error message
      */
     public static void checkText(String name, @Nullable String value, int max) {
         if (value != null && value.length() > max) {
@@ -46,7 +43,6 @@ public record NodeLimits(int services, int instances, int batch, int metadata) {
         }
     }
 
-    /** Refuses what would exceed the limits. */
     void check(ServiceManager manager, boolean newService, int newInstances) {
         if (newService && manager.serviceCount() >= services) {
             throw new RegistryException(

@@ -24,17 +24,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What operators set about instances, for a scope and, if they like, for a time.
+ * Manages operator overrides of instances, each with a scope and an optional expiry.
  *
- * <p><b>Threading</b>: from any thread. <b>Errors</b>: a method throws, or its stage fails with, a {@link
- * RegistryException}, and nothing has changed then.
+ * <p><b>Threading</b>: any thread.
+ *
+ * <p><b>Errors</b>: a method that throws or fails with a {@link RegistryException} has changed nothing.
  */
 public final class OverrideOperator {
 
-    /** The farthest end: what is meant to stay for longer needs none. */
+    /** The maximum lifetime. A longer override should have no expiry. */
     public static final Duration TERM_MAX = Duration.ofDays(3650);
 
-    /** How many overrides one service may have; operators set a few, and scripts one for each instance. */
+    /** The limit per service. Scripts may set one override per instance. */
     private static final int OVERRIDES_MAX = 100_000;
 
     private final ServiceManager services;
@@ -43,7 +44,7 @@ public final class OverrideOperator {
     private final DistroClock clock;
     private final NodeLimits limits;
 
-    /** How many characters of metadata are under way to what is set for an instance. */
+    /** The metadata characters in uncommitted proposals, per target. */
     private final Map<Place, Long> coming = new ConcurrentHashMap<>();
 
     private record Place(ServiceKey service, OverrideTarget target) {}
@@ -57,21 +58,21 @@ public final class OverrideOperator {
         this.limits = limits;
     }
 
-    /** One override, and what it is about. */
+    /** An override and its target. */
     public record Entry(ServiceKey service, OverrideTarget target, InstanceOverride override) {}
 
-    /** Returns the time, in milliseconds since 1970, by which ends are told. */
+    /** Returns the clock that expiry is measured against, in epoch milliseconds. */
     public long nowMillis() {
         return clock.wallMillis();
     }
 
     /**
-     * Sets what an operator says about instances, in place of what was set for the same target. An address or a service
-     * need not be there yet; an incarnation has to be.
+     * Replaces a target's override. An address or service need not exist yet.
      *
-     * @param set what is set; at least one thing
-     * @param expiresAtMillis when it ends, in milliseconds since 1970, or {@link InstanceOverride#NEVER}
-     * @throws RegistryException {@code INSTANCE_NOT_FOUND} where the incarnation is not there
+     * @param set must have at least one value
+     * @param expiresAtMillis epoch milliseconds, or {@link InstanceOverride#NEVER}
+     * @throws RegistryException {@code INSTANCE_NOT_FOUND} if the scope is {@code incarnation} and the instance is not
+     *     registered
      */
     public CompletionStage<@Nullable Void> set(
             ServiceKey service, OverrideTarget target, InstancePatch set, long expiresAtMillis) {
@@ -97,7 +98,6 @@ public final class OverrideOperator {
         return put(service, target, override);
     }
 
-    /** Sets something in place of what was set for a target. */
     CompletionStage<@Nullable Void> put(ServiceKey service, OverrideTarget target, InstanceOverride override) {
         limits.checkMetadata(override.metadata());
         return propose(
@@ -107,7 +107,6 @@ public final class OverrideOperator {
                 () -> {});
     }
 
-    /** Changes some of what is set for a target. */
     CompletionStage<@Nullable Void> patch(ServiceKey service, OverrideTarget target, InstancePatch patch) {
         Map<String, String> metadata = patch.metadata() == null ? Map.of() : patch.metadata();
         limits.checkMetadata(metadata);
@@ -119,10 +118,10 @@ public final class OverrideOperator {
     }
 
     /**
-     * Adds metadata to what is set about the present incarnations of instances, or removes keys.
+     * Adds or removes metadata in the overrides of instances' current registrations.
      *
-     * @throws RegistryException where one of them would have more set than a registration may have; {@code OVER_LIMIT}
-     *     where it may come to that by what is under way
+     * @throws RegistryException if an override would exceed the metadata limit; {@code OVER_LIMIT} if it would do so
+     *     only together with uncommitted proposals
      */
     CompletionStage<@Nullable Void> merge(
             ServiceKey service, List<InstanceKey> instances, Map<String, String> metadata, boolean remove) {
@@ -138,9 +137,9 @@ public final class OverrideOperator {
     }
 
     /**
-     * Proposes a change that brings metadata to some places.
+     * Proposes a change that adds metadata.
      *
-     * @param check refuses it; what it brings is under way already, so that of two that come together one sees the other
+     * @param check runs after the metadata is reserved, so that one of two concurrent changes sees the other
      */
     private CompletionStage<@Nullable Void> propose(
             PersistentCommand change, List<Place> places, Map<String, String> metadata, Runnable check) {
@@ -162,11 +161,7 @@ public final class OverrideOperator {
         }
     }
 
-    /**
-     * Removes what was set for a target.
-     *
-     * @return whether there was something
-     */
+    /** Removes a target's override; returns whether there was one. */
     public CompletionStage<Boolean> remove(ServiceKey service, OverrideTarget target) {
         if (!live(service).overrides().containsKey(target)) {
             return CompletableFuture.completedFuture(false);
@@ -175,14 +170,14 @@ public final class OverrideOperator {
                 .thenApply(done -> true);
     }
 
-    /** Returns what is set about the instances of a service, in order. */
+    /** Returns a service's unexpired overrides, in order. */
     public List<Entry> of(ServiceKey service) {
         List<Entry> entries = new ArrayList<>();
         live(service).overrides().forEach((target, override) -> entries.add(new Entry(service, target, override)));
         return entries;
     }
 
-    /** Returns what is set about the instances of a namespace, in order. */
+    /** Returns a namespace's unexpired overrides, in order. */
     public List<Entry> of(String namespace) {
         List<Entry> entries = new ArrayList<>();
         for (ServiceKey service : store.state().services().keySet()) {
@@ -197,10 +192,7 @@ public final class OverrideOperator {
         return store.state().service(service).at(clock.wallMillis());
     }
 
-    /**
-     * Refuses to add metadata that would make those of an instance longer than a registration's. That is decided here and
-     * never where it is applied: what is in the log is kept.
-     */
+    /** Enforces the metadata limit before proposing, because a committed Raft entry must always apply. */
     private void checkMerge(List<Place> places, Map<String, String> metadata, long now) {
         PersistentState state = store.state();
         long own = Names.metadataLength(metadata);
@@ -222,7 +214,7 @@ public final class OverrideOperator {
         }
     }
 
-    /** Refuses to set something for a target where so much is set already. */
+    /** Enforces the limits on stored services and on overrides per service. */
     void checkRoom(ServiceKey service, OverrideTarget target) {
         PersistentState state = store.state();
         PersistentState.Service kept = state.services().get(service);

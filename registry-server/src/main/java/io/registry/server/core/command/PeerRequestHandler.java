@@ -21,19 +21,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Takes what other nodes ask to whoever carries it out here, and brings back the reply; a refusal is a reply.
+ * Dispatches the commands of other members and encodes the replies, including rejections.
  *
- * <p><b>Threading</b>: from any thread; never blocks.
+ * <p><b>Threading</b>: any thread; never blocks.
  */
 public final class PeerRequestHandler implements PeerCalls.Answers {
 
     private final PeerCommand.Handler<CompletionStage<PeerReply>> handler;
 
-    /**
-     * Makes a desk.
-     *
-     * @param problems what is wrong with this node
-     */
     public PeerRequestHandler(
             ResponsibleRouter router,
             ServiceDigests digests,

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who waits until this node has what was written of a client on another one.
+ * Waits for writes made on other members to be replicated to this node.
  *
  * <p><b>Threading</b>: on the loop only.
  */
@@ -45,10 +45,10 @@ final class PendingReplication {
     }
 
     /**
-     * Has something done when a write is known here, or a later one of the same client; or when the time is over.
+     * Waits for a client's write, or a later one.
      *
-     * @param told the hybrid time of the write; 0 for none, which is known at once
-     * @param then told whether it is known
+     * @param told the hybrid time of the write; 0 completes immediately
+     * @param then receives true on arrival and false on timeout
      */
     void await(ClientId client, long told, Duration within, Consumer<Boolean> then) {
         if (isKnown(client, told) || within.isZero()) {
@@ -60,7 +60,7 @@ final class PendingReplication {
         wait.timeout = timer.after(within, () -> end(client, wait, false));
     }
 
-    /** Takes in that what is known of a client has changed. */
+    /** Call when a client's record changes. */
     void changed(ClientId client) {
         List<Waiting> waits = waiting.isEmpty() ? null : waiting.get(client);
         if (waits == null) {

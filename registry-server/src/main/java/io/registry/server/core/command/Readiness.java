@@ -16,22 +16,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether clients may come, and be answered. A node that stood still has them wait until it knows again what the others know;
- * one whose loop does not go on sends them away.
+ * Decides whether this node serves clients. After a process pause, requests wait until it has caught up with the other
+ * members. While the loop is stuck, it reports itself down.
  *
- * <p><b>Threading</b>: from any thread, but for what it is told as a listener.
+ * <p><b>Threading</b>: listener methods on the loop, the others on any thread.
  */
 public final class Readiness implements DistroListener<ServiceKey, ClientData> {
 
-    /** Where in its life the node is. */
+    /** The lifecycle phase. */
     public enum Phase {
-        /** Loading; nothing is answered and nothing is pushed. */
+        /** Loading; no responses and no pushes. */
         STARTING,
         /** Serving. */
         UP,
-        /** No longer a member of its cluster; clients are told to move. */
+        /** Removed from the cluster; clients are asked to migrate. */
         OUTSIDE,
-        /** Stopping; clients are told to move. */
+        /** Shutting down; clients are asked to migrate. */
         STOPPING
     }
 
@@ -43,20 +43,16 @@ public final class Readiness implements DistroListener<ServiceKey, ClientData> {
     private BooleanSupplier stuck = () -> false;
     private Runnable onCurrent = () -> {};
 
-    /**
-     * Makes a node that is starting.
-     *
-     * @param overridden the status that an operator has set, or null; the protocol's words, such as {@code DOWN}
-     */
+    /** {@code overridden} supplies the status set by an operator, such as {@code DOWN}, or null. */
     public Readiness(Supplier<@Nullable String> overridden) {
         this.overridden = overridden;
     }
 
     /**
-     * Follows the loop and replication. Called once, before the node serves.
+     * Call once, before the node serves.
      *
-     * @param isBehind whether the node stood still, and does not know yet what the others know; from any thread
-     * @param whenCurrent what is done each time that it knows it again; on the loop
+     * @param isBehind implements {@link #isBehind}; called on any thread
+     * @param whenCurrent runs on the loop each time the node has caught up
      */
     public void follow(RegistryLoop on, DistroClock clock, BooleanSupplier isBehind, Runnable whenCurrent) {
         loop = on;
@@ -65,12 +61,12 @@ public final class Readiness implements DistroListener<ServiceKey, ClientData> {
         onCurrent = whenCurrent;
     }
 
-    /** Returns whether the node stood still, and does not know yet what the others know: nothing is answered, nor pushed. */
+    /** Returns whether the node is catching up after a pause. Responses and pushes wait meanwhile. */
     public boolean isBehind() {
         return behind.getAsBoolean();
     }
 
-    /** Returns what is complete when the node is not behind, or no longer. What waits is bounded where calls are taken. */
+    /** Completes once the node has caught up. The protocol adapters bound the number of waiting requests. */
     public CompletionStage<@Nullable Void> whenCurrent() {
         RegistryLoop on = loop;
         CompletableFuture<@Nullable Void> current = new CompletableFuture<>();
@@ -99,29 +95,27 @@ public final class Readiness implements DistroListener<ServiceKey, ClientData> {
         onCurrent.run();
     }
 
-    /** Moves to another phase of life. */
     public void enter(Phase next) {
         phase = next;
     }
 
-    /** Returns where in its life the node is. */
     public Phase phase() {
         return phase;
     }
 
-    /** Returns whether the node serves; what an operator has set does not count here. */
+    /** Ignores a status set by an operator. */
     public boolean isServing() {
         return phase == Phase.UP;
     }
 
-    /** Returns whether clients may come: the node serves, and no operator has said otherwise. */
+    /** Returns whether the node is serving and its {@link #status} is {@code UP}. */
     public boolean isReady() {
         return isServing() && status().equals("UP");
     }
 
     /**
-     * Returns the status in the protocol's words: what an operator has set, else that of the phase. A node that is behind is
-     * starting again, one whose loop is stuck is down.
+     * Returns the Nacos server status. An operator's setting takes precedence. A node that is catching up reports
+     * {@code STARTING}, and one with a stuck loop {@code DOWN}.
      */
     public String status() {
         String set = overridden.get();

@@ -27,17 +27,17 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has each command about an instance that lives by beats carried out by the node that is responsible for its address:
- * here, or there, once. A node that is asked does it whatever its own opinion, so a command never goes further. That the
- * responsible node could not be asked is never taken for its not knowing the instance.
+ * Routes each command about a heartbeat instance to the member responsible for its address. The receiver executes it
+ * even if it disagrees about responsibility, so a command is forwarded at most once. An unreachable member is never
+ * reported as "instance not found".
  *
- * <p>What another node has done is shown here before the caller is answered, as far as it comes in time.
+ * <p>After forwarding a write, this node briefly waits for its replication, so that callers read their own writes.
  *
- * <p><b>Threading</b>: from any thread; a listener on the loop.
+ * <p><b>Threading</b>: listener methods on the loop, the others on any thread.
  */
 public final class ResponsibleRouter implements DistroListener<ServiceKey, ClientData> {
 
-    /** How long a caller waits for what another node has done to be seen here, too: far longer than a message takes. */
+    /** How long a forwarded write waits for replication; far above the usual latency. */
     private static final Duration SHOWN_WITHIN = Duration.ofMillis(500);
 
     private final NodeId self;
@@ -48,7 +48,7 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
     private final Origins origins;
     private final PendingReplication waits;
 
-    /** What one turn has come to: a reply, or who is to be asked. */
+    /** The local result, or the member to forward to. */
     private record Turn(@Nullable PeerReply reply, NodeId node) {}
 
     ResponsibleRouter(
@@ -67,7 +67,7 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
         this.waits = new PendingReplication(loop, distro);
     }
 
-    /** Has a command carried out; fails with a {@link RegistryException} where it is refused, or nobody could be asked. */
+    /** Fails with a {@link RegistryException} if the command is rejected or the responsible member is unreachable. */
     CompletionStage<PeerReply> run(PeerCommand.OfInstance command) {
         HeartbeatOperator.Prepared prepared = beats.prepare(command);
         return loop.call(() -> {
@@ -79,14 +79,14 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
                         : CompletableFuture.completedFuture(turn.reply()));
     }
 
-    /** Returns the node that this one takes for the responsible one of an address, {@code ip:port}. */
+    /** Returns the member that this node considers responsible for {@code ip:port}. */
     public CompletionStage<NodeId> responsibleFor(String address) {
         return loop.call(() -> distro.responsibleFor(address));
     }
 
     /**
-     * Carries a command out on this node, which another one takes for the responsible one; fails as {@link #run} does, and where
-     * this process stood still: nobody knows how old the command is, and the client may have said something else since.
+     * Executes a forwarded command. Rejects it while this node catches up after a pause, because the command may be old
+     * and the client may have superseded it.
      */
     CompletionStage<PeerReply> carryOut(PeerCommand.OfInstance command) {
         HeartbeatOperator.Prepared prepared = beats.prepare(command);
@@ -147,7 +147,7 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
         try {
             code = ErrorCode.valueOf(reply.refusal());
         } catch (IllegalArgumentException e) {
-            // A newer node's code, which this one has no name for.
+            // An error code that only a newer member knows.
             code = ErrorCode.ILLEGAL_STATE;
         }
         throw new RegistryException(code, reply.message());
@@ -162,7 +162,7 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
                         + cause.getMessage());
     }
 
-    /** Waits until this node shows what the command has led to; a beat that changes nothing is not waited for. */
+    /** Waits until the command's write is replicated to this node. Heartbeats do not wait. */
     private CompletionStage<PeerReply> shown(PeerCommand.OfInstance command, PeerReply reply) {
         if (command instanceof PeerCommand.Beat) {
             return CompletableFuture.completedFuture(reply);

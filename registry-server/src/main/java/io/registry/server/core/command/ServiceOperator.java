@@ -21,14 +21,15 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Services and their clusters, as operators see them.
+ * Manages services and their clusters for operators.
  *
- * <p><b>Threading</b>: from any thread. <b>Errors</b>: a method throws, or its stage fails with, a {@link
- * RegistryException}, and nothing has changed then.
+ * <p><b>Threading</b>: any thread.
+ *
+ * <p><b>Errors</b>: a method that throws or fails with a {@link RegistryException} has changed nothing.
  */
 public final class ServiceOperator {
 
-    /** How many clusters of one service may be described: far more than there are places where instances run. */
+    /** The limit on configured clusters per service; far above any real number of sites. */
     private static final int CLUSTERS_MAX = 1_000;
 
     private final RegistryLoop loop;
@@ -64,7 +65,7 @@ public final class ServiceOperator {
         return done(log.propose(new PersistentCommand.PutService(service, metadata)));
     }
 
-    /** Replaces what is said about a service; its kind stays. */
+    /** Replaces a service's metadata. The service stays ephemeral or persistent. */
     public CompletionStage<@Nullable Void> update(ServiceKey service, ServiceMetadata metadata) {
         ServiceView view = services.view(service);
         if (view == null) {
@@ -105,7 +106,7 @@ public final class ServiceOperator {
                 }));
     }
 
-    /** Returns a service; it must be there. */
+    /** Returns a service, or throws {@code SERVICE_NOT_FOUND}. */
     public ServiceView detail(ServiceKey service) {
         ServiceView view = services.view(service);
         if (view == null) {
@@ -116,7 +117,7 @@ public final class ServiceOperator {
         return view;
     }
 
-    /** Sets what is said about a cluster of a service, which must be there. */
+    /** Configures a cluster of an existing service. */
     public CompletionStage<@Nullable Void> updateCluster(ServiceKey service, String cluster, ClusterConfig config) {
         ServiceView view = services.view(service);
         if (view == null) {
@@ -135,11 +136,7 @@ public final class ServiceOperator {
         return done(log.propose(new PersistentCommand.PutCluster(service, view.ephemeral(), cluster, config)));
     }
 
-    /**
-     * Sets the health of a persistent instance by hand, where no check judges it.
-     *
-     * @param origin who asks, for the record
-     */
+    /** Sets the health of a persistent instance whose cluster has no health check. */
     public CompletionStage<@Nullable Void> setHealth(
             Origin origin, ServiceKey service, String ip, int port, String cluster, boolean healthy) {
         ServiceView view = services.viewOrAbsent(service);

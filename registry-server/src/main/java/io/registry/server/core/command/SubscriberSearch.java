@@ -24,17 +24,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who subscribes, over HTTP or on a connection, on this node or on all members, for operators. Each member is asked for some
- * after the others, so that no list is held as a whole, whatever its length.
+ * Lists the HTTP and gRPC subscriptions of this node or of all members. It fetches them in pages, so memory use does
+ * not grow with the list.
  *
- * <p><b>Threading</b>: from any thread; never blocks. It looks, and hands over what it finds, on a thread of its own.
+ * <p><b>Threading</b>: any thread; never blocks. Scans and callbacks run on a separate thread.
  */
 public final class SubscriberSearch {
 
-    /** Of this node, more are taken at once than another one tells: they hold little that is not there anyway. */
+    /** Local pages can be larger than remote ones, because their entries share existing strings. */
     private static final int HERE_MAX = 200_000;
 
-    /** How long members are asked again and again, in all: less than callers over HTTP are kept waiting. */
+    /** The deadline for all pages together; shorter than the HTTP request timeout. */
     private static final Duration PATIENCE = Duration.ofSeconds(6);
 
     private final DistroClock clock;
@@ -45,11 +45,7 @@ public final class SubscriberSearch {
     private final PeerCalls peers;
     private final Executor thread;
 
-    /**
-     * Makes the search.
-     *
-     * @param thread where it looks through everything; one task at a time
-     */
+    /** {@code thread} must run one task at a time. */
     public SubscriberSearch(
             DistroClock clock,
             ClientManager clients,
@@ -70,10 +66,9 @@ public final class SubscriberSearch {
     /**
      * Finds subscriptions.
      *
-     * @param everywhere whether the other members are asked, too
-     * @param each is given what is found, in order, before the answer is there
-     * @return the HTTP addresses of the members that could not be asked, or have not told all, in order; failed where
-     *     {@code each} fails
+     * @param everywhere whether to include the other members
+     * @param each receives the matches in order, before the result completes
+     * @return the sorted HTTP addresses of members whose lists are missing or incomplete; fails if {@code each} throws
      */
     public CompletableFuture<List<String>> find(
             SubscriptionFilter filter, boolean everywhere, Consumer<Subscription> each) {
@@ -84,7 +79,7 @@ public final class SubscriberSearch {
         return new Search(filter, sources, each, clock.monotonicMillis() + PATIENCE.toMillis()).next();
     }
 
-    /** Answers what another member asks. */
+    /** Returns one page to another member. */
     CompletableFuture<PeerReply> here(PeerCommand.ListSubscriptions command) {
         return CompletableFuture.supplyAsync(
                 () -> PeerReply.of(here(command.filter(), command.after(), Subscriptions.TOLD_MAX)
@@ -125,7 +120,7 @@ public final class SubscriberSearch {
         return first.toSubscriptions();
     }
 
-    /** What a member has told and nobody has taken yet; this node has no member. */
+    /** The unconsumed part of one member's page. {@code member} is null for this node. */
     private static final class Source {
 
         private final @Nullable ClusterMember member;
@@ -146,7 +141,7 @@ public final class SubscriberSearch {
         }
     }
 
-    /** Joins what the members tell into one order. */
+    /** Merges the members' sorted pages. */
     private final class Search {
 
         private final SubscriptionFilter filter;
@@ -162,7 +157,7 @@ public final class SubscriberSearch {
             this.untilMillis = untilMillis;
         }
 
-        /** Asks those of whom nothing is left, all at once, and goes on when they have answered. */
+        /** Fetches the next page of every exhausted source in parallel, then continues the merge. */
         CompletableFuture<List<String>> next() {
             CompletableFuture<?>[] asked = sources.stream()
                     .filter(source -> source.told.isEmpty() && source.more)
@@ -200,7 +195,7 @@ public final class SubscriberSearch {
                             thread);
         }
 
-        /** Hands over what comes next as long as it is known; returns whether that was all. */
+        /** Emits entries until a source needs its next page; returns true when all sources are finished. */
         private boolean isDone() {
             while (true) {
                 Source first = null;

@@ -29,17 +29,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Waits until all who subscribe to a service, on whichever member, know it as a client has left it. A member of which
- * nothing is known, since it could not be asked or has not got the change, counts as one subscriber that does not know.
+ * Waits until a service's subscribers on all members have acknowledged a client's writes. A member that is unreachable
+ * or lacks the write counts as one missing subscriber.
  *
- * <p>A subscriber that is between two connections when it is asked for is not counted: it is answered with the newest list
- * when it is back, by a member that has the change.
+ * <p>A subscriber that is reconnecting is not counted: it receives the newest list when it subscribes again.
  *
- * <p><b>Threading</b>: from any thread; a listener on the loop.
+ * <p><b>Threading</b>: listener methods on the loop, the others on any thread.
  */
 public final class SubscriberWait implements DistroListener<ServiceKey, ClientData> {
 
-    /** How much later than its own time a member's answer may come: less than clients wait beyond theirs. */
+    /** Extra time for a member's reply; less than the extra time that clients allow. */
     private static final Duration GRACE = Duration.ofMillis(400);
 
     private final RegistryLoop loop;
@@ -51,7 +50,6 @@ public final class SubscriberWait implements DistroListener<ServiceKey, ClientDa
     private final LongCalls calls;
     private final PendingReplication waits;
 
-    /** Makes the operator. */
     public SubscriberWait(
             RegistryLoop loop,
             DistroClock clock,
@@ -71,11 +69,10 @@ public final class SubscriberWait implements DistroListener<ServiceKey, ClientDa
     }
 
     /**
-     * Waits until every client that subscribes to a service now, on any member, has acknowledged it in a state that
-     * includes all that a client of this node has written.
+     * Waits for all current subscribers of the service.
      *
-     * @param client the client; connected to this node
-     * @param timeout when the wait ends at the latest; the answer may come a little later
+     * @param client the writer, which must be connected to this node
+     * @param timeout ends the wait; the result may complete slightly later
      */
     public CompletionStage<SubscriberAcks> everywhere(ClientId client, ServiceKey service, Duration timeout) {
         CompletableFuture<SubscriberAcks> result = new CompletableFuture<>();
@@ -93,7 +90,7 @@ public final class SubscriberWait implements DistroListener<ServiceKey, ClientDa
                 .thenCompose(begun -> result);
     }
 
-    /** Answers what another member asks: how it is with the subscribers of this node. */
+    /** Waits for this node's subscribers on behalf of another member. */
     CompletionStage<PeerReply> here(PeerCommand.AwaitSubscribers command) {
         CompletableFuture<SubscriberAcks> seen = new CompletableFuture<>();
         return loop.call(() -> {
@@ -166,7 +163,7 @@ public final class SubscriberWait implements DistroListener<ServiceKey, ClientDa
         return new SubscriberAcks(seen.subscribers(), seen.missing().size(), names);
     }
 
-    /** Returns how a client is shown to people: where it is, and its application; its id where it has gone. */
+    /** Returns a client's address and application, or its id if it has disconnected. */
     private String shown(ClientId client) {
         ConnectionDetails details = clients.details(client);
         return details == null

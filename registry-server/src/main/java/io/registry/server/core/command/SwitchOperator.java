@@ -17,17 +17,15 @@ public final class SwitchOperator {
     private final PersistentLog log;
     private final Switches switches;
 
-    /** Makes the operator. */
     public SwitchOperator(PersistentLog log, Switches switches) {
         this.log = log;
         this.switches = switches;
     }
 
     /**
-     * Sets a switch.
+     * Sets a switch to a validated value.
      *
-     * @param value already checked to be one that the entry takes
-     * @param hereOnly whether for this node only, until its process ends; else for all nodes, in place of what was set here
+     * @param hereOnly true for this node only, until it restarts; false for all members, which clears the local value
      */
     public CompletionStage<@Nullable Void> set(String entry, String value, boolean hereOnly) {
         if (hereOnly) {

@@ -4,16 +4,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long a body may be, and all that are under way together.
+ * Limits the size of one request body and of all bodies in flight. Thread-safe.
  *
- * <p><b>Threading</b>: any.
- *
- * @param bytesMax how long it may be
- * @param left what all together have left; null where nobody counts, as its own bound is small
+ * @param left the remaining shared budget in bytes; null if {@code bytesMax} is too small to need one
  */
 record BodyLimit(int bytesMax, @Nullable AtomicLong left) {
 
-    /** Takes room; returns whether there was enough. */
+    /** Reserves bytes; returns false if the budget is exhausted. */
     boolean take(int bytes) {
         if (left == null || left.addAndGet(-bytes) >= 0) {
             return true;
@@ -22,14 +19,13 @@ record BodyLimit(int bytesMax, @Nullable AtomicLong left) {
         return false;
     }
 
-    /** Gives room back. */
     void release(int bytes) {
         if (left != null) {
             left.addAndGet(bytes);
         }
     }
 
-    /** Returns what somebody is told whose body is longer. */
+    /** Returns the error message for an oversized body. */
     String text() {
         return "body: too long (expected: at most " + bytesMax + " bytes)";
     }

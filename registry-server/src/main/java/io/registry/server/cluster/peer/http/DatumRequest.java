@@ -4,20 +4,18 @@ import jakarta.servlet.http.HttpServletRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the headers of a request say.
+ * The parsed headers of a request.
  *
- * @param stream the name of its line; null where it opens one
- * @param says whether it says something; otherwise it waits for something
- * @param number its number
- * @param repeats how many of its kind have been repeated before it came
- * @param last whether nothing is said after it
+ * @param stream the link's id; null if the request opens a link
+ * @param says true if the request sends frames, false if it polls for them
+ * @param repeats how many retries of this kind of request the link has had
+ * @param last whether the caller sends nothing afterwards
  */
 record DatumRequest(@Nullable String stream, boolean says, long number, long repeats, boolean last) {
 
     /** Enough for a request a microsecond, for ten thousand years. */
     private static final int DIGITS_MAX = 18;
 
-    /** Reads headers. */
     static DatumRequest of(HttpServletRequest request) throws Malformed {
         String stream = request.getHeader(DatumWire.STREAM);
         if (stream != null && !DatumWire.isStream(stream)) {
@@ -50,7 +48,7 @@ record DatumRequest(@Nullable String stream, boolean says, long number, long rep
         return Long.parseLong(text);
     }
 
-    /** The headers say nothing that could be done. */
+    /** The headers are invalid. */
     static final class Malformed extends Exception {
         private static final long serialVersionUID = 1L;
 

@@ -10,10 +10,10 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The path of the HTTP port to which members come with what they say to one another. It asks nobody for a password: who
- * does not prove the secret of the cluster gets nothing out of it but a few words.
+ * The HTTP endpoint for links between members. It needs no login, because the handshake authenticates callers by the
+ * cluster secret.
  *
- * <p><b>Threading</b>: container threads, many at once.
+ * <p><b>Threading</b>: concurrent container threads.
  */
 public final class DatumServlet extends HttpServlet {
 
@@ -24,13 +24,13 @@ public final class DatumServlet extends HttpServlet {
 
     private final transient BiConsumer<HttpServletRequest, HttpServletResponse> giveUp;
 
-    /** Where lines end while there is anybody to take them. */
+    /** Null before the peer transport starts and after it stops. */
     private final transient AtomicReference<@Nullable HttpPort> port = new AtomicReference<>();
 
     /**
-     * Makes the entry; nobody is behind it yet.
+     * Creates a servlet that answers 503 until a port is attached.
      *
-     * @param giveUp has the connection of a request closed behind its answer, whatever of its body is still to come
+     * @param giveUp closes a request's connection after the response, without reading the rest of the body
      */
     public DatumServlet(BiConsumer<HttpServletRequest, HttpServletResponse> giveUp) {
         this.giveUp = giveUp;
@@ -40,7 +40,7 @@ public final class DatumServlet extends HttpServlet {
         port.set(taking);
     }
 
-    /** Ends the lines of others and takes none any more, so that no request waits when the HTTP port closes. */
+    /** Closes incoming links and rejects new ones, so that no long poll delays the HTTP server's shutdown. */
     public void hangUp() {
         HttpPort taking = port.getAndSet(null);
         if (taking != null) {

@@ -2,63 +2,62 @@ package io.registry.server.cluster.peer.http;
 
 import java.time.Duration;
 
-/** What both sides of the path {@value #PATH} have to agree on. */
+/** The protocol constants of {@value #PATH}. */
 final class DatumWire {
 
-    /** The path below the context path; what replicates over HTTP in the 1.x generation comes to the same. */
+    /** Relative to the context path. Nacos 1.x replicates through the same path. */
     static final String PATH = "/v1/ns/distro/datum";
 
     static final String METHOD = "PUT";
 
-    /** Names the line; absent on the request that opens one, and given in its answer. */
+    /** The link's id. The opening request omits it and receives it in the response. */
     static final String STREAM = "Registry-Stream";
 
-    /** The number of a request that says something, from 1 on each line. Repeated where the answer got lost. */
+    /** The sequence number of a request that sends frames, from 1 on each link. A retry keeps its number. */
     static final String SAY = "Registry-Say";
 
-    /** The number of a request that waits for something to be said to it, counted apart from those that say. */
+    /** The sequence number of a long poll, counted separately. */
     static final String LISTEN = "Registry-Listen";
 
     /**
-     * How many requests of this kind have been repeated on this line so far; absent where none was. Of two copies of a
-     * request the one with the higher number is the later one, whichever comes first: the connection of the other is gone.
+     * The link's retry count for this kind of request; omitted if 0. Of two copies of a request, the one with the
+     * higher count is current, whichever arrives first.
      */
     static final String REPEATS = "Registry-Repeats";
 
-    /** Stands on the last thing that is said, and in the answers that come after it. */
+    /** Marks the caller's last frames and the responses that follow them. */
     static final String LAST = "Registry-Last";
 
     static final String TRUE = "true";
     static final String FRAMES = "application/x-protobuf";
     static final String TEXT = "text/plain;charset=UTF-8";
 
-    /** What was said has been taken; or what is said to the caller, which may be nothing. */
+    /** The frames were processed; for a poll, the body holds zero or more frames. */
     static final int TAKEN = 200;
 
-    /** What was said has arrived and is not taken yet: the caller asks again with the same number and no body. */
+    /** The frames arrived but are not processed yet. The caller repeats the number with an empty body. */
     static final int ARRIVED = 202;
 
-    /** So an installation answers that has not switched this on, as the path has always been answered. */
+    /** The member does not use the HTTP transport. */
     static final int OFF = 501;
 
-    /** How many characters the name of a line has: hexadecimal digits. */
+    /** The length of a link id in hexadecimal digits. */
     static final int STREAM_DIGITS = 32;
 
-    /** How long a request is kept waiting before it is answered all the same, so that nobody in between gives it up. */
+    /** How long a request is held at most, so that proxies do not time it out. */
     static final Duration HOLD = Duration.ofSeconds(5);
 
-    /** How long the called waits for any request of a line; the caller has one under way all the time. */
+    /** The callee's idle timeout. A live caller always has a request in flight. */
     static final Duration SILENCE = Duration.ofSeconds(15);
 
-    /** How long a caller waits for the answer to a request that waits for {@link #HOLD} at most. */
+    /** The caller's timeout for a poll, which is held for at most {@link #HOLD}. */
     static final Duration LISTEN_WITHIN = Duration.ofSeconds(15);
 
-    /** The same where what is said may be long. */
+    /** The caller's timeout for sending, which allows for a large body. */
     static final Duration SAY_WITHIN = Duration.ofSeconds(30);
 
     private DatumWire() {}
 
-    /** Returns whether a text has the form of a line's name. */
     static boolean isStream(String text) {
         return text.length() == STREAM_DIGITS
                 && text.chars().allMatch(c -> c >= '0' && c <= '9' || c >= 'a' && c <= 'f');

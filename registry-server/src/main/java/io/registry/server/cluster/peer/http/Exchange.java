@@ -20,20 +20,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One request, from its body to its answer. No thread waits for either: the body is gathered as it comes, and the answer
- * is written as the caller takes it.
+ * One request and its response, both with non-blocking I/O.
  *
- * <p><b>Threading</b>: the container brings one event at a time; when the body is whole, the thread of the port answers.
+ * <p><b>Threading</b>: the container delivers one event at a time. Once the body is complete, the peer thread responds.
  */
 final class Exchange implements ReadListener, WriteListener, AsyncListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
     private static final byte[] NOTHING = {};
 
-    /** What is made room for at first, in bytes: a digest fits in. */
+    /** The initial buffer size in bytes, enough for a digest. */
     private static final int FIRST_ROOM = 4_096;
 
-    /** How much is written at a time: what the socket does not take of it is copied by the container. */
+    /** The size of one write. The container copies the part that the socket does not accept. */
     private static final int STEP_BYTES = 64 * 1024;
 
     private final DatumRequest asked;
@@ -44,7 +43,7 @@ final class Exchange implements ReadListener, WriteListener, AsyncListener {
     private final Runnable giveUp;
     private final Consumer<Exchange> whole;
 
-    /** Whoever sets it answers. */
+    /** The thread that sets this flag sends the response. */
     private final AtomicBoolean over = new AtomicBoolean();
 
     private byte[] body = NOTHING;
@@ -70,11 +69,11 @@ final class Exchange implements ReadListener, WriteListener, AsyncListener {
     }
 
     /**
-     * Begins with a request that has just come.
+     * Starts reading a request.
      *
-     * @param within how long it may take, from its body to its answer
-     * @param giveUp has the connection closed behind the answer, whatever of the body is still to come
-     * @param whole told when the body has come
+     * @param within the timeout of the whole exchange
+     * @param giveUp closes the connection after the response, without reading the rest of the body
+     * @param whole called when the body is complete
      */
     static void begin(
             DatumRequest asked,
@@ -105,12 +104,10 @@ final class Exchange implements ReadListener, WriteListener, AsyncListener {
         return remote;
     }
 
-    /** Returns the body. */
     byte[] body() {
         return length == body.length ? body : Arrays.copyOf(body, length);
     }
 
-    /** Answers with frames. */
     void answer(int status, @Nullable String stream, boolean last, byte[] frames) {
         if (!claim()) {
             return;
@@ -125,7 +122,6 @@ final class Exchange implements ReadListener, WriteListener, AsyncListener {
         write(response, status, DatumWire.FRAMES, frames);
     }
 
-    /** Answers that this leads nowhere, and why. */
     void refuse(int status, String cause) {
         if (claim()) {
             write(
@@ -184,7 +180,7 @@ final class Exchange implements ReadListener, WriteListener, AsyncListener {
             }
             int more = in.read(body, length, body.length - length);
             if (more < 0) {
-                // The container says so next.
+                // The container calls onAllDataRead next.
                 return;
             }
             length += more;
@@ -192,7 +188,7 @@ final class Exchange implements ReadListener, WriteListener, AsyncListener {
     }
 
     private boolean grow() {
-        // One byte more than is taken shows that there is more, where no length was announced.
+        // One extra byte detects an oversized body that has no Content-Length.
         int size = (int) Math.min(limit.bytesMax() + 1L, Math.max(FIRST_ROOM, 2L * length));
         if (size <= length) {
             breakOff(HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE, limit.text());
@@ -236,16 +232,16 @@ final class Exchange implements ReadListener, WriteListener, AsyncListener {
 
     @Override
     public void onComplete(AsyncEvent event) {
-        // From now on the container uses request and response for others.
+        // The container now recycles the request and response objects.
         claim();
     }
 
     @Override
     public void onStartAsync(AsyncEvent event) {
-        // Nothing starts again.
+        // An exchange is never restarted.
     }
 
-    /** Answers on a thread of the container, in a few words, what has not come whole. */
+    /** Rejects an incomplete request, on a container thread. */
     private void breakOff(int status, String cause) {
         if (!claim()) {
             return;

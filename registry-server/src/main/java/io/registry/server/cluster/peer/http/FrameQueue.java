@@ -6,25 +6,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 
-/**
- * The frames that wait for the next body of a line, and the form that they have in it: each with its length before it.
- *
- * <p><b>Threading</b>: for one thread.
- */
+/** Queues outgoing frames and packs them into bodies, each frame prefixed with its length. Not thread-safe. */
 final class FrameQueue {
 
-    /** How long a body gets, in bytes, unless it is one frame that is longer. */
+    /** The maximum size of a body, unless it holds a single larger frame. */
     static final int BODY_BYTES = 1 << 20;
 
     private static final int LENGTH_BYTES = Integer.BYTES;
 
-    /** What may wait before whoever sends is asked to wait instead. */
+    /** The backlog at which the link stops being ready. */
     private static final int READY_BYTES = 64 << 10;
 
     private final Queue<byte[]> frames = new ArrayDeque<>();
     private long waitingBytes;
 
-    /** A body that holds something else than frames. */
+    /** The body is not a sequence of frames. */
     static final class MalformedBodyException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -42,7 +38,6 @@ final class FrameQueue {
         return frames.isEmpty();
     }
 
-    /** Returns whether there is room for more. */
     boolean isReady() {
         return waitingBytes < READY_BYTES;
     }
@@ -52,7 +47,7 @@ final class FrameQueue {
         waitingBytes = 0;
     }
 
-    /** Returns the next body; empty where nothing waits. */
+    /** Returns the next body; empty if the queue is empty. */
     byte[] takeBody() {
         List<byte[]> taken = new ArrayList<>();
         long length = 0;
@@ -69,12 +64,11 @@ final class FrameQueue {
         return body.array();
     }
 
-    /** Returns how long a body may be where no frame is longer than so many bytes. */
+    /** Returns the largest possible body for a frame size limit. */
     static int bodyBytesMax(int frameBytesMax) {
         return Math.max(BODY_BYTES, frameBytesMax + LENGTH_BYTES);
     }
 
-    /** Returns the frames of a body, in their order. */
     static List<byte[]> read(byte[] body) throws MalformedBodyException {
         List<byte[]> frames = new ArrayList<>();
         ByteBuffer rest = ByteBuffer.wrap(body);

@@ -7,11 +7,11 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member has answered.
+ * A member's HTTP response.
  *
- * @param stream the name of the line; null where it says none
- * @param last whether nothing comes after it
- * @param text whether the body is a text, which says why
+ * @param stream the link's id, if present
+ * @param last whether the link ends with this response
+ * @param text whether the body is an error message
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record HttpAnswer(int status, @Nullable String stream, boolean last, boolean text, byte[] body) {
@@ -26,7 +26,7 @@ record HttpAnswer(int status, @Nullable String stream, boolean last, boolean tex
                 ByteBufUtil.getBytes(response.content()));
     }
 
-    /** Returns why this is not what was asked for. */
+    /** Describes an error response. */
     String cause() {
         if (status == DatumWire.OFF) {
             return "registry.distro.transport: not http on the peer (expected: the same on every member)";

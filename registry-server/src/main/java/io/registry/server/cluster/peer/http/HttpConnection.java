@@ -22,14 +22,12 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A way for one request at a time. The socket is kept for the next one, and made anew where it has been closed meanwhile:
- * a request that may be repeated is then said again, a few times.
+ * A keep-alive HTTP connection with one request in flight. If the socket closes, it reconnects and retries an
+ * idempotent request a few times. It follows no redirects and uses no proxy.
  *
- * <p>It goes to its address and nowhere else: no redirect is followed and no proxy is used.
- *
- * <p><b>Threading</b>: on the thread of the port.
+ * <p><b>Threading</b>: on the peer thread.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // closing a socket has no outcome that anybody could act on
+@SuppressWarnings("FutureReturnValueIgnored") // a failed close needs no handling
 final class HttpConnection {
 
     private static final int CONNECT_MILLIS = 2_000;
@@ -37,10 +35,10 @@ final class HttpConnection {
     private static final int HEADER_BYTES_MAX = 8_192;
     private static final int CHUNK_BYTES_MAX = 64 << 10;
 
-    /** Whoever closes a connection closes another one where it is made in that moment; then it is somebody who is away. */
+    /** The event that closed one connection may close the next as well. After this many, the peer counts as down. */
     private static final int TRIES_MAX = 4;
 
-    /** From the second repetition on, so much longer each time. */
+    /** The linear backoff step. The first retry is immediate. */
     private static final Duration TRY_AFTER = Duration.ofMillis(50);
 
     private final HttpTarget target;
@@ -50,7 +48,7 @@ final class HttpConnection {
     private boolean closed;
     private int repeats;
 
-    /** Hears how a request has ended: once, and never before it was asked. */
+    /** Receives a request's outcome, once. */
     interface Reply {
 
         void answered(HttpAnswer answer);
@@ -59,16 +57,15 @@ final class HttpConnection {
     }
 
     /**
-     * What is asked.
+     * A request.
      *
-     * @param headers what its headers say beside the usual
-     * @param within how long its answer may take
-     * @param repeatable whether it has no other effect where it is said twice
+     * @param headers sent in addition to the standard ones
+     * @param within the timeout, including retries
+     * @param repeatable whether the request is idempotent
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Request(Map<String, String> headers, byte[] body, Duration within, boolean repeatable) {}
 
-    /** A request under way. */
     private static final class Asking {
 
         final Request request;
@@ -88,7 +85,7 @@ final class HttpConnection {
         this.target = target;
     }
 
-    /** Asks; the request before has to be answered. */
+    /** Sends a request. The previous one must have completed. */
     void ask(Request request, Reply reply) {
         if (current != null) {
             throw new IllegalStateException("a request is under way (expected: none)");
@@ -103,7 +100,7 @@ final class HttpConnection {
         say(asking);
     }
 
-    /** Ends it; nobody hears of what is under way. */
+    /** Closes the connection without notifying the request in flight. */
     void close() {
         closed = true;
         Asking asking = current;
@@ -133,7 +130,7 @@ final class HttpConnection {
         if (channel != null && channel.isActive()) {
             write(channel, asking.request);
         } else {
-            // One that is closed and has not said so yet would take this for the request that it has lost.
+            // Otherwise the old channel's pending close event would be attributed to this request.
             channel = null;
             connect(asking);
         }
@@ -250,7 +247,6 @@ final class HttpConnection {
         return problem.getMessage() == null ? problem.toString() : problem.getMessage();
     }
 
-    /** Hears one socket. */
     private final class Answers extends SimpleChannelInboundHandler<FullHttpResponse> {
 
         @Override

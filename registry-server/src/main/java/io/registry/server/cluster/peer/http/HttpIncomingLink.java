@@ -7,14 +7,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A line that another node has opened with its first request.
+ * An HTTP link opened by another member.
  *
- * <p>What it says is answered when it has been taken, and what it asks for when there is something to say to it: at most
- * one request of each kind waits here. A request with the number of the last one is that one again, as its answer got
- * lost on the way, and has no other effect than to be answered again. Connections overtake one another: the copy that was
- * sent last is the one that somebody waits for.
+ * <p>It holds at most one send request, answered when its frames are processed, and one poll, answered when there are
+ * frames to return. A repeated sequence number is a retry after a lost response: it is answered again but not applied
+ * twice. Copies may arrive out of order, and the caller waits only for the one it sent last.
  *
- * <p><b>Threading</b>: on the thread of the port, but for {@link #isAdmitted}.
+ * <p><b>Threading</b>: on the peer thread, except {@link #isAdmitted}.
  */
 final class HttpIncomingLink implements IncomingLink {
 
@@ -53,7 +52,6 @@ final class HttpIncomingLink implements IncomingLink {
         this.handshake = handshake;
     }
 
-    /** Begins with the request that opens it. */
     void start(PeerLink.Listener hearing, Exchange opening) {
         listener = hearing;
         var unused = port.thread().after(handshake, () -> {
@@ -66,12 +64,10 @@ final class HttpIncomingLink implements IncomingLink {
         take(opening);
     }
 
-    /** Returns whether the caller has proved itself. */
     boolean isAdmitted() {
         return admitted;
     }
 
-    /** Takes a request of this line. */
     void take(Exchange exchange) {
         DatumRequest asked = exchange.asked();
         ticksSilent = 0;
@@ -149,7 +145,7 @@ final class HttpIncomingLink implements IncomingLink {
         say();
     }
 
-    /** Refuses a copy of a request of which there is a later one. */
+    /** Rejects a request that a retry has superseded. */
     private static void comeAgain(@Nullable Exchange earlier) {
         if (earlier != null) {
             earlier.refuse(HttpServletResponse.SC_CONFLICT, "the same request has come again");
@@ -163,7 +159,7 @@ final class HttpIncomingLink implements IncomingLink {
                         + ", when the one before is answered)");
     }
 
-    /** Gives the listener what it wants; when it has had everything, the request that brought it is answered. */
+    /** Delivers the requested frames, and answers the send request once all are processed. */
     private void deliver() {
         PeerLink.Listener to = listener;
         if (to == null || !heard.deliver(to) || over || !heard.areTaken()) {
@@ -204,7 +200,7 @@ final class HttpIncomingLink implements IncomingLink {
         waiting.answer(DatumWire.TAKEN, null, false, listenAnswer);
         if (heldUp && saying.isReady() && listener != null) {
             heldUp = false;
-            // Not in the midst of a call of the listener's.
+            // Avoid calling the listener re-entrantly.
             PeerLink.Listener to = listener;
             port.thread().execute(() -> {
                 if (!over) {
@@ -241,7 +237,7 @@ final class HttpIncomingLink implements IncomingLink {
         return remote;
     }
 
-    /** Ends the line, and tells the listener too. */
+    /** Closes the link and notifies the listener. */
     void breakOff(End end, String cause) {
         if (!over) {
             end(end, cause);
@@ -287,7 +283,7 @@ final class HttpIncomingLink implements IncomingLink {
         var unused = port.thread().after(TICK, this::tick);
     }
 
-    /** Answers what has waited for long, and gives up a caller that comes no more. */
+    /** Answers requests that were held too long, and closes an idle link. */
     private void tick() {
         if (over) {
             return;

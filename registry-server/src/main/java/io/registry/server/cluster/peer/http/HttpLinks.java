@@ -5,19 +5,14 @@ import io.registry.server.cluster.peer.LinkPort;
 import io.registry.server.cluster.peer.LinkTransport;
 import io.registry.server.cluster.peer.PeerConfig;
 
-/** Lines over the HTTP port of each member. */
+/** Carries links over the HTTP port. */
 public final class HttpLinks implements LinkTransport {
 
     private final PeerConfig config;
     private final DatumServlet servlet;
     private final String contextPath;
 
-    /**
-     * Makes what carries lines as the settings say.
-     *
-     * @param servlet where other members come in
-     * @param contextPath what stands before its path on every member
-     */
+    /** {@code contextPath} must be the same on every member. */
     public HttpLinks(PeerConfig config, DatumServlet servlet, String contextPath) {
         this.config = config;
         this.servlet = servlet;

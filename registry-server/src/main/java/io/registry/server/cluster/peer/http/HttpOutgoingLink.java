@@ -7,10 +7,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A line that this node has opened: one connection on which it says what there is to say, a body of frames at a time, and
- * one on which it waits for what is said to it.
+ * An HTTP link opened by this node. One connection sends frames, a body at a time; a second one long-polls for the
+ * peer's frames.
  *
- * <p><b>Threading</b>: on the thread of the port.
+ * <p><b>Threading</b>: on the peer thread.
  */
 final class HttpOutgoingLink implements OutgoingLink {
 
@@ -23,7 +23,7 @@ final class HttpOutgoingLink implements OutgoingLink {
     private final FrameQueue saying = new FrameQueue();
     private final InboundFrames heard = new InboundFrames();
 
-    /** The name that the other side has given it; null until it has. */
+    /** The id that the peer assigned; null before its first response. */
     private @Nullable String stream;
 
     private long sayNumber;
@@ -50,7 +50,7 @@ final class HttpOutgoingLink implements OutgoingLink {
         }
     }
 
-    /** What is sent in one go travels in one body. */
+    /** Defers the flush, so that frames sent together share a body. */
     private void flushLater() {
         if (!flushing) {
             flushing = true;
@@ -77,7 +77,7 @@ final class HttpOutgoingLink implements OutgoingLink {
         if (finished) {
             headers.put(DatumWire.LAST, DatumWire.TRUE);
         }
-        // Who is asked twice to open a line opens two.
+        // Do not retry the opening request: it would open a second link.
         says.ask(new HttpConnection.Request(headers, body, DatumWire.SAY_WITHIN, stream != null), new Ending() {
             @Override
             public void answered(HttpAnswer answer) {
@@ -152,7 +152,7 @@ final class HttpOutgoingLink implements OutgoingLink {
         }
     }
 
-    /** Gives the listener what it wants, and listens again when it has had everything. */
+    /** Delivers the requested frames, and polls again once all are processed. */
     private void deliver() {
         if (heard.deliver(listener) && !over && !listening && stream != null && heard.areTaken()) {
             listen();
@@ -196,7 +196,7 @@ final class HttpOutgoingLink implements OutgoingLink {
         }
     }
 
-    /** A request that fails ends the line. */
+    /** Closes the link when a request fails. */
     private abstract class Ending implements HttpConnection.Reply {
         @Override
         public void failed(String cause) {

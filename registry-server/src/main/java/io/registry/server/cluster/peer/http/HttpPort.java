@@ -22,23 +22,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The lines that come to the HTTP port, by their names, and those that go to others'. A stranger costs one of a bounded
- * number of lines, for as long as a handshake may take, and a few kilobytes.
+ * Tracks incoming HTTP links by id and opens outgoing ones. Unauthenticated links are limited in number, to a few
+ * kilobytes each, and by the handshake timeout.
  *
- * <p><b>Threading</b>: {@link #entry}, {@link #take} and {@link #refused} by container threads, the rest on the thread of
- * the port. The maps and counters are what both look at.
+ * <p><b>Threading</b>: {@link #entry}, {@link #take} and {@link #refused} on container threads, the rest on the peer
+ * thread. They share only the map and the counters.
  */
 final class HttpPort implements LinkPort {
 
-    /** What a caller is told when nobody is there to take a line. */
     static final String CLOSED = "the node takes no streams: it is starting or stopping";
 
-    /** What a stranger may send, in one body and in all: a handshake needs a few hundred bytes. */
+    /** The limit before authentication, per body and in total. A handshake needs a few hundred bytes. */
     static final int STRANGER_BYTES_MAX = 4_096;
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpPort.class);
 
-    /** A request of a member may wait, behind a body that may be long. */
+    /** An authenticated request may carry a large body and then be held. */
     private static final Duration MEMBER_WITHIN = DatumWire.SAY_WITHIN;
 
     private final PeerConfig config;
@@ -54,12 +53,10 @@ final class HttpPort implements LinkPort {
     private volatile @Nullable Acceptor acceptor;
 
     /**
-     * How a request is let in.
+     * The limits for a request, or its rejection.
      *
-     * @param limit how long its body may be
-     * @param within how long it may take
-     * @param status with which it is refused
-     * @param refusal why it is not let in; null where it is
+     * @param status the HTTP status of the rejection
+     * @param refusal the error message; null if the request is accepted
      */
     record Entry(
             BodyLimit limit,
@@ -109,14 +106,13 @@ final class HttpPort implements LinkPort {
         servlet.hangUp();
     }
 
-    /** Takes no line any more, and ends those of others. */
+    /** Closes incoming links and rejects new ones. */
     void hangUp() {
         acceptor = null;
         thread.execute(() -> List.copyOf(lines.values())
                 .forEach(line -> line.breakOff(IncomingLink.End.STOPPING, "the node is stopping")));
     }
 
-    /** Returns whether and how a request is let in. */
     Entry entry(DatumRequest asked) {
         String name = asked.stream();
         HttpIncomingLink line = name == null ? null : lines.get(name);
@@ -134,12 +130,12 @@ final class HttpPort implements LinkPort {
         return new Entry(ofStrangers, ofStranger, 0, null);
     }
 
-    /** Takes note that somebody was turned away. */
+    /** Counts a rejected caller. */
     void refused() {
         refused.run();
     }
 
-    /** Takes a request whose body has come. */
+    /** Hands a fully read request to the peer thread. */
     void take(Exchange exchange) {
         if (!thread.tryExecute(() -> takeHere(exchange))) {
             exchange.refuse(HttpServletResponse.SC_SERVICE_UNAVAILABLE, CLOSED);
@@ -179,12 +175,11 @@ final class HttpPort implements LinkPort {
         line.start(accepting.accept(line), exchange);
     }
 
-    /** Counts a line no longer as that of a stranger. */
+    /** Frees the slot of an unauthenticated link. */
     void known() {
         strangers.decrementAndGet();
     }
 
-    /** Forgets a line that has ended. */
     void forget(String name) {
         lines.remove(name);
     }

@@ -5,12 +5,11 @@ import io.registry.server.cluster.peer.PeerThread;
 import java.net.InetSocketAddress;
 
 /**
- * Where requests go, and what they go over.
+ * The destination and transport settings of outgoing requests.
  *
- * @param path the whole path
- * @param thread where everything happens
- * @param socket the kind of socket that goes with the thread
- * @param bodyBytesMax the longest answer that is taken
+ * @param path includes the context path
+ * @param socket the channel type that matches the thread
+ * @param bodyBytesMax the response size limit
  */
 record HttpTarget(
         InetSocketAddress address,
@@ -19,7 +18,7 @@ record HttpTarget(
         Class<? extends SocketChannel> socket,
         int bodyBytesMax) {
 
-    /** Returns the address as a request names it. */
+    /** Returns the value of the Host header. */
     String host() {
         String name = address.getHostString();
         return (name.indexOf(':') >= 0 ? "[" + name + "]" : name) + ":" + address.getPort();

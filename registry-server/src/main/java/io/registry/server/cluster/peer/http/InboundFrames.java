@@ -6,11 +6,7 @@ import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The frames that have come over a line, until its listener has asked for them. The first one nobody has to ask for.
- *
- * <p><b>Threading</b>: for one thread.
- */
+/** Buffers received frames until the listener requests them. The first needs no request. Not thread-safe. */
 final class InboundFrames {
 
     private final Queue<byte[]> frames = new ArrayDeque<>();
@@ -21,15 +17,15 @@ final class InboundFrames {
         frames.addAll(more);
     }
 
-    /** Takes note that the listener wants one more. */
+    /** Requests one more frame. */
     void want() {
         wanted++;
     }
 
     /**
-     * Gives a listener what it wants of what has come. A listener that asks for more meanwhile gets it from the same call.
+     * Delivers the requested frames, including those requested during delivery.
      *
-     * @return false where this is called from within itself: the outer call goes on
+     * @return false for a re-entrant call, which leaves the work to the outer one
      */
     boolean deliver(PeerLink.Listener to) {
         if (delivering) {
@@ -53,12 +49,11 @@ final class InboundFrames {
         return wanted > 0 ? frames.poll() : null;
     }
 
-    /** Returns whether the listener has had everything, and wants more. */
+    /** Returns whether the listener has received all frames and requested another. */
     boolean areTaken() {
         return frames.isEmpty() && wanted > 0;
     }
 
-    /** Forgets what has come: nobody is there any more to hear it. */
     void clear() {
         frames.clear();
     }

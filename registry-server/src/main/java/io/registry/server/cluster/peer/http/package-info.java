@@ -1,6 +1,6 @@
 /**
- * Lines as numbered requests to the HTTP port of a member, for networks in which nothing else passes between servers.
- * Nothing of it exists where lines are gRPC streams.
+ * Carries links as numbered HTTP requests, for networks that allow only the HTTP port between members. Unused with the
+ * gRPC transport.
  */
 @NullMarked
 package io.registry.server.cluster.peer.http;
