@@ -13,9 +13,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance kept alive over HTTP: it registers, beats every five seconds, and registers again when it is asked to. A call
- * that fails is made to the next node, as HTTP clients do. Beats go their own way, also while it registers or deregisters;
- * registering and deregistering are done one after the other, until an answer comes.
+ * An HTTP client that registers, sends a heartbeat every five seconds, and registers again when asked. It retries a
+ * failed call on the next node. Registrations and deregistrations run one at a time until answered; heartbeats run
+ * independently of them.
  */
 final class BeaterModel {
 
@@ -23,14 +23,13 @@ final class BeaterModel {
     private static final long RETRY_MILLIS = 1_000;
     private static final long CALL_MILLIS_MAX = 3_000;
 
-    /** How much later than its failure a call is done at the latest. */
+    /** How long after its failure a call may still be executed. */
     private static final long LATE_MILLIS_MAX = 15_000;
 
     private static final long HOP_MILLIS_MAX = 20;
     private static final int DEREGISTRATIONS = 3;
     private static final int PORT = 8_080;
 
-    /** What a call has come to. */
     private enum Outcome {
         DONE,
         REGISTER,
@@ -54,7 +53,6 @@ final class BeaterModel {
     private boolean overtakable;
     private long failedMillis = Long.MIN_VALUE / 2;
 
-    /** Makes an instance that does not run yet. */
     BeaterModel(NamingWorld world, ServiceKey service, int number) {
         this.world = world;
         this.service = service;
@@ -84,12 +82,12 @@ final class BeaterModel {
         return alive;
     }
 
-    /** Returns whether it has been told that it is registered, and has nothing new to say. */
+    /** Returns whether its registration is confirmed and it has no pending change. */
     boolean isSettled() {
         return alive && saidAll && !calling;
     }
 
-    /** Notes that what it registered last was lost, with the node that had taken it in, before any other had it. */
+    /** Records that its last registration was lost with a node before it was replicated. */
     void contentIsLost() {
         contentLost = true;
     }
@@ -118,7 +116,7 @@ final class BeaterModel {
         }
     }
 
-    /** Ends it without a word. */
+    /** Kills the client without deregistering. */
     void die() {
         if (alive) {
             alive = false;
@@ -126,7 +124,7 @@ final class BeaterModel {
         }
     }
 
-    /** Deregisters; a beat may be under way. */
+    /** Deregisters; a heartbeat may be in flight. */
     void deregister() {
         if (alive) {
             die();
@@ -166,7 +164,7 @@ final class BeaterModel {
         }
     }
 
-    /** Says what is to be said, if nothing is being said. */
+    /** Sends the pending change unless a request is in flight. */
     private void call() {
         if (calling) {
             return;
@@ -197,10 +195,7 @@ final class BeaterModel {
         again(outcome);
     }
 
-    /**
-     * Whether an earlier registration may come after the last one: a node that was asked, and did not answer, can still do it
-     * when the client has gone elsewhere long since.
-     */
+    /** Whether an earlier registration may be applied after the last one, by a node that did not answer in time. */
     boolean mayBeOvertaken() {
         return overtakable;
     }
@@ -236,14 +231,14 @@ final class BeaterModel {
         world.loop().after(CALL_MILLIS_MAX, () -> first.accept(Outcome.ERROR));
     }
 
-    /** Whether a node has refused it or has not answered, it may do it yet. */
+    /** A request that failed or timed out may still be executed. */
     private void noteFailure(Outcome outcome) {
         if (outcome == Outcome.ERROR) {
             failedMillis = world.loop().nowMillis();
         }
     }
 
-    /** Asks one node, and the next where that one fails, for as long as the answer is wanted. */
+    /** Tries one node after another for as long as the answer is needed. */
     private void send(
             Function<InstanceOperator, CompletionStage<? extends @Nullable Object>> command,
             Consumer<Outcome> then,

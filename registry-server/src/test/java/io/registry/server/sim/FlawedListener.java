@@ -7,7 +7,7 @@ import io.registry.distro.model.DistroRecord;
 import io.registry.distro.sim.Flaws;
 import io.registry.server.core.client.ClientData;
 
-/** A listener of the replica store that throws now and then: before it has taken a change in, or after. */
+/** A replica store listener that randomly throws, before or after it applies a change. */
 final class FlawedListener implements DistroListener<ServiceKey, ClientData> {
 
     private final DistroListener<ServiceKey, ClientData> listener;
@@ -37,7 +37,6 @@ final class FlawedListener implements DistroListener<ServiceKey, ClientData> {
         strike();
     }
 
-    /** Throws now and then. */
     void strike() {
         if (flaws.strikes()) {
             thrown++;

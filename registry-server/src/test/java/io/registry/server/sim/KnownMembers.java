@@ -8,7 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/** Who belongs to the cluster, as one process knows it. */
+/** One process's view of the membership. */
 final class KnownMembers implements Membership {
 
     private final NodeId self;
@@ -20,7 +20,7 @@ final class KnownMembers implements Membership {
         this.members = described(members);
     }
 
-    /** Takes over who the members are. On the loop. */
+    /** Replaces the members. On the loop. */
     void learn(Collection<NodeId> others) {
         List<ClusterMember> now = described(others);
         if (!now.equals(members)) {

@@ -16,21 +16,21 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection of a client, with its two ends, which do not always know the same. Nothing is lost on it while it lasts.
- * Pushes arrive in their order. An answer is written by another thread, so a push that was sent later may overtake it.
+ * A lossless client connection whose two ends may disagree about its state. Pushes arrive in order. Responses are
+ * written by another thread, so a later push may overtake one.
  */
 final class Link implements Pusher {
 
     private static final long TICK_MILLIS = 3_000;
     private static final int MISSES_OF_CLIENT = 2;
 
-    /** Where the connection stands and nobody answers, three health checks fail, 5 s apart at most: after 9 to 15 s. */
+    /** A client detects an unresponsive connection after three failed health checks, in 9 to 15 s. */
     private static final int UNANSWERED_MIN = 3;
 
     private static final int UNANSWERED_MAX = 5;
     private static final long HOP_MILLIS_MAX = 20;
 
-    /** How long after it was made an answer is written at the latest: less than pushes are held back for. */
+    /** The maximum delay in writing a response; shorter than pushes are held back. */
     private static final long FLUSH_MILLIS_MAX = 25;
 
     private static final double UNACKNOWLEDGED = 0.01;
@@ -70,7 +70,7 @@ final class Link implements Pusher {
         return process;
     }
 
-    /** Returns a number of this link, the same in every process. */
+    /** Returns a deterministic id. */
     long number() {
         return Checksum.of(id.value());
     }
@@ -87,11 +87,7 @@ final class Link implements Pusher {
         return drained;
     }
 
-    /**
-     * Asks the node something.
-     *
-     * @param answer is given what it answers, or the problem; at most once, or never
-     */
+    /** Sends a request. {@code answer} receives the response or failure at most once. */
     <T> void call(
             Function<NodeProcess, CompletionStage<T>> question, BiConsumer<@Nullable T, @Nullable Throwable> answer) {
         world.loop().after(hop(), () -> {
@@ -183,7 +179,7 @@ final class Link implements Pusher {
         });
     }
 
-    /** Returns what the client was told over this link before, about a service, and takes what it is told now. */
+    /** Records a list received on this link and returns the service's previous one. */
     @Nullable
     Said arrived(ServiceKey service, Said said) {
         return latest.put(service, said);
@@ -202,7 +198,7 @@ final class Link implements Pusher {
         }
     }
 
-    /** The client has closed it: the server hears of it soon, or when it notices. */
+    /** The client closes the link. The server notices soon, or after a timeout. */
     void closedByClient() {
         if (isReachable()) {
             world.loop().after(chance.between(0, 30), () -> process.turn(() -> process.ended(this)));
@@ -220,7 +216,7 @@ final class Link implements Pusher {
         });
     }
 
-    /** The process at the other end has died: the client sees the connection break, if it sees anything. */
+    /** The server process has died. The client may or may not see the connection break. */
     void serverDied() {
         if (isReachable()) {
             world.loop().after(chance.between(0, 500), () -> client.broken(this));

@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether all nodes show the truth, every consumer was last told it, and nothing is left over on a node of those who have
- * gone.
+ * Checks the final state: all nodes and consumers have the expected instances, and departed clients left nothing
+ * behind.
  */
 final class NamingAgreement {
 
@@ -23,7 +23,7 @@ final class NamingAgreement {
         return Said.shown(process.core().local().services().viewOrAbsent(service));
     }
 
-    /** Returns what is not as it should be in the end; null where nothing is. */
+    /** Returns the first discrepancy, or null. */
     @Nullable
     String objection() {
         Map<ServiceKey, Map<String, String>> truth = new LinkedHashMap<>();
@@ -41,7 +41,7 @@ final class NamingAgreement {
         return problem == null ? ofBeats() : problem;
     }
 
-    /** Puts down what is so; returns what clients have still to say. */
+    /** Collects the expected state; returns a description of any pending client request. */
     private @Nullable String truth(Map<ServiceKey, Map<String, String>> truth) {
         for (SdkModel client : world.sdks()) {
             if (client.isAlive()) {
@@ -115,7 +115,7 @@ final class NamingAgreement {
         return null;
     }
 
-    /** Each instance that beats is timed by one node. */
+    /** Exactly one node monitors each heartbeat instance. */
     private @Nullable String ofBeats() {
         long alive = world.beaters().stream().filter(BeaterModel::isAlive).count();
         long timed = world.processes().stream()

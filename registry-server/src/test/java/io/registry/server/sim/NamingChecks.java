@@ -9,15 +9,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What is looked at whenever a node says something to a consumer, and whenever a consumer is told it. What is found is noted
- * with the world, since nothing that is thrown comes through the loop of a node.
+ * Invariants checked on every list that a node sends or a consumer receives. Violations are recorded in the world,
+ * because a node's loop catches exceptions.
  */
 final class NamingChecks {
 
-    /** So long may an instance that has gone be shown, or the word that it has gone be under way, while it is back. */
+    /** How long an instance's removal may still be propagating after the instance is back. */
     private static final long UNDER_WAY_MILLIS = 40_000;
 
-    /** How long after it was confirmed every node knows of a deregistration, though the word of it may be lost once. */
+    /** How long a confirmed deregistration may take to reach every node, allowing for one lost message. */
     private static final long GOODBYE_MILLIS = 5_000;
 
     private record Wanted(ServiceKey service, String address) {}
@@ -37,12 +37,12 @@ final class NamingChecks {
         this.world = world;
     }
 
-    /** An instance is there, and wants to be seen. */
+    /** An instance is registered and should be listed. */
     void wanted(ServiceKey service, String address) {
         wanted.add(new Wanted(service, address));
     }
 
-    /** An instance has gone, or does not want to be seen any more; or it is away for a moment by its own doing. */
+    /** An instance has stopped, deregistered or briefly disconnected by itself. */
     void unwanted(ServiceKey service, String address) {
         Wanted gone = new Wanted(service, address);
         wanted.remove(gone);
@@ -60,7 +60,7 @@ final class NamingChecks {
         deregisteredMillis.remove(new Wanted(service, address));
     }
 
-    /** Looks which instances every process knows by now: from then on no consumer may be shown a list without them. */
+    /** Finds the instances that every process knows. From then on every list must contain them. */
     void audit() {
         List<NodeProcess> processes = world.processes();
         if (processes.size() < 2) {
@@ -112,7 +112,7 @@ final class NamingChecks {
         return said;
     }
 
-    /** A consumer is told something. */
+    /** A consumer receives a list. */
     void arrived(Link link, ServiceKey service, Said said) {
         Said before = link.arrived(service, said);
         if (before == null || world.plan().apart()) {
@@ -125,7 +125,7 @@ final class NamingChecks {
         }
     }
 
-    /** Whoever says goodbye is gone soon, however many do so at once. */
+    /** Deregistered instances disappear quickly, however many deregister at once. */
     private void nobodyIsHeld(Link link, ServiceKey service, Said said) {
         deregisteredMillis.forEach((gone, atMillis) -> {
             if (gone.service().equals(service)

@@ -5,7 +5,7 @@ import io.registry.distro.sim.engine.Chance;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Makes the clients of a plan, and lets them come, go and change as often as its mischief says. */
+/** Creates a plan's clients, and starts, stops and changes them at the plan's rates. */
 final class NamingChurn {
 
     private final NamingWorld world;

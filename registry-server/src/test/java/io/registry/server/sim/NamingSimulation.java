@@ -6,10 +6,10 @@ import io.registry.distro.sim.engine.Chance;
 import io.registry.distro.sim.engine.Settling;
 import java.time.Duration;
 
-/** One run: trouble, then peace, then a look at what has become of it, and of what consumers were told. */
+/** One run: injects faults, lets the cluster settle, then checks the nodes and consumers. */
 final class NamingSimulation {
 
-    /** What a run draws its plan by. */
+    /** The family of plans from which a run draws. */
     enum Kind {
         WILD,
         GENTLE,
@@ -26,21 +26,20 @@ final class NamingSimulation {
     }
 
     /**
-     * What became of a run in which nothing was objected to.
+     * The result of a run without violations.
      *
-     * @param traceHash of all that happened
-     * @param events how much happened
-     * @param said how many answers and pushes nodes gave
-     * @param settledMillis how long after the last fault everybody knew the truth
+     * @param traceHash a hash of all events
+     * @param said the number of responses and pushes
+     * @param settledMillis the time from the last fault to convergence
      */
     record Outcome(long traceHash, long events, long said, long settledMillis) {}
 
     private static final Duration STEP = Duration.ofSeconds(1);
 
-    /** Until nodes that were about to stop have done so and have been started again, and those that stand still go on. */
+    /** Long enough for stopping nodes to restart and paused ones to resume. */
     private static final int STEPS_TO_BE_WHOLE = 330;
 
-    /** Within how many steps of a whole and quiet network everybody knows the truth, while losses are held back for 60. */
+    /** The steps allowed for convergence on a healthy network. Mass-loss protection takes 60 of them. */
     private static final int STEPS_TO_SETTLE = 160;
 
     private final Kind kind;
@@ -52,9 +51,9 @@ final class NamingSimulation {
     }
 
     /**
-     * Runs what a seed says.
+     * Runs one seed.
      *
-     * @throws Violation if anything happens that must not; its message says how to have it happen again
+     * @throws Violation if an invariant fails; the message explains how to reproduce it
      */
     Outcome run(long seed) {
         NamingWorld world = new NamingWorld(seed, kind.plan(seed), make);
@@ -70,7 +69,7 @@ final class NamingSimulation {
         }
     }
 
-    /** Runs what a seed says, and returns all that happened and holds a word, and what was objected to, if anything. */
+    /** Runs one seed and returns the trace lines that contain a string, and any violation. */
     String story(long seed, String word) {
         NamingWorld world = new NamingWorld(seed, kind.plan(seed), make);
         world.trace().keepAll();
@@ -131,10 +130,7 @@ final class NamingSimulation {
         }
     }
 
-    /**
-     * Where clocks are wrong, of two registrations that were made apart the earlier can win, and so it can where the node that
-     * did it had not answered in time: that is not promised.
-     */
+    /** With clock skew or after a timeout, the earlier of two registrations may win. That is permitted. */
     private static boolean isSettledButForContent(NamingWorld world, NamingAgreement agreement) {
         boolean wrong = world.plan().mischief().skewMillis() > 0;
         return world.noteWhatIsStale(wrong) > 0 && agreement.objection() == null;

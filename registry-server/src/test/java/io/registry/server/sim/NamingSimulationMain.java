@@ -6,15 +6,14 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Runs as many seeds as one has time for: {@code NamingSimulationMain WILD|GENTLE|STILL FIRST COUNT}. {@code KIND hashes SEED...}
- * prints a hash of what happened in each, {@code KIND story SEED WORD} all that happened in one and has to do with a client,
- * a service or a node.
+ * Runs a range of seeds: {@code NamingSimulationMain WILD|GENTLE|STILL FIRST COUNT}. {@code KIND hashes SEED...} prints
+ * each run's trace hash. {@code KIND story SEED TEXT} prints one run's events that mention a client, service or node.
  */
 final class NamingSimulationMain {
 
     private NamingSimulationMain() {}
 
-    /** Runs; ends with 1 where something is objected to. */
+    /** Exits with 1 on a violation. */
     public static void main(String[] arguments) {
         Kind kind = Kind.valueOf(arguments[0]);
         NamingSimulation simulation = new NamingSimulation(kind, NodeMake.REAL);

@@ -7,12 +7,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What became of many runs.
- *
- * <p><b>Threading:</b> runs go side by side on the cores there are, each in a thread of its own; this is added up one
- * by one.
- */
+/** The totals of many runs. Runs execute in parallel, each on one thread, and are added up sequentially. */
 final class NamingTotals {
 
     private static final int FAILURES_SHOWN = 3;
@@ -26,7 +21,7 @@ final class NamingTotals {
 
     private NamingTotals() {}
 
-    /** Runs many seeds, whatever becomes of any of them. */
+    /** Runs all seeds, even if some fail. */
     static NamingTotals of(NamingSimulation simulation, long first, long count) {
         NamingTotals totals = new NamingTotals();
         return QuietLog.during(() -> {
@@ -46,12 +41,12 @@ final class NamingTotals {
         add(seed, outcome, failure);
     }
 
-    /** Returns the reports of the first few runs in which something was objected to. */
+    /** Returns the reports of the first few failed runs. */
     List<String> failures() {
         return failures;
     }
 
-    /** Returns the seeds of all runs in which something was objected to. */
+    /** Returns the seeds of all failed runs. */
     List<Long> failedSeeds() {
         return failedSeeds.stream().sorted().toList();
     }

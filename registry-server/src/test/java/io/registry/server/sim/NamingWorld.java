@@ -69,7 +69,6 @@ final class NamingWorld implements Troubled {
         loop.after(AUDIT_MILLIS, this::audit);
     }
 
-    /** Returns a service by its number. */
     static ServiceKey service(int number) {
         return new ServiceKey("public", "DEFAULT_GROUP", "s" + number);
     }
@@ -80,7 +79,7 @@ final class NamingWorld implements Troubled {
         nodes.values().forEach(node -> loop.after(order.upTo(1_000), () -> node.restart(false)));
     }
 
-    /** Lets time pass; returns what was objected to meanwhile, if anything. */
+    /** Advances time and returns the violation that occurred, if any. */
     @Nullable
     String pass(Duration time) {
         long untilMillis = loop.nowMillis() + time.toMillis();
@@ -90,14 +89,14 @@ final class NamingWorld implements Troubled {
         return objection;
     }
 
-    /** Notes that something has happened that must not. The first of such counts. */
+    /** Records a violation. Only the first is kept. */
     void objectsTo(String what) {
         if (objection == null) {
             objection = what + "\n  at " + loop.nowMillis() + " ms";
         }
     }
 
-    /** Makes everything whole: the network, the clients' access, and the nodes. */
+    /** Ends all faults of the network, the clients and the nodes. */
     void heal() {
         network.heal();
         reach.heal();
@@ -118,7 +117,7 @@ final class NamingWorld implements Troubled {
         return client;
     }
 
-    /** Brings a message of replication, or not. */
+    /** Delivers or drops a Distro message. */
     void send(NodeId from, NodeId to, Runnable arrival) {
         if (losses.odds(plan.spacedLoss())) {
             long nowMillis = loop.nowMillis();
@@ -132,7 +131,7 @@ final class NamingWorld implements Troubled {
         network.send(from, to, arrival);
     }
 
-    /** Brings a question or an answer from one process to another: where nodes are slow at worst, late but not lost. */
+    /** Delivers a call or reply. In a gentle plan it may be late but is never lost. */
     void carry(NodeId from, NodeId to, Runnable arrival) {
         if (!plan.gentle()) {
             network.send(from, to, arrival);
@@ -142,7 +141,7 @@ final class NamingWorld implements Troubled {
         loop.after(1 + Math.round(share * share * share * plan.mischief().delayMillisMax()), arrival);
     }
 
-    /** Returns whether a node may leave in order now. */
+    /** Returns whether a node may shut down gracefully now. */
     boolean mayLeave(NodeId id) {
         return !plan.gentle()
                 || memberNodes().stream().allMatch(node -> {
@@ -261,7 +260,6 @@ final class NamingWorld implements Troubled {
         return node(id).process();
     }
 
-    /** Returns all processes that run. */
     List<NodeProcess> processes() {
         return nodes.values().stream()
                 .map(NamingNode::process)

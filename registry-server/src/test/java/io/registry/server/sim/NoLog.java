@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A persistent log that nobody leads: what is replicated without it must not need it. */
+/** A Raft log without a leader. Distro replication must work without it. */
 final class NoLog implements PersistentLog {
 
     @Override

@@ -10,22 +10,19 @@ import io.registry.server.core.client.ClientData;
 import io.registry.server.core.push.PushConfig;
 
 /**
- * How nodes are made: as they are, or with something essential left out, to see whether anything objects.
+ * Builds real nodes, or nodes with an essential rule removed, to prove that the checks notice.
  *
- * @param protocols makes the protocol of a node
- * @param push the times of pushing
- * @param waits whether a node says nothing before it has loaded what the others know
+ * @param waits whether a node finishes its initial load before it serves
  */
 record NodeMake(Protocols protocols, PushConfig push, boolean waits) {
 
-    /** As nodes are. */
+    /** Unmodified nodes. */
     static final NodeMake REAL = new NodeMake(DistroProtocol::new, PushConfig.defaults(), true);
 
     /** Makes the protocol of one incarnation of a node. */
     @FunctionalInterface
     interface Protocols {
 
-        /** Makes it. */
         DistroProtocol<ServiceKey, ClientData> make(
                 NodeId self,
                 long incarnation,

@@ -38,9 +38,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process of a node, from its start to its end: the real core, and in the place of its ports the links of its clients.
- * Whatever reaches it comes through {@link #turn}, so that a process which is over does nothing any more, and one that
- * stands still does it later.
+ * One process of a node: the real core, with simulated links instead of ports. All input passes through {@link #turn},
+ * so a dead process does nothing and a paused one acts later.
  */
 final class NodeProcess {
 
@@ -178,7 +177,7 @@ final class NodeProcess {
         return !process.isOver() && local.readiness().phase() != Readiness.Phase.STARTING;
     }
 
-    /** Returns what is complete when questions are answered: all but those that come when the node stood still. */
+    /** Completes once the node has caught up after a pause. */
     CompletionStage<@Nullable Void> whenCurrent() {
         return local.readiness().whenCurrent();
     }
@@ -221,7 +220,7 @@ final class NodeProcess {
         process.pause(millis);
     }
 
-    /** Stands still for a while, and its monotonic clock with it. */
+    /** Pauses the process and its monotonic clock. */
     void suspend(long millis) {
         if (!process.isStandingStill()) {
             clock.suspended(millis);
@@ -229,7 +228,6 @@ final class NodeProcess {
         }
     }
 
-    /** Returns whether it stands still. */
     boolean isStandingStill() {
         return process.isStandingStill();
     }
@@ -271,7 +269,7 @@ final class NodeProcess {
         links.values().stream().limit(count).toList().forEach(Link::reset);
     }
 
-    /** Stops in order, as a server does: says so, sends all connections elsewhere, and closes the port. */
+    /** Shuts down gracefully: announces it, migrates all connections and closes the port. */
     void leave(Runnable whenOver) {
         if (local.readiness().phase() == Readiness.Phase.STOPPING) {
             return;
@@ -295,8 +293,7 @@ final class NodeProcess {
     }
 
     private void send(NodeId peer, DistroMessage<ServiceKey, ClientData> message) {
-        // Whoever's registration cannot reach the others is not shown there, which is no fault where all else goes
-        // well.
+        // A registration that cannot reach the other nodes is missing there, which is not a violation.
         long unreadable = world.plan().gentle() ? 0 : world.flaws().unreadable(message);
         if (unreadable != 0 && world.flaws().isAlsoUnsendable()) {
             loop.post(() -> core.distro().unsendable(peer, message));
@@ -347,7 +344,7 @@ final class NodeProcess {
         }
     }
 
-    /** Looks at no figures. */
+    /** Discards metrics. */
     private static final class Nobody implements PushObserver {
 
         @Override

@@ -12,10 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
-/**
- * Keeps what many simulated servers would write out of the log of the tests. What a server calls an error and nobody threw on
- * purpose is a bug, though, and is thrown here.
- */
+/** Silences the simulated servers' logs. Throws if one logs an error that the simulation did not inject. */
 final class QuietLog {
 
     private QuietLog() {}

@@ -10,11 +10,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What was said about a service: the content by address.
+ * An instance list as sent to a consumer.
  *
- * @param revision of the service, on the node that said it; 0 where it was not there
- * @param lastRefTime when it was said
- * @param instances the version of each instance by its address, with a mark where it is unhealthy
+ * @param revision the service's revision on the sending node; 0 if the service did not exist
+ * @param instances each instance's version by address, marked if it is unhealthy
  */
 record Said(long revision, long lastRefTime, Map<String, String> instances) {
 
@@ -34,7 +33,7 @@ record Said(long revision, long lastRefTime, Map<String, String> instances) {
                 versions(shown.stream().map(InstanceBytes::instance).toList()));
     }
 
-    /** Returns what a view shows, as it would be said. */
+    /** Returns a view's instances in the same format. */
     static Map<String, String> shown(ServiceView view) {
         return versions(view.instances());
     }
@@ -48,7 +47,7 @@ record Said(long revision, long lastRefTime, Map<String, String> instances) {
         return versions;
     }
 
-    /** Returns a number of this, the same in every process. */
+    /** Returns a deterministic checksum. */
     long sum() {
         return Checksum.of(Checksum.of(instances.toString()), Checksum.of(revision, lastRefTime));
     }

@@ -20,9 +20,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client with an SDK: it publishes and subscribes over a connection, says one thing after another, and when the
- * connection is lost it opens a new one, elsewhere, within three seconds, and says all of it again. Of each service that it
- * subscribes to it keeps whatever arrives last.
+ * An SDK client that publishes and subscribes over a connection, one request at a time. When the connection is lost, it
+ * connects to another node within three seconds and repeats its requests. For each subscription it keeps the list that
+ * arrived last.
  */
 final class SdkModel {
 
@@ -37,9 +37,9 @@ final class SdkModel {
     }
 
     /**
-     * Something to say, as it is when it is said.
+     * A pending request, whose content is determined when it is sent.
      *
-     * @param again whether it was said before, over another connection
+     * @param again whether it was already sent on an earlier connection
      */
     private record Todo(About about, ServiceKey service, boolean again) {}
 
@@ -60,13 +60,12 @@ final class SdkModel {
     private boolean calling;
     private int calls;
 
-    /** Makes a client that does not run yet. */
     SdkModel(NamingWorld world, int number) {
         this.world = world;
         this.name = "c" + number;
         this.ip = "10.0.0." + number;
         this.chance = world.chance().of("client " + name);
-        // Of the SDKs, some pass over what a subscription is answered when it is said again.
+        // Some SDKs ignore the response to a repeated subscription.
         this.looksAtPushesOnly = chance.odds(0.5);
         this.turn = chance.between(0, 9);
     }
@@ -94,7 +93,7 @@ final class SdkModel {
         return subscribed;
     }
 
-    /** Returns what it was told last about a service; null where it was told nothing. */
+    /** Returns the last list received for a service, or null. */
     @Nullable
     Said told(ServiceKey service) {
         return told.get(service);
@@ -105,7 +104,7 @@ final class SdkModel {
         return link;
     }
 
-    /** Returns whether the node it is connected to has confirmed all that it has to say. */
+    /** Returns whether the current node has confirmed all requests. */
     boolean hasSaidAll() {
         return link != null && todo.isEmpty() && !calling;
     }
@@ -147,7 +146,7 @@ final class SdkModel {
         say(About.QUERY, service);
     }
 
-    /** Ends it in order. */
+    /** Shuts the client down gracefully. */
     void close() {
         Link last = link;
         die();
@@ -156,7 +155,7 @@ final class SdkModel {
         }
     }
 
-    /** Ends it without a word. */
+    /** Kills the client without deregistering. */
     void die() {
         alive = false;
         link = null;
@@ -192,7 +191,7 @@ final class SdkModel {
         }
     }
 
-    /** Takes in what it is told over a link. */
+    /** Receives a list. */
     void told(Link by, ServiceKey service, Said said) {
         if (link != by) {
             return;
@@ -242,7 +241,7 @@ final class SdkModel {
         }
     }
 
-    /** Says the next of what is to be said; one call at a time. */
+    /** Sends the next pending request. */
     private void call() {
         Link on = link;
         if (on == null || calling || todo.isEmpty()) {

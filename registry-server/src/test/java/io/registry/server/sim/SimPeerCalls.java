@@ -9,10 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What one process asks others, over the simulated network. A question is carried out at most once, perhaps when nobody
- * waits for the answer any more.
- */
+/** Calls between members over the simulated network. A command runs at most once, possibly after its deadline. */
 final class SimPeerCalls implements PeerCalls {
 
     private final NamingWorld world;
