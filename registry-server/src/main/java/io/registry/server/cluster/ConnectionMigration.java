@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionMigration {
 
     /** How long a client may take to reconnect elsewhere and close its connection here. */
-    static final Duration PATIENCE = Duration.ofSeconds(10);
+    static final Duration MIGRATION_TIMEOUT = Duration.ofSeconds(10);
 
     /** How long a client that ignored the request is skipped. */
-    private static final Duration ASK_AGAIN = Duration.ofMinutes(10);
+    private static final Duration RETRY_AFTER = Duration.ofMinutes(10);
 
     /** The minimum interval between groups, so that a high rate does not need a timer per client. */
     private static final long GROUP_MILLIS = 100;
@@ -71,16 +71,16 @@ final class ConnectionMigration {
     /**
      * Starts a round.
      *
-     * @param everybody whether to include clients that ignored an earlier request
+     * @param includeAsked whether to include clients that ignored an earlier request
      * @param perSecond the maximum rate; may be below 1
      * @param end runs when {@code count} clients were asked or no candidate is left
      */
-    void begin(int count, boolean everybody, MigrationTargets targets, double perSecond, Runnable end) {
+    void begin(int count, boolean includeAsked, MigrationTargets targets, double perSecond, Runnable end) {
         long now = clock.monotonicMillis();
         askedMillis.keySet().retainAll(clients.connections().keySet());
         Queue<ClientId> candidates = new ArrayDeque<>();
         clients.connections().entrySet().stream()
-                .filter(client -> everybody || !isAsked(client.getKey(), now, ASK_AGAIN))
+                .filter(client -> includeAsked || !isAsked(client.getKey(), now, RETRY_AFTER))
                 .sorted(Comparator.comparing(client -> client.getValue().connectedMillis()))
                 .forEach(client -> candidates.add(client.getKey()));
         Round next = new Round(candidates, count, targets, perSecond, end);
@@ -93,7 +93,7 @@ final class ConnectionMigration {
         round = null;
     }
 
-    boolean isUnderWay() {
+    boolean isRunning() {
         return round != null;
     }
 
@@ -102,7 +102,7 @@ final class ConnectionMigration {
         long now = clock.monotonicMillis();
         int leaving = 0;
         for (ClientId client : askedMillis.keySet()) {
-            if (clients.details(client) != null && isAsked(client, now, PATIENCE)) {
+            if (clients.details(client) != null && isAsked(client, now, MIGRATION_TIMEOUT)) {
                 leaving++;
             }
         }
@@ -129,11 +129,11 @@ final class ConnectionMigration {
             }
         } finally {
             // A failure for one client must not end the round.
-            goOn(of, group);
+            scheduleNext(of, group);
         }
     }
 
-    private void goOn(Round of, int group) {
+    private void scheduleNext(Round of, int group) {
         if (of.left == 0) {
             round = null;
             of.end.run();
@@ -166,11 +166,11 @@ final class ConnectionMigration {
      * @return whether the client exists
      */
     boolean ask(ClientId client, @Nullable HostPort to) {
-        boolean told = to == null ? resets.reset(client, null, 0) : resets.reset(client, to.bareHost(), to.port());
-        if (told) {
+        boolean exists = to == null ? resets.reset(client, null, 0) : resets.reset(client, to.bareHost(), to.port());
+        if (exists) {
             askedMillis.put(client, clock.monotonicMillis());
             asked.increment();
         }
-        return told;
+        return exists;
     }
 }

@@ -19,18 +19,18 @@ import org.jspecify.annotations.Nullable;
 public final class DistroSampler {
 
     /** The age at which {@link #latest} refreshes the sample. */
-    private static final Duration EVERY = Duration.ofSeconds(1);
+    private static final Duration MAX_AGE = Duration.ofSeconds(1);
 
     private final RegistryLoop loop;
     private final DistroProtocol<ServiceKey, ClientData> distro;
     private final DistroClock clock;
 
     /** Keeps more than one refresh from being queued on the loop. */
-    private final AtomicBoolean taking = new AtomicBoolean();
+    private final AtomicBoolean refreshing = new AtomicBoolean();
 
-    private volatile @Nullable Picture last;
+    private volatile @Nullable Sample last;
 
-    private record Picture(DistroStatus status, long atMillis) {}
+    private record Sample(DistroStatus status, long atMillis) {}
 
     public DistroSampler(RegistryLoop loop, DistroProtocol<ServiceKey, ClientData> distro, DistroClock clock) {
         this.loop = loop;
@@ -45,20 +45,20 @@ public final class DistroSampler {
 
     /** Returns the cached sample, or null if there is none yet. Refreshes a stale one without waiting. */
     public @Nullable DistroStatus latest() {
-        Picture known = last;
-        if ((known == null || clock.monotonicMillis() - known.atMillis() >= EVERY.toMillis())
-                && taking.compareAndSet(false, true)) {
-            loop.post(this::take);
+        Sample known = last;
+        if ((known == null || clock.monotonicMillis() - known.atMillis() >= MAX_AGE.toMillis())
+                && refreshing.compareAndSet(false, true)) {
+            loop.post(this::refresh);
             known = last;
         }
         return known == null ? null : known.status();
     }
 
-    private void take() {
+    private void refresh() {
         try {
-            last = new Picture(distro.status(), clock.monotonicMillis());
+            last = new Sample(distro.status(), clock.monotonicMillis());
         } finally {
-            taking.set(false);
+            refreshing.set(false);
         }
     }
 }

@@ -5,11 +5,11 @@ import java.util.regex.Pattern;
 /** Validates member addresses. */
 public final class MemberAddress {
 
-    private static final Pattern FORM = Pattern.compile(
+    private static final Pattern ADDRESS = Pattern.compile(
             "(?<host>[^:\\s\\p{C}\\p{Z}\ufffd,#?\\[\\]/]+|\\[[0-9a-fA-F:.]+])(:(?<port>[1-9]\\d{0,4}))?");
 
     /** Characters that would be invisible in an error message. */
-    private static final Pattern UNSEEN = Pattern.compile("[\\p{C}\\p{Z}&&[^ ]]");
+    private static final Pattern INVISIBLE = Pattern.compile("[\\p{C}\\p{Z}&&[^ ]]");
 
     private static final int LENGTH_MAX = 300;
     private static final int PORT_MAX = 65_535;
@@ -36,7 +36,7 @@ public final class MemberAddress {
     }
 
     private static String read(String text, int port, String expected) {
-        var match = FORM.matcher(text);
+        var match = ADDRESS.matcher(text);
         if (text.length() <= LENGTH_MAX && match.matches()) {
             String given = match.group("port");
             int number = given == null ? port : Integer.parseInt(given);
@@ -44,12 +44,13 @@ public final class MemberAddress {
                 return match.group("host") + ":" + number;
             }
         }
-        String shown = text.length() > LENGTH_MAX ? text.substring(0, LENGTH_MAX) + "..." : text;
-        throw new IllegalArgumentException(visible(shown) + " (expected: " + expected + ")");
+        String truncated = text.length() > LENGTH_MAX ? text.substring(0, LENGTH_MAX) + "..." : text;
+        throw new IllegalArgumentException(visible(truncated) + " (expected: " + expected + ")");
     }
 
     private static String visible(String text) {
-        return UNSEEN.matcher(text)
-                .replaceAll(unseen -> "<U+%04X>".formatted(unseen.group().codePointAt(0)));
+        return INVISIBLE
+                .matcher(text)
+                .replaceAll(invisible -> "<U+%04X>".formatted(invisible.group().codePointAt(0)));
     }
 }

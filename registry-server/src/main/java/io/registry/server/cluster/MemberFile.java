@@ -27,7 +27,7 @@ public final class MemberFile implements MemberLookup {
     private static final Logger LOG = LoggerFactory.getLogger(MemberFile.class);
 
     /** Surrounding whitespace and invisible characters, as pasted from a web page. */
-    private static final Pattern AROUND = Pattern.compile("^[\\s\\p{Z}\\p{Cf}]+|[\\s\\p{Z}\\p{Cf}]+$");
+    private static final Pattern PADDING = Pattern.compile("^[\\s\\p{Z}\\p{Cf}]+|[\\s\\p{Z}\\p{Cf}]+$");
 
     private static final int BYTES_MAX = 1 << 16;
     private static final int ADDRESSES_MAX = 64;
@@ -35,13 +35,13 @@ public final class MemberFile implements MemberLookup {
     private final Path file;
     private final int port;
     private final LongAdder errors = new LongAdder();
-    private volatile List<String> good = List.of();
-    private List<String> repeated = List.of();
-    private byte @Nullable [] seen;
-    private String trouble = "";
+    private volatile List<String> lastGood = List.of();
+    private List<String> duplicates = List.of();
+    private byte @Nullable [] lastRead;
+    private String lastError = "";
 
     /** The distinct addresses of a file, and those that occur more than once. */
-    private record Listed(List<String> addresses, List<String> repeated) {}
+    private record Listed(List<String> addresses, List<String> duplicates) {}
 
     /** The file need not exist yet. {@code port} applies to hosts without one. */
     public MemberFile(Path file, int port) {
@@ -52,34 +52,34 @@ public final class MemberFile implements MemberLookup {
     @Override
     public List<String> addresses() {
         try {
-            byte[] before = seen;
-            byte[] now = look();
+            byte[] before = lastRead;
+            byte[] now = readBytes();
             if (Arrays.equals(now, before)) {
                 use(parse(SavedText.of(now)));
-                trouble = "";
+                lastError = "";
             }
         } catch (IllegalArgumentException e) {
             String why = String.valueOf(e.getMessage());
-            if (!why.equals(trouble)) {
-                trouble = why;
+            if (!why.equals(lastError)) {
+                lastError = why;
                 errors.increment();
-                LOG.warn("the list of members is not used, and the one before is kept: {} kept={}", why, good);
+                LOG.warn("the list of members is not used, and the one before is kept: {} kept={}", why, lastGood);
             }
         }
-        return good;
+        return lastGood;
     }
 
     private void use(Listed listed) {
-        if (!listed.addresses().equals(good)) {
-            good = listed.addresses();
-            LOG.info("members are looked for at {}: file={}", good, file);
+        if (!listed.addresses().equals(lastGood)) {
+            lastGood = listed.addresses();
+            LOG.info("members are looked for at {}: file={}", lastGood, file);
         }
-        if (!listed.repeated().equals(repeated)) {
-            repeated = listed.repeated();
-            if (!repeated.isEmpty()) {
+        if (!listed.duplicates().equals(duplicates)) {
+            duplicates = listed.duplicates();
+            if (!duplicates.isEmpty()) {
                 LOG.warn(
                         "the list of members has addresses more than once, which count once: {} file={}",
-                        repeated,
+                        duplicates,
                         file);
             }
         }
@@ -91,17 +91,17 @@ public final class MemberFile implements MemberLookup {
      * @throws IllegalArgumentException if the file is invalid; the message names file and line
      */
     public List<String> read() {
-        return parse(SavedText.of(look())).addresses();
+        return parse(SavedText.of(readBytes())).addresses();
     }
 
-    private byte[] look() {
+    private byte[] readBytes() {
         try {
             if (Files.size(file) > BYTES_MAX) {
                 throw new IllegalArgumentException(
                         file + ": longer than " + BYTES_MAX + " bytes (expected: a list of addresses)");
             }
             byte[] content = Files.readAllBytes(file);
-            seen = content;
+            lastRead = content;
             return content;
         } catch (IOException e) {
             throw new IllegalArgumentException(file + ": " + e + " (expected: a file that can be read)", e);
@@ -115,7 +115,7 @@ public final class MemberFile implements MemberLookup {
         for (String line : text.lines().toList()) {
             number++;
             for (String part : before('#', line).split(",", -1)) {
-                String address = AROUND.matcher(before('?', part)).replaceAll("");
+                String address = PADDING.matcher(before('?', part)).replaceAll("");
                 if (!address.isEmpty()) {
                     try {
                         String read = MemberAddress.read(address, port);

@@ -34,8 +34,8 @@ public final class MemberNames implements MemberLookup {
     private final int expected;
     private final String server;
     private final LongAdder errors = new LongAdder();
-    private volatile List<String> good = List.of();
-    private String trouble = "";
+    private volatile List<String> lastGood = List.of();
+    private String lastError = "";
 
     /**
      * Creates a DNS lookup.
@@ -59,24 +59,24 @@ public final class MemberNames implements MemberLookup {
     public List<String> addresses() {
         try {
             List<String> found = isService(name) ? services() : hosts();
-            if (!found.equals(good)) {
-                good = found;
+            if (!found.equals(lastGood)) {
+                lastGood = found;
                 LOG.info("members are looked for at {}: name={}", found, name);
             }
-            trouble = "";
+            lastError = "";
         } catch (UnknownHostException | NamingException | IllegalArgumentException e) {
             String why = e.toString();
-            if (!why.equals(trouble)) {
-                trouble = why;
+            if (!why.equals(lastError)) {
+                lastError = why;
                 errors.increment();
                 LOG.warn(
                         "the name of the members is not resolved, what it led to before is kept: name={} cause={} kept={}",
                         name,
                         why,
-                        good);
+                        lastGood);
             }
         }
-        return good;
+        return lastGood;
     }
 
     private List<String> hosts() throws UnknownHostException {

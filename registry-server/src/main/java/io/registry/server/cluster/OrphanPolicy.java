@@ -38,7 +38,7 @@ public final class OrphanPolicy implements DistroListener<ServiceKey, ClientData
      * An orphan's grace period after its successor disconnects. A client may reconnect twice in a row, and registers
      * again only in its next redo cycle, every 3 s in nacos-client. This allows three cycles and a second.
      */
-    private static final Duration CONNECTS_AGAIN = Duration.ofSeconds(10);
+    private static final Duration RECONNECT_GRACE = Duration.ofSeconds(10);
 
     private final NodeId self;
     private final DistroProtocol<ServiceKey, ClientData> distro;
@@ -68,16 +68,16 @@ public final class OrphanPolicy implements DistroListener<ServiceKey, ClientData
             monitor.forget(change.client());
         }
         Cause cause = change.cause();
-        boolean told = cause == Cause.PUBLISHED || cause == Cause.WITHDRAWN;
-        if ((told || cause == Cause.DISCONNECTED) && before.data() != null && distro.orphanCount() > 0) {
+        boolean explicit = cause == Cause.PUBLISHED || cause == Cause.WITHDRAWN;
+        if ((explicit || cause == Cause.DISCONNECTED) && before.data() != null && distro.orphanCount() > 0) {
             for (ServiceKey service : change.keys()) {
                 Set<InstanceKey> gone = keys(before.data().about(service));
                 gone.removeAll(keys(about(after, service)));
                 Map<ClientId, Publication> orphans = orphansOf(service, change.client(), gone);
-                if (told) {
-                    orphans.forEach((orphan, publication) -> release(orphan, service, publication, gone));
+                if (explicit) {
+                    orphans.forEach((orphan, publication) -> removeInstances(orphan, service, publication, gone));
                 } else {
-                    orphans.keySet().forEach(orphan -> distro.shortenGracePeriod(orphan, CONNECTS_AGAIN));
+                    orphans.keySet().forEach(orphan -> distro.shortenGracePeriod(orphan, RECONNECT_GRACE));
                 }
             }
         }
@@ -91,7 +91,7 @@ public final class OrphanPolicy implements DistroListener<ServiceKey, ClientData
             return;
         }
         ServiceKey service = HeartbeatIds.service(client);
-        services.publishers(service).forEach((orphan, publication) -> releaseBuried(orphan, service, publication));
+        services.publishers(service).forEach((orphan, publication) -> removeDeregistered(orphan, service, publication));
     }
 
     /** Applies to restored and loaded orphans the deregistrations that happened while this node was away. */
@@ -110,26 +110,26 @@ public final class OrphanPolicy implements DistroListener<ServiceKey, ClientData
             ClientData all = orphan.data();
             if (all != null) {
                 all.publications()
-                        .forEach((service, publication) -> releaseBuried(orphan.client(), service, publication));
+                        .forEach((service, publication) -> removeDeregistered(orphan.client(), service, publication));
             }
         }
     }
 
     /** Removes from an orphaned connection the instances deregistered by address after its last write. */
-    private void releaseBuried(ClientId orphan, ServiceKey service, Publication shown) {
+    private void removeDeregistered(ClientId orphan, ServiceKey service, Publication published) {
         DistroRecord<ClientData> record = distro.isOrphan(orphan) ? distro.record(orphan) : null;
         if (record == null || record.kind() != ClientKind.CONNECTION) {
             return;
         }
-        Set<InstanceKey> buried = keys(shown);
-        buried.removeIf(key -> {
+        Set<InstanceKey> deregistered = keys(published);
+        deregistered.removeIf(key -> {
             DistroRecord<ClientData> known = distro.known(HeartbeatIds.of(service, key.ip(), key.port()));
             return known == null
                     || known.cause() != Cause.WITHDRAWN
                     || known.version().contentTime() <= record.version().contentTime();
         });
-        if (!buried.isEmpty()) {
-            release(orphan, service, shown, buried);
+        if (!deregistered.isEmpty()) {
+            removeInstances(orphan, service, published, deregistered);
         }
     }
 
@@ -160,13 +160,14 @@ public final class OrphanPolicy implements DistroListener<ServiceKey, ClientData
         return orphans;
     }
 
-    private void release(ClientId orphan, ServiceKey service, Publication shown, Set<InstanceKey> withdrawn) {
+    private void removeInstances(
+            ClientId orphan, ServiceKey service, Publication published, Set<InstanceKey> withdrawn) {
         DistroRecord<ClientData> record = distro.record(orphan);
         ClientData all = record == null ? null : record.data();
         if (all == null) {
             return;
         }
-        List<InstanceBytes> left = shown.instances().stream()
+        List<InstanceBytes> left = published.instances().stream()
                 .filter(instance -> !withdrawn.contains(instance.instance().key()))
                 .toList();
         ClientData after = left.isEmpty() ? all.without(service) : all.with(service, Publication.of(left));

@@ -25,7 +25,7 @@ public sealed interface PeerCommand {
 
         R load(Load command);
 
-        R shed(Shed command);
+        R shed(Drain command);
 
         R records(Records command);
 
@@ -93,7 +93,7 @@ public sealed interface PeerCommand {
     }
 
     /** A heartbeat. {@code full} is the instance that it carries, not yet validated; null for a light heartbeat. */
-    record Beat(
+    record Heartbeat(
             Origin origin,
             ServiceKey service,
             String ip,
@@ -101,8 +101,8 @@ public sealed interface PeerCommand {
             @Nullable Instance full) implements OfInstance {
 
         @Override
-        public Beat through(NodeId node) {
-            return new Beat(origin.through(node), service, ip, port, full);
+        public Heartbeat through(NodeId node) {
+            return new Heartbeat(origin.through(node), service, ip, port, full);
         }
     }
 
@@ -139,7 +139,7 @@ public sealed interface PeerCommand {
     }
 
     /** Migrates all but {@code keep} clients at the rebalancing rate. The reply carries the member's load. */
-    record Shed(int keep) implements PeerCommand {
+    record Drain(int keep) implements PeerCommand {
 
         @Override
         public <R> R to(Handler<R> handler) {

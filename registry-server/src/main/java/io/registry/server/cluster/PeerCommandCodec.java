@@ -69,13 +69,13 @@ public final class PeerCommandCodec {
             },
             PeerCommandCodec::origin);
 
-    private static final Codec<SubscriberAcks> SUBSCRIBERS_SEEN = new Codec<>(
+    private static final Codec<SubscriberAcks> SUBSCRIBER_ACKS = new Codec<>(
             "SubscribersSeen",
-            (out, seen) -> {
-                out.int64(1, seen.subscribers());
-                out.int64(2, seen.missingCount());
+            (out, acks) -> {
+                out.int64(1, acks.subscribers());
+                out.int64(2, acks.missingCount());
                 out.repeatedBytes(
-                        3, seen.missing().stream().map(PeerCommandCodec::utf8).toList());
+                        3, acks.missing().stream().map(PeerCommandCodec::utf8).toList());
             },
             in -> new SubscriberAcks(
                     in.int32(1),
@@ -118,12 +118,12 @@ public final class PeerCommandCodec {
                 out.string(1, reply.refusal());
                 out.string(2, reply.message());
                 out.int64(3, reply.contentTime());
-                out.int64(4, reply.heard());
+                out.int64(4, reply.renewedTime());
                 out.int64(5, reply.code());
                 out.int64(6, reply.intervalMillis());
                 out.bool(7, reply.light());
                 out.optionalMessage(8, SERVICE_DIGEST, reply.digest());
-                out.optionalMessage(9, SUBSCRIBERS_SEEN, reply.seen());
+                out.optionalMessage(9, SUBSCRIBER_ACKS, reply.acks());
                 out.optionalMessage(10, MEMBER_LOAD, reply.load());
                 out.optionalMessage(11, ServiceRecordsCodec.SERVICE_RECORDS, reply.records());
                 out.int64(12, reply.asked());
@@ -139,7 +139,7 @@ public final class PeerCommandCodec {
                     in.int64(6),
                     in.bool(7),
                     in.optionalMessage(8, SERVICE_DIGEST),
-                    in.optionalMessage(9, SUBSCRIBERS_SEEN),
+                    in.optionalMessage(9, SUBSCRIBER_ACKS),
                     in.optionalMessage(10, MEMBER_LOAD),
                     in.optionalMessage(11, ServiceRecordsCodec.SERVICE_RECORDS),
                     in.int32(12),
@@ -199,7 +199,7 @@ public final class PeerCommandCodec {
             if (command instanceof PeerCommand.Register register) {
                 instance = register.instance();
                 kind = KIND_REGISTER;
-            } else if (command instanceof PeerCommand.Beat beat) {
+            } else if (command instanceof PeerCommand.Heartbeat beat) {
                 instance = beat.full();
                 kind = KIND_BEAT;
             }
@@ -233,7 +233,7 @@ public final class PeerCommandCodec {
         }
 
         @Override
-        public MessageWriter shed(PeerCommand.Shed command) {
+        public MessageWriter shed(PeerCommand.Drain command) {
             out.int64(1, KIND_SHED);
             out.int64(7, command.keep());
             return out;
@@ -288,16 +288,16 @@ public final class PeerCommandCodec {
         // Older versions send no origin.
         Origin origin = given == null ? Origin.of(Origin.Protocol.HTTP, "") : given;
         return switch (kind) {
-            case KIND_REGISTER -> new PeerCommand.Register(origin, there(2, service), there(5, instance));
-            case KIND_DEREGISTER -> new PeerCommand.Deregister(origin, there(2, service), ip, port);
-            case KIND_BEAT -> new PeerCommand.Beat(origin, there(2, service), ip, port, instance);
-            case KIND_DIGEST -> new PeerCommand.Digest(there(2, service));
-            case KIND_AWAIT_SUBSCRIBERS -> there(6, await);
+            case KIND_REGISTER -> new PeerCommand.Register(origin, required(2, service), required(5, instance));
+            case KIND_DEREGISTER -> new PeerCommand.Deregister(origin, required(2, service), ip, port);
+            case KIND_BEAT -> new PeerCommand.Heartbeat(origin, required(2, service), ip, port, instance);
+            case KIND_DIGEST -> new PeerCommand.Digest(required(2, service));
+            case KIND_AWAIT_SUBSCRIBERS -> required(6, await);
             case KIND_LOAD -> new PeerCommand.Load();
-            case KIND_SHED -> new PeerCommand.Shed(keep);
-            case KIND_RECORDS -> new PeerCommand.Records(there(2, service), ServiceRecordsCodec.buckets(buckets));
+            case KIND_SHED -> new PeerCommand.Drain(keep);
+            case KIND_RECORDS -> new PeerCommand.Records(required(2, service), ServiceRecordsCodec.buckets(buckets));
             case KIND_ASK_AGAIN -> new PeerCommand.AskAgain(ServiceRecordsCodec.buckets(buckets));
-            case KIND_LIST_SUBSCRIPTIONS -> there(11, list);
+            case KIND_LIST_SUBSCRIPTIONS -> required(11, list);
             case KIND_PROBLEMS -> new PeerCommand.Problems();
             case KIND_READS_CONFIG -> new PeerCommand.ReadsConfig();
             default ->
@@ -324,7 +324,7 @@ public final class PeerCommandCodec {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static <T> T there(int field, @Nullable T value) {
+    private static <T> T required(int field, @Nullable T value) {
         if (value == null) {
             throw new DecodeException("field " + field + ": missing (expected: for this kind of command)");
         }

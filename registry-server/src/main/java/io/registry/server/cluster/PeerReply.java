@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param refusal the name of the error code; empty on success
  * @param contentTime the hybrid time of the client's last content write; 0 if the client is unknown
- * @param heard the hybrid time of its last renewal
+ * @param renewedTime the hybrid time of its last renewal
  * @param code the result code of a heartbeat
  * @param asked the number of owners asked to resend buckets
  */
@@ -16,12 +16,12 @@ public record PeerReply(
         String refusal,
         String message,
         long contentTime,
-        long heard,
+        long renewedTime,
         int code,
         long intervalMillis,
         boolean light,
         @Nullable ServiceDigest digest,
-        @Nullable SubscriberAcks seen,
+        @Nullable SubscriberAcks acks,
         @Nullable MemberLoad load,
         @Nullable ServiceRecords records,
         int asked,
@@ -40,8 +40,8 @@ public record PeerReply(
         return new PeerReply("", "", 0, 0, 0, 0, false, digest, null, null, null, 0, null, List.of());
     }
 
-    public static PeerReply of(SubscriberAcks seen) {
-        return new PeerReply("", "", 0, 0, 0, 0, false, null, seen, null, null, 0, null, List.of());
+    public static PeerReply of(SubscriberAcks acks) {
+        return new PeerReply("", "", 0, 0, 0, 0, false, null, acks, null, null, 0, null, List.of());
     }
 
     public static PeerReply of(MemberLoad load) {

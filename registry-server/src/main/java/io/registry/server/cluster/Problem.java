@@ -15,22 +15,22 @@ public record Problem(Kind kind, Severity severity, String subject, String text,
     private static final int TEXT_MAX = 600;
 
     public Problem {
-        subject = brief(subject);
-        text = brief(text);
-        advice = brief(advice);
+        subject = truncate(subject);
+        text = truncate(text);
+        advice = truncate(advice);
     }
 
-    private static String brief(String text) {
-        return brief(text, TEXT_MAX);
+    private static String truncate(String text) {
+        return truncate(text, TEXT_MAX);
     }
 
-    private static String brief(String text, int max) {
+    private static String truncate(String text, int max) {
         return text.length() <= max ? text : text.substring(0, max - 3) + "...";
     }
 
     /** Appends to the text, truncating the existing text if necessary. */
     public Problem with(String more) {
-        String whole = brief(text, TEXT_MAX - more.length()) + more;
+        String whole = truncate(text, TEXT_MAX - more.length()) + more;
         return new Problem(kind, severity, subject, whole, advice, sinceMillis);
     }
 

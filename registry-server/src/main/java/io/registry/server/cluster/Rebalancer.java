@@ -31,20 +31,20 @@ import org.slf4j.LoggerFactory;
 public final class Rebalancer {
 
     /** The interval between load checks. */
-    private static final Duration LOOK = Duration.ofSeconds(2);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
     /** The deadline of a load query. */
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(1);
+    private static final Duration LOAD_DEADLINE = Duration.ofSeconds(1);
 
     /** The initial backoff after a round in which most clients stayed or came back. Doubles each time. */
-    private static final Duration PAUSE = Duration.ofMinutes(5);
+    private static final Duration BACKOFF = Duration.ofMinutes(5);
 
-    private static final Duration PAUSE_MAX = Duration.ofHours(1);
+    private static final Duration BACKOFF_MAX = Duration.ofHours(1);
 
     /** The minimum migration rate during shutdown. */
     private static final double LEAVE_PER_SECOND_MIN = 100;
 
-    private static final Duration LEAVE_LOOK = Duration.ofMillis(20);
+    private static final Duration LEAVE_POLL_INTERVAL = Duration.ofMillis(20);
 
     private static final Logger LOG = LoggerFactory.getLogger(Rebalancer.class);
 
@@ -55,16 +55,16 @@ public final class Rebalancer {
     private final ClientManager clients;
     private final ClientResets resets;
     private final BalanceConfig config;
-    private final ConnectionMigration moves;
+    private final ConnectionMigration migration;
     private List<NodeId> settled = List.of();
     private long settledMillis;
     private long notBeforeMillis = Long.MIN_VALUE;
-    private Duration pause = PAUSE;
-    private @Nullable Episode episode;
+    private Duration backoff = BACKOFF;
+    private @Nullable RoundStats lastRound;
     private boolean leaving;
 
     /** The connection count before a round and the number of clients asked, for judging its effect. */
-    private record Episode(int before, int asked, long endMillis) {}
+    private record RoundStats(int before, int asked, long endMillis) {}
 
     public Rebalancer(
             RegistryLoop loop,
@@ -82,19 +82,19 @@ public final class Rebalancer {
         this.clients = clients;
         this.resets = resets;
         this.config = config;
-        this.moves = new ConnectionMigration(loop, clock, jitter, clients, resets);
+        this.migration = new ConnectionMigration(loop, clock, jitter, clients, resets);
     }
 
     /** Starts the periodic load check if rebalancing is enabled. */
     public void start() {
         if (config.enabled()) {
-            loop.after(LOOK, this::look);
+            loop.after(CHECK_INTERVAL, this::checkLoad);
         }
     }
 
     /** Returns how many clients were asked to migrate. */
     public long asked() {
-        return moves.asked();
+        return migration.asked();
     }
 
     /**
@@ -104,13 +104,13 @@ public final class Rebalancer {
      * @return this node's current load
      */
     public CompletableFuture<MemberLoad> drainTo(int keep, @Nullable HostPort to) {
-        return loads.everywhere(ANSWER_WITHIN)
+        return loads.everywhere(LOAD_DEADLINE)
                 .thenCompose(known -> loop.call(() -> {
-                    int count = moves.staying() - keep;
+                    int count = migration.staying() - keep;
                     if (count > 0 && !leaving) {
                         MigrationTargets targets =
                                 to == null ? MigrationTargets.of(membership.self(), known) : MigrationTargets.only(to);
-                        begin("an operator asks", count, spread(known), targets);
+                        begin("an operator asks", count, distribution(known), targets);
                     }
                     return loads.here();
                 }));
@@ -123,7 +123,7 @@ public final class Rebalancer {
      * @return whether the client exists
      */
     public CompletableFuture<Boolean> move(ClientId client, @Nullable HostPort to) {
-        return loop.call(() -> moves.ask(client, to));
+        return loop.call(() -> migration.ask(client, to));
     }
 
     /**
@@ -140,13 +140,16 @@ public final class Rebalancer {
                             ErrorCode.UNREACHABLE, "member " + each.member().http() + ": " + each.problem());
                 }
             }
-            LoadDistribution spread =
+            LoadDistribution distribution =
                     new LoadDistribution(known.stream().map(Known::clients).toList());
             List<CompletableFuture<MemberLoad>> moving = new ArrayList<>();
             for (Known each : known) {
-                if (each.clients() > spread.mean() * (1 + factor) && each.clients() > spread.share()) {
+                if (each.clients() > distribution.mean() * (1 + factor) && each.clients() > distribution.share()) {
                     boolean self = each.member().id().equals(membership.self());
-                    moving.add(self ? drainTo(spread.share(), null) : loads.drainTo(each.member(), spread.share()));
+                    moving.add(
+                            self
+                                    ? drainTo(distribution.share(), null)
+                                    : loads.drainTo(each.member(), distribution.share()));
                 }
             }
             return CompletableFuture.allOf(moving.toArray(CompletableFuture[]::new))
@@ -163,7 +166,7 @@ public final class Rebalancer {
     public CompletableFuture<@Nullable Void> leave() {
         CompletableFuture<@Nullable Void> gone = new CompletableFuture<>();
         resets.takeNoMore();
-        var unused = loads.everywhere(ANSWER_WITHIN)
+        var unused = loads.everywhere(LOAD_DEADLINE)
                 .thenAccept(known -> loop.post(() -> {
                     leaving = true;
                     int count = clients.connections().size();
@@ -178,7 +181,7 @@ public final class Rebalancer {
                     LOG.info("clients are told to move: clients={} perSecond={}", count, Math.round(perSecond));
                     awaitGone(
                             gone, clock.monotonicMillis() + config.leaveWithin().toMillis());
-                    moves.begin(count, true, targets, perSecond, () -> {});
+                    migration.begin(count, true, targets, perSecond, () -> {});
                 }));
         return gone;
     }
@@ -187,18 +190,18 @@ public final class Rebalancer {
         if (clients.connections().isEmpty() || clock.monotonicMillis() >= untilMillis) {
             gone.complete(null);
         } else {
-            loop.after(LEAVE_LOOK, () -> awaitGone(gone, untilMillis));
+            loop.after(LEAVE_POLL_INTERVAL, () -> awaitGone(gone, untilMillis));
         }
     }
 
-    private void look() {
+    private void checkLoad() {
         if (leaving) {
             return;
         }
         // Schedule first, so that a failure cannot end the checks. The query's deadline is shorter than the interval.
-        loop.after(LOOK, this::look);
+        loop.after(CHECK_INTERVAL, this::checkLoad);
         if (membership.members().size() >= 2) {
-            var unused = loads.everywhere(ANSWER_WITHIN).thenAccept(known -> loop.post(() -> consider(known)));
+            var unused = loads.everywhere(LOAD_DEADLINE).thenAccept(known -> loop.post(() -> consider(known)));
         }
     }
 
@@ -211,76 +214,76 @@ public final class Rebalancer {
         if (serving.size() < known.size() || !serving.equals(settled)) {
             settled = serving;
             settledMillis = now;
-            if (episode != null && moves.isUnderWay()) {
-                moves.cancel();
-                episode = null;
+            if (lastRound != null && migration.isRunning()) {
+                migration.cancel();
+                lastRound = null;
                 LOG.info("rebalancing stops: not all members are ready, or they are others");
             }
             return;
         }
         if (leaving
-                || moves.isUnderWay()
+                || migration.isRunning()
                 || now - settledMillis < config.settle().toMillis()) {
             return;
         }
-        if (episode != null && !isOver(episode, now)) {
+        if (lastRound != null && !evaluate(lastRound, now)) {
             return;
         }
-        LoadDistribution spread = spread(known);
-        int count = moves.staying() - spread.share();
-        if (now >= notBeforeMillis && count > 0 && !spread.isEven()) {
-            begin("clients are not spread evenly", count, spread, MigrationTargets.of(membership.self(), known));
+        LoadDistribution distribution = distribution(known);
+        int count = migration.staying() - distribution.share();
+        if (now >= notBeforeMillis && count > 0 && !distribution.isEven()) {
+            begin("clients are not spread evenly", count, distribution, MigrationTargets.of(membership.self(), known));
         }
     }
 
     /** Evaluates a finished round; returns false while its clients still have time to leave. */
-    private boolean isOver(Episode of, long now) {
-        if (now - of.endMillis() < ConnectionMigration.PATIENCE.toMillis()) {
+    private boolean evaluate(RoundStats of, long now) {
+        if (now - of.endMillis() < ConnectionMigration.MIGRATION_TIMEOUT.toMillis()) {
             return false;
         }
-        episode = null;
+        lastRound = null;
         int left = of.before() - clients.connections().size();
         LOG.info("rebalancing ends: clients={} asked={}", clients.connections().size(), of.asked());
         if (2 * left < of.asked()) {
-            notBeforeMillis = now + pause.toMillis();
+            notBeforeMillis = now + backoff.toMillis();
             LOG.warn(
                     "most clients that were asked to go elsewhere have stayed or come back; do they know all members? "
                             + "None is asked for {} minutes: asked={} fewer={}",
-                    pause.toMinutes(),
+                    backoff.toMinutes(),
                     of.asked(),
                     left);
-            Duration longer = pause.multipliedBy(2);
-            pause = longer.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : longer;
+            Duration longer = backoff.multipliedBy(2);
+            backoff = longer.compareTo(BACKOFF_MAX) > 0 ? BACKOFF_MAX : longer;
         } else {
-            pause = PAUSE;
+            backoff = BACKOFF;
         }
         return true;
     }
 
-    private void begin(String why, int count, LoadDistribution spread, MigrationTargets targets) {
-        double perSecond = spread.total() * config.permillePerSecond() / 1_000.0 / spread.overloaded();
+    private void begin(String why, int count, LoadDistribution distribution, MigrationTargets targets) {
+        double perSecond = distribution.total() * config.permillePerSecond() / 1_000.0 / distribution.overloaded();
         int before = clients.connections().size();
-        long askedBefore = moves.asked();
+        long askedBefore = migration.asked();
         LOG.info(
                 "rebalancing begins, {}: clients={} moving={} ofAll={} members={}",
                 why,
                 before,
                 count,
-                spread.total(),
-                spread.clients().size());
-        episode = new Episode(before, count, Long.MAX_VALUE / 2);
-        moves.begin(
+                distribution.total(),
+                distribution.clients().size());
+        lastRound = new RoundStats(before, count, Long.MAX_VALUE / 2);
+        migration.begin(
                 count,
                 false,
                 targets,
                 Math.max(perSecond, 0.001),
-                () -> episode =
-                        new Episode(before, Math.toIntExact(moves.asked() - askedBefore), clock.monotonicMillis()));
+                () -> lastRound = new RoundStats(
+                        before, Math.toIntExact(migration.asked() - askedBefore), clock.monotonicMillis()));
     }
 
-    private LoadDistribution spread(List<Known> known) {
+    private LoadDistribution distribution(List<Known> known) {
         return new LoadDistribution(known.stream()
-                .map(each -> each.member().id().equals(membership.self()) ? moves.staying() : each.clients())
+                .map(each -> each.member().id().equals(membership.self()) ? migration.staying() : each.clients())
                 .toList());
     }
 }

@@ -30,13 +30,13 @@ public final class Replication implements DistroListener<ServiceKey, ClientData>
 
     private static final Logger LOG = LoggerFactory.getLogger(Replication.class);
 
-    private static final Duration ACKNOWLEDGED_LOOK = Duration.ofMillis(20);
+    private static final Duration ACK_POLL_INTERVAL = Duration.ofMillis(20);
 
     private final RegistryLoop loop;
     private final Membership membership;
     private final DistroProtocol<ServiceKey, ClientData> distro;
     private final CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
-    private volatile Collection<SavedRecord<ClientData>> kept = List.of();
+    private volatile Collection<SavedRecord<ClientData>> saved = List.of();
     private boolean started;
 
     public Replication(RegistryLoop loop, Membership membership, DistroProtocol<ServiceKey, ClientData> distro) {
@@ -47,14 +47,14 @@ public final class Replication implements DistroListener<ServiceKey, ClientData>
 
     /** Sets the records saved before a restart. Call before {@link #start}. */
     public void keep(Collection<SavedRecord<ClientData>> before) {
-        kept = before;
+        saved = before;
     }
 
     /** Starts replication as soon as this node is a member. Call once the peer transport is running. */
     public void start() {
         loop.post(() -> {
-            membership.listen(members -> follow());
-            follow();
+            membership.listen(members -> updateMembers());
+            updateMembers();
         });
     }
 
@@ -78,19 +78,19 @@ public final class Replication implements DistroListener<ServiceKey, ClientData>
         // Do not use the loop's timer: a stuck loop may be the reason for the shutdown.
         CompletableFuture<Boolean> acknowledged =
                 new CompletableFuture<Boolean>().completeOnTimeout(false, within.toMillis(), TimeUnit.MILLISECONDS);
-        loop.post(() -> lookWhetherAcknowledged(acknowledged));
+        loop.post(() -> pollAcknowledged(acknowledged));
         return acknowledged.join();
     }
 
-    private void lookWhetherAcknowledged(CompletableFuture<Boolean> acknowledged) {
+    private void pollAcknowledged(CompletableFuture<Boolean> acknowledged) {
         if (distro.status().peers().stream().noneMatch(peer -> peer.member().up() && peer.waiting() > 0)) {
             acknowledged.complete(true);
         } else if (!acknowledged.isDone()) {
-            loop.after(ACKNOWLEDGED_LOOK, () -> lookWhetherAcknowledged(acknowledged));
+            loop.after(ACK_POLL_INTERVAL, () -> pollAcknowledged(acknowledged));
         }
     }
 
-    private void follow() {
+    private void updateMembers() {
         List<NodeId> ids = membership.members().stream().map(ClusterMember::id).toList();
         boolean member = ids.contains(membership.self());
         if (started && !member) {
@@ -100,8 +100,8 @@ public final class Replication implements DistroListener<ServiceKey, ClientData>
             distro.members(ids);
         } else if (member) {
             started = true;
-            distro.start(ids, kept);
-            kept = List.of();
+            distro.start(ids, saved);
+            saved = List.of();
         }
     }
 

@@ -89,8 +89,8 @@ public record ServiceRecords(BucketSums sums, int count, int orphans, boolean hi
         List<Entry> entries = new ArrayList<>();
         for (DistroRecord<ClientData> record : records) {
             ClientData data = record.data();
-            Publication said = data == null ? null : data.about(service);
-            if (said == null) {
+            Publication publication = data == null ? null : data.about(service);
+            if (publication == null) {
                 continue;
             }
             Entry entry = new Entry(
@@ -98,8 +98,8 @@ public record ServiceRecords(BucketSums sums, int count, int orphans, boolean hi
                     record.owner(),
                     record.ownerIncarnation(),
                     record.version(),
-                    said.sum(),
-                    said.size(),
+                    publication.sum(),
+                    publication.size(),
                     orphan.test(record.client()));
             int bucket = Buckets.of(record.client());
             sums[bucket] += entry.total();

@@ -11,7 +11,7 @@ import io.registry.server.codec.DecodeException;
 /** Encodes {@link ServiceRecords}. */
 final class ServiceRecordsCodec {
 
-    private static final Codec<Version> STAMP = new Codec<>(
+    private static final Codec<Version> VERSION = new Codec<>(
             "Stamp",
             (out, stamp) -> {
                 out.int64(1, stamp.contentTime());
@@ -28,7 +28,7 @@ final class ServiceRecordsCodec {
                 out.string(1, entry.client().value());
                 out.string(2, entry.owner().value());
                 out.int64(3, entry.ownerIncarnation());
-                out.message(4, STAMP, entry.stamp());
+                out.message(4, VERSION, entry.stamp());
                 out.fixed64(5, entry.sum());
                 out.int64(6, entry.instances());
                 out.bool(7, entry.orphan());
@@ -37,7 +37,7 @@ final class ServiceRecordsCodec {
                     new ClientId(id(in.string(1))),
                     new NodeId(id(in.string(2))),
                     in.int64(3),
-                    in.message(4, STAMP),
+                    in.message(4, VERSION),
                     in.fixed64(5),
                     in.int32(6),
                     in.bool(7)));

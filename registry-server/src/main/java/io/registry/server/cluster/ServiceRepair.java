@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceRepair {
 
     /** Roughly how many records per member are compared individually. Further differences are reported as buckets. */
-    private static final int LOOKED_AT = 5_000;
+    private static final int COMPARED_MAX = 5_000;
 
-    private static final Duration LOOK = Duration.ofMillis(250);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     /** How long to wait for a repair. A bucket arrives within a second unless replication is busy. */
     private static final Duration WAIT = Duration.ofSeconds(4);
@@ -105,13 +105,13 @@ public final class ServiceRepair {
     }
 
     private CompletableFuture<ServiceVerification> verify(ServiceKey service, List<Told> before) {
-        return ask(service, before, Buckets.NONE).thenCompose(told -> {
-            Buckets differing = ServiceVerification.differing(told);
+        return ask(service, before, Buckets.NONE).thenCompose(reported -> {
+            Buckets differing = ServiceVerification.differing(reported);
             if (differing.isEmpty()) {
-                return CompletableFuture.completedFuture(ServiceVerification.of(told, Buckets.NONE));
+                return CompletableFuture.completedFuture(ServiceVerification.of(reported, Buckets.NONE));
             }
-            Buckets looked = some(differing, told);
-            return ask(service, told, looked).thenApply(more -> ServiceVerification.of(more, looked));
+            Buckets compared = some(differing, reported);
+            return ask(service, reported, compared).thenApply(more -> ServiceVerification.of(more, compared));
         });
     }
 
@@ -133,12 +133,12 @@ public final class ServiceRepair {
             }
             byte[] command = PeerCommandCodec.encode(new PeerCommand.AskAgain(before.differing()));
             List<CompletableFuture<Asked>> asked = before.members().stream()
-                    .map(told -> told.problem().isEmpty()
-                            ? askAgain(told.member(), before.differing(), command)
-                            : CompletableFuture.completedFuture(new Asked(told.member(), 0, told.problem())))
+                    .map(reported -> reported.problem().isEmpty()
+                            ? askAgain(reported.member(), before.differing(), command)
+                            : CompletableFuture.completedFuture(new Asked(reported.member(), 0, reported.problem())))
                     .toList();
             return all(asked)
-                    .thenCompose(done -> settled(service, before.members(), WAIT.dividedBy(LOOK))
+                    .thenCompose(done -> settled(service, before.members(), WAIT.dividedBy(POLL_INTERVAL))
                             .thenApply(after -> new Repaired(before, done, after)));
         });
     }
@@ -153,12 +153,12 @@ public final class ServiceRepair {
     }
 
     /** Polls until the checksums agree or the attempts run out, then verifies once more. */
-    private CompletableFuture<ServiceVerification> settled(ServiceKey service, List<Told> before, long looks) {
+    private CompletableFuture<ServiceVerification> settled(ServiceKey service, List<Told> before, long attempts) {
         CompletableFuture<Boolean> pause = new CompletableFuture<>();
-        loop.after(LOOK, () -> pause.complete(true));
-        return pause.thenCompose(due -> ask(service, before, Buckets.NONE)).thenCompose(told -> {
-            boolean equal = ServiceVerification.differing(told).isEmpty();
-            return equal || looks <= 1 ? verify(service, told) : settled(service, told, looks - 1);
+        loop.after(POLL_INTERVAL, () -> pause.complete(true));
+        return pause.thenCompose(due -> ask(service, before, Buckets.NONE)).thenCompose(reported -> {
+            boolean equal = ServiceVerification.differing(reported).isEmpty();
+            return equal || attempts <= 1 ? verify(service, reported) : settled(service, reported, attempts - 1);
         });
     }
 
@@ -166,9 +166,9 @@ public final class ServiceRepair {
     private CompletableFuture<List<Told>> ask(ServiceKey service, List<Told> before, Buckets wanted) {
         byte[] question = PeerCommandCodec.encode(new PeerCommand.Records(service, wanted));
         return all(before.stream()
-                .map(told -> told.problem().isEmpty()
-                        ? ask(told.member(), service, wanted, question)
-                        : CompletableFuture.completedFuture(told))
+                .map(reported -> reported.problem().isEmpty()
+                        ? ask(reported.member(), service, wanted, question)
+                        : CompletableFuture.completedFuture(reported))
                 .toList());
     }
 
@@ -177,10 +177,10 @@ public final class ServiceRepair {
                 ? here(service, wanted).thenApply(found -> found)
                 : peers.ask(member.id(), question, PeerCalls.DEADLINE)
                         .thenApply(bytes -> PeerCommandCodec.carriedOut(bytes).records());
-        return records.handle((found, failure) -> told(member, found, failure));
+        return records.handle((found, failure) -> reported(member, found, failure));
     }
 
-    private static Told told(ClusterMember member, @Nullable ServiceRecords records, @Nullable Throwable failure) {
+    private static Told reported(ClusterMember member, @Nullable ServiceRecords records, @Nullable Throwable failure) {
         return failure == null
                 ? new Told(member, records, records == null ? "no records in the reply" : "")
                 : new Told(member, null, problem(failure));
@@ -190,14 +190,14 @@ public final class ServiceRepair {
         return member.id().equals(membership.self());
     }
 
-    /** Selects as many differing buckets as hold about {@link #LOOKED_AT} records. */
-    private static Buckets some(Buckets differing, List<Told> told) {
+    /** Selects as many differing buckets as hold about {@link #COMPARED_MAX} records. */
+    private static Buckets some(Buckets differing, List<Told> reported) {
         long most = 1;
-        for (Told each : told) {
+        for (Told each : reported) {
             ServiceRecords records = each.records();
             most = Math.max(most, records == null ? 0 : records.count());
         }
-        long buckets = Math.max(1, (long) LOOKED_AT * Buckets.COUNT / most);
+        long buckets = Math.max(1, (long) COMPARED_MAX * Buckets.COUNT / most);
         Buckets some = Buckets.NONE;
         for (int bucket = 0; bucket < Buckets.COUNT && some.size() < buckets; bucket++) {
             if (differing.has(bucket)) {

@@ -53,18 +53,18 @@ public record ServiceVerification(List<Told> members, Buckets differing, Buckets
 
     /** Returns whether all members replied and agree. */
     public boolean isEqual() {
-        return differing.isEmpty() && members.stream().allMatch(told -> told.records() != null);
+        return differing.isEmpty() && members.stream().allMatch(replied -> replied.records() != null);
     }
 
     /** Compares the checksums of all buckets and the records that the replies list. */
     static ServiceVerification of(List<Told> members, Buckets looked) {
         Map<ClientId, Map<NodeId, Entry>> byClient = new TreeMap<>();
-        List<NodeId> told = new ArrayList<>();
+        List<NodeId> replied = new ArrayList<>();
         for (Told each : members) {
             ServiceRecords records = each.records();
             if (records != null) {
                 NodeId node = each.member().id();
-                told.add(node);
+                replied.add(node);
                 records.entries()
                         .forEach(entry -> byClient.computeIfAbsent(entry.client(), c -> new LinkedHashMap<>())
                                 .put(node, entry));
@@ -72,7 +72,7 @@ public record ServiceVerification(List<Told> members, Buckets differing, Buckets
         }
         List<Difference> differences = new ArrayList<>();
         byClient.values().forEach(entries -> {
-            Difference difference = difference(told, entries);
+            Difference difference = difference(replied, entries);
             if (difference != null) {
                 differences.add(difference);
             }
@@ -80,7 +80,7 @@ public record ServiceVerification(List<Told> members, Buckets differing, Buckets
         return new ServiceVerification(members, differing(members), looked, differences);
     }
 
-    private static @Nullable Difference difference(List<NodeId> told, Map<NodeId, Entry> entries) {
+    private static @Nullable Difference difference(List<NodeId> replied, Map<NodeId, Entry> entries) {
         Entry newest = null;
         for (Map.Entry<NodeId, Entry> each : entries.entrySet()) {
             Entry entry = each.getValue();
@@ -93,7 +93,7 @@ public record ServiceVerification(List<Told> members, Buckets differing, Buckets
             return null;
         }
         Map<NodeId, Has> has = new LinkedHashMap<>();
-        for (NodeId node : told) {
+        for (NodeId node : replied) {
             Entry entry = entries.get(node);
             if (entry == null) {
                 has.put(node, Has.NOTHING);

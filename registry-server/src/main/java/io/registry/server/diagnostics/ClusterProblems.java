@@ -70,10 +70,10 @@ public final class ClusterProblems {
     private CompletableFuture<List<Seen>> of(ClusterMember member) {
         return peers.ask(member.id(), PeerCommandCodec.encode(new PeerCommand.Problems()), PeerCalls.DEADLINE)
                 .thenApply(answer -> seen(PeerCommandCodec.carriedOut(answer).problems(), member.http()))
-                .exceptionally(failure -> seen(List.of(silent(member, Failures.cause(failure))), address));
+                .exceptionally(failure -> seen(List.of(noReply(member, Failures.cause(failure))), address));
     }
 
-    private Problem silent(ClusterMember member, Throwable why) {
+    private Problem noReply(ClusterMember member, Throwable why) {
         boolean older = why instanceof PeerCallException call
                 && String.valueOf(call.getMessage()).contains("kind of command");
         return new Problem(

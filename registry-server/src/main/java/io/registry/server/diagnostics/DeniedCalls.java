@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  */
 public final class DeniedCalls implements Consumer<RegistryEvent>, ProblemSource {
 
-    private static final Duration SHOWN = Duration.ofMinutes(5);
+    private static final Duration REPORT_FOR = Duration.ofMinutes(5);
 
     /** Bounds memory use. Further addresses appear only in the log and the audit log. */
     private static final int CALLERS_MAX = 100;
@@ -58,7 +58,7 @@ public final class DeniedCalls implements Consumer<RegistryEvent>, ProblemSource
     @Override
     public void look(Consumer<Problem> found) {
         long now = clock.monotonicMillis();
-        callers.values().removeIf(last -> now - last.atMillis() > SHOWN.toMillis());
+        callers.values().removeIf(last -> now - last.atMillis() > REPORT_FOR.toMillis());
         callers.forEach((caller, last) -> {
             found.accept(new Problem(
                     Kind.REFUSED,

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 public final class HealthWatch implements Consumer<RegistryEvent>, ProblemSource {
 
     /** Limits the services reported, oldest first, so that a scan cannot stall the loop. */
-    private static final int TOLD_MAX = 1_000;
+    private static final int SERVICES_MAX = 1_000;
 
     /** Limits the instances named per service. */
     private static final int NAMED_MAX = 5;
@@ -57,14 +57,14 @@ public final class HealthWatch implements Consumer<RegistryEvent>, ProblemSource
         }
     }
 
-    private void note(ServiceKey service, ClientId client, Instance instance, boolean well) {
+    private void note(ServiceKey service, ClientId client, Instance instance, boolean cleared) {
         Map<Id, Long> known = unhealthy.get(service);
-        if (known == null && well) {
+        if (known == null && cleared) {
             return;
         }
         Id id = new Id(client, instance.ip(), instance.port(), instance.cluster());
         Map<Id, Long> ofService = known == null ? new LinkedHashMap<>() : known;
-        if (well) {
+        if (cleared) {
             size = size() - (ofService.remove(id) == null ? 0 : 1);
         } else {
             size = size() + (ofService.putIfAbsent(id, clock.wallMillis()) == null ? 1 : 0);
@@ -83,7 +83,7 @@ public final class HealthWatch implements Consumer<RegistryEvent>, ProblemSource
 
     @Override
     public void look(Consumer<Problem> found) {
-        unhealthy.entrySet().stream().limit(TOLD_MAX).forEach(each -> {
+        unhealthy.entrySet().stream().limit(SERVICES_MAX).forEach(each -> {
             ServiceView view = services.view(each.getKey());
             if (view != null) {
                 look(view, each.getValue(), found);
@@ -93,28 +93,29 @@ public final class HealthWatch implements Consumer<RegistryEvent>, ProblemSource
 
     private static void look(ServiceView view, Map<Id, Long> since, Consumer<Problem> found) {
         int all = view.size();
-        int ill = since.size();
+        int unhealthyCount = since.size();
         List<String> named = since.keySet().stream()
                 .limit(NAMED_MAX)
                 .map(id -> id.ip() + ":" + id.port())
                 .toList();
-        String names = String.join(", ", named) + (ill > named.size() ? " and others" : "");
+        String names = String.join(", ", named) + (unhealthyCount > named.size() ? " and others" : "");
         String why = view.ephemeral()
                 ? "No heartbeats come, or its client says so."
                 : "Health checks fail, or somebody has set it so.";
         found.accept(new Problem(
                 Kind.UNHEALTHY,
-                ill >= all ? Severity.WARNING : Severity.NOTICE,
+                unhealthyCount >= all ? Severity.WARNING : Severity.NOTICE,
                 view.key().toString(),
-                share(ill, all) + view.key() + (all == 1 ? " is" : " are") + " unhealthy: " + names + ". " + why,
+                share(unhealthyCount, all) + view.key() + (all == 1 ? " is" : " are") + " unhealthy: " + names + ". "
+                        + why,
                 "Look whether they run, and whether the registry can reach them.",
                 since.values().iterator().next()));
     }
 
-    private static String share(int ill, int all) {
+    private static String share(int unhealthyCount, int all) {
         if (all == 1) {
             return "The only instance of ";
         }
-        return (ill >= all ? "All " + all : ill + " of " + all) + " instances of ";
+        return (unhealthyCount >= all ? "All " + all : unhealthyCount + " of " + all) + " instances of ";
     }
 }

@@ -10,27 +10,27 @@ import java.util.function.Consumer;
 /** Reports the instances that mass-loss protection retains. On the loop. */
 public final class LossProblems implements ProblemSource {
 
-    private final MassLossProtection guard;
+    private final MassLossProtection protection;
 
-    public LossProblems(MassLossProtection guard) {
-        this.guard = guard;
+    public LossProblems(MassLossProtection protection) {
+        this.protection = protection;
     }
 
     @Override
     public void look(Consumer<Problem> found) {
-        for (RetainedLoss hold : guard.list()) {
-            int lost = hold.lost().size();
+        for (RetainedLoss loss : protection.list()) {
+            int lost = loss.lost().size();
             found.accept(new Problem(
                     Kind.LOSS_HELD,
                     Severity.WARNING,
-                    hold.service().toString(),
-                    lost + " of " + (lost + hold.living()) + " instances of " + hold.service()
-                            + " were lost at once, from " + hold.addresses()
-                            + " addresses. Consumers are still shown them, for " + hold.endsInMillis() / 1000
+                    loss.service().toString(),
+                    lost + " of " + (lost + loss.living()) + " instances of " + loss.service()
+                            + " were lost at once, from " + loss.addresses()
+                            + " addresses. Consumers are still shown them, for " + loss.endsInMillis() / 1000
                             + " s at most.",
                     "Find out whether they have died, or cannot reach the registry. If they are gone, end it with DELETE"
                             + " /nacos/v3/admin/ns/hold.",
-                    hold.sinceMillis()));
+                    loss.sinceMillis()));
         }
     }
 }

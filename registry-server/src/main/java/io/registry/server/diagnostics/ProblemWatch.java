@@ -24,7 +24,7 @@ public final class ProblemWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProblemWatch.class);
 
-    private static final Duration EVERY = Duration.ofSeconds(5);
+    private static final Duration INTERVAL = Duration.ofSeconds(5);
     private static final Duration HANGS_AFTER = Duration.ofSeconds(20);
 
     /** Limits the problems listed per kind, which keeps the list readable and replies small. */
@@ -39,7 +39,7 @@ public final class ProblemWatch {
 
     private final RegistryLoop loop;
     private final DistroClock clock;
-    private final Executor aside;
+    private final Executor blockingExecutor;
     private final List<ProblemSource> sources;
     private final List<ProblemSource> blocking;
     private final Set<ProblemSource> failing = ConcurrentHashMap.newKeySet();
@@ -47,28 +47,28 @@ public final class ProblemWatch {
     private Map<Id, Long> sinceMillis = new HashMap<>();
 
     /** The latest result of the blocking sources. */
-    private List<Problem> foundAside = List.of();
+    private List<Problem> blockingResult = List.of();
 
-    private boolean isAside;
-    private long asideMillis;
+    private boolean blockingRuns;
+    private long blockingStartMillis;
     private volatile List<Problem> now = List.of();
 
     /**
      * Creates a watch.
      *
-     * @param aside runs the blocking sources
+     * @param blockingExecutor runs the blocking sources
      * @param hanging the problem to report if they do not return
      */
     public ProblemWatch(
             RegistryLoop loop,
             DistroClock clock,
-            Executor aside,
+            Executor blockingExecutor,
             List<ProblemSource> sources,
             List<ProblemSource> blocking,
             Problem hanging) {
         this.loop = loop;
         this.clock = clock;
-        this.aside = aside;
+        this.blockingExecutor = blockingExecutor;
         this.sources = List.copyOf(sources);
         this.blocking = List.copyOf(blocking);
         this.hanging = hanging;
@@ -81,29 +81,29 @@ public final class ProblemWatch {
 
     private void look() {
         try {
-            List<Problem> found = new ArrayList<>(foundAside);
-            if (!isAside) {
-                isAside = true;
-                asideMillis = clock.monotonicMillis();
-                aside.execute(this::lookAside);
-            } else if (clock.monotonicMillis() - asideMillis > HANGS_AFTER.toMillis()) {
+            List<Problem> found = new ArrayList<>(blockingResult);
+            if (!blockingRuns) {
+                blockingRuns = true;
+                blockingStartMillis = clock.monotonicMillis();
+                blockingExecutor.execute(this::pollBlocking);
+            } else if (clock.monotonicMillis() - blockingStartMillis > HANGS_AFTER.toMillis()) {
                 found.add(hanging);
             }
             ask(sources, found);
             take(found);
         } finally {
-            var unused = loop.after(EVERY, this::look);
+            var unused = loop.after(INTERVAL, this::look);
         }
     }
 
-    private void lookAside() {
+    private void pollBlocking() {
         List<Problem> found = new ArrayList<>();
         try {
             ask(blocking, found);
         } finally {
             loop.post(() -> {
-                foundAside = found;
-                isAside = false;
+                blockingResult = found;
+                blockingRuns = false;
             });
         }
     }
@@ -134,25 +134,25 @@ public final class ProblemWatch {
         }
         sinceMillis = next;
         all.sort(WORST_FIRST);
-        now = few(all);
+        now = limited(all);
     }
 
     /** Truncates each kind. Its last entry states how many were omitted. */
-    private static List<Problem> few(List<Problem> all) {
+    private static List<Problem> limited(List<Problem> all) {
         Map<Problem.Kind, Integer> counts = new HashMap<>();
         all.forEach(problem -> counts.merge(problem.kind(), 1, Integer::sum));
         Map<Problem.Kind, Integer> taken = new HashMap<>();
-        List<Problem> few = new ArrayList<>();
+        List<Problem> limited = new ArrayList<>();
         for (Problem problem : all) {
             int place = taken.merge(problem.kind(), 1, Integer::sum);
             if (place < OF_A_KIND_MAX) {
-                few.add(problem);
+                limited.add(problem);
             } else if (place == OF_A_KIND_MAX) {
                 int more = counts.getOrDefault(problem.kind(), 0) - OF_A_KIND_MAX;
-                few.add(more == 0 ? problem : more(problem, more));
+                limited.add(more == 0 ? problem : more(problem, more));
             }
         }
-        return List.copyOf(few);
+        return List.copyOf(limited);
     }
 
     private static Problem more(Problem last, int more) {

@@ -10,13 +10,13 @@ import java.util.function.LongSupplier;
 /** Reports a problem for an hour after an error counter rises. Not thread-safe. */
 public final class RisingCounter implements ProblemSource {
 
-    private static final Duration SHOWN = Duration.ofHours(1);
+    private static final Duration REPORT_FOR = Duration.ofHours(1);
 
     private final LongSupplier count;
     private final DistroClock clock;
     private final BiFunction<Long, Long, Problem> problem;
     private long known;
-    private long shown;
+    private long increase;
     private long sinceMillis;
     private long lastMillis;
 
@@ -31,17 +31,17 @@ public final class RisingCounter implements ProblemSource {
     public void look(Consumer<Problem> found) {
         long now = count.getAsLong();
         if (now > known) {
-            if (shown == 0) {
+            if (increase == 0) {
                 sinceMillis = clock.wallMillis();
             }
-            shown += now - known;
+            increase += now - known;
             known = now;
             lastMillis = clock.monotonicMillis();
-        } else if (clock.monotonicMillis() - lastMillis > SHOWN.toMillis()) {
-            shown = 0;
+        } else if (clock.monotonicMillis() - lastMillis > REPORT_FOR.toMillis()) {
+            increase = 0;
         }
-        if (shown > 0) {
-            found.accept(problem.apply(shown, sinceMillis));
+        if (increase > 0) {
+            found.accept(problem.apply(increase, sinceMillis));
         }
     }
 }

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 public final class SubscriberProblems implements ProblemSource {
 
     /** A shorter lag is normal: a briefly paused client acknowledges the retry. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration LAG_MAX = Duration.ofSeconds(10);
 
     private final PushService pushes;
     private final ClientManager clients;
@@ -35,17 +35,17 @@ public final class SubscriberProblems implements ProblemSource {
 
     @Override
     public void look(Consumer<Problem> found) {
-        long before = clock.wallMillis() - PATIENCE.toMillis();
+        long before = clock.wallMillis() - LAG_MAX.toMillis();
         Map<ClientId, List<LaggingSubscription>> byClient = pushes.behind().stream()
                 .filter(behind -> behind.sinceMillis() <= before)
                 .collect(Collectors.groupingBy(LaggingSubscription::client, LinkedHashMap::new, Collectors.toList()));
         byClient.forEach((client, behind) -> {
-            String who = shown(client);
+            String name = shown(client);
             found.accept(new Problem(
                     Kind.SUBSCRIBER_BEHIND,
                     Severity.WARNING,
-                    who,
-                    "Subscriber " + who + " does not acknowledge changes of "
+                    name,
+                    "Subscriber " + name + " does not acknowledge changes of "
                             + behind.get(0).service()
                             + (behind.size() == 1 ? "" : " and " + (behind.size() - 1) + " more services")
                             + ". It may still call instances that have gone.",

@@ -31,7 +31,7 @@ public final class AcceptedSockets implements ChannelFactory<ServerChannel>, Soc
     private final int max;
     private final Runnable refused;
     private final @Nullable PortTls tls;
-    private final Duration patience;
+    private final Duration firstByteTimeout;
 
     /**
      * For a port without TLS.
@@ -47,13 +47,13 @@ public final class AcceptedSockets implements ChannelFactory<ServerChannel>, Soc
      * For a port that may use TLS.
      *
      * @param tls null for plain text only
-     * @param patience the timeout for the first byte, which shows whether a connection uses TLS
+     * @param firstByteTimeout the timeout for the first byte, which shows whether a connection uses TLS
      */
-    public AcceptedSockets(int max, Runnable refused, @Nullable PortTls tls, Duration patience) {
+    public AcceptedSockets(int max, Runnable refused, @Nullable PortTls tls, Duration firstByteTimeout) {
         this.max = max;
         this.refused = refused;
         this.tls = tls;
-        this.patience = patience;
+        this.firstByteTimeout = firstByteTimeout;
     }
 
     /** Creates event loops that match the socket type. */
@@ -64,7 +64,7 @@ public final class AcceptedSockets implements ChannelFactory<ServerChannel>, Soc
     @Override
     public ServerChannel newChannel() {
         ServerChannel channel = loops.listening();
-        channel.pipeline().addFirst(new Door());
+        channel.pipeline().addFirst(new AcceptHandler());
         return channel;
     }
 
@@ -119,13 +119,13 @@ public final class AcceptedSockets implements ChannelFactory<ServerChannel>, Soc
         open.put(remote, channel);
         channel.closeFuture().addListener(closed -> open.remove(remote, channel));
         if (tls != null) {
-            channel.pipeline().addFirst(new OptionalTlsHandler(tls, patience));
+            channel.pipeline().addFirst(new OptionalTlsHandler(tls, firstByteTimeout));
         }
         return true;
     }
 
     /** The listening channel's first handler. Netty passes each accepted socket as a message. */
-    private final class Door extends ChannelInboundHandlerAdapter {
+    private final class AcceptHandler extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             if (!(message instanceof Channel channel) || accepted(channel)) {

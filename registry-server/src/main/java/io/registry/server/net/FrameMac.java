@@ -17,7 +17,7 @@ public final class FrameMac {
 
     private final Mac mac;
     private final ByteBuffer head = ByteBuffer.allocate(Long.BYTES + 1);
-    private long place;
+    private long sequence;
 
     public FrameMac(byte[] key) {
         this.mac = mac(key);
@@ -30,7 +30,7 @@ public final class FrameMac {
 
     public byte[] next(int kind, byte[] bytes, int from, int length) {
         head.clear();
-        mac.update(head.putLong(place++).put((byte) kind).array());
+        mac.update(head.putLong(sequence++).put((byte) kind).array());
         mac.update(bytes, from, length);
         return mac.doFinal();
     }

@@ -27,24 +27,25 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored") // a failed close needs no handling
 final class OptionalTlsHandler extends ChannelDuplexHandler {
 
-    private record Held(Object message, ChannelPromise promise) {}
+    private record PendingWrite(Object message, ChannelPromise promise) {}
 
     private final PortTls tls;
-    private final Duration patience;
-    private final List<Held> held = new ArrayList<>();
+    private final Duration firstByteTimeout;
+    private final List<PendingWrite> pendingWrites = new ArrayList<>();
     private boolean flushed;
     private boolean decided;
-    private @Nullable Future<?> giveUp;
+    private @Nullable Future<?> timeout;
 
     /** Closes the connection if its first byte does not arrive in time. */
-    OptionalTlsHandler(PortTls tls, Duration patience) {
+    OptionalTlsHandler(PortTls tls, Duration firstByteTimeout) {
         this.tls = tls;
-        this.patience = patience;
+        this.firstByteTimeout = firstByteTimeout;
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        giveUp = context.executor().schedule(() -> context.close(), patience.toMillis(), TimeUnit.MILLISECONDS);
+        timeout =
+                context.executor().schedule(() -> context.close(), firstByteTimeout.toMillis(), TimeUnit.MILLISECONDS);
         context.fireChannelActive();
     }
 
@@ -91,7 +92,7 @@ final class OptionalTlsHandler extends ChannelDuplexHandler {
             context.write(message, promise);
         } else {
             // Bounded: gRPC writes only its preface before it receives data.
-            held.add(new Held(message, promise));
+            pendingWrites.add(new PendingWrite(message, promise));
         }
     }
 
@@ -106,25 +107,25 @@ final class OptionalTlsHandler extends ChannelDuplexHandler {
 
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
-        if (giveUp != null) {
-            giveUp.cancel(false);
+        if (timeout != null) {
+            timeout.cancel(false);
         }
         drop();
     }
 
     private void pass(ChannelHandlerContext context) {
-        held.forEach(each -> context.write(each.message(), each.promise()));
-        held.clear();
+        pendingWrites.forEach(each -> context.write(each.message(), each.promise()));
+        pendingWrites.clear();
         if (flushed) {
             context.flush();
         }
     }
 
     private void drop() {
-        for (Held each : held) {
+        for (PendingWrite each : pendingWrites) {
             ReferenceCountUtil.release(each.message());
             each.promise().tryFailure(new ClosedChannelException());
         }
-        held.clear();
+        pendingWrites.clear();
     }
 }

@@ -31,15 +31,15 @@ public record PeerSecret(String cluster, String secret) {
     /**
      * Proves that one side knows the secret. Valid only for these two nonces and this transcript.
      *
-     * @param said the messages that both sides have sent, in order
+     * @param transcript the messages that both sides have sent, in order
      */
-    public byte[] proof(String side, byte[] callerNonce, byte[] calledNonce, byte[] said) {
+    public byte[] proof(String side, byte[] callerNonce, byte[] calledNonce, byte[] transcript) {
         Mac mac = begin(side, callerNonce, calledNonce);
         byte[] name = cluster.getBytes(StandardCharsets.UTF_8);
         // The length prefix makes the boundary between name and transcript unambiguous.
         mac.update(ByteBuffer.allocate(Integer.BYTES).putInt(name.length).array());
         mac.update(name);
-        return mac.doFinal(said);
+        return mac.doFinal(transcript);
     }
 
     /** Compares two proofs or MACs in constant time. */

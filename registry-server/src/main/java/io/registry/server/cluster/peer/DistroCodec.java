@@ -17,22 +17,22 @@ import java.util.OptionalLong;
  */
 public final class DistroCodec {
 
-    private final MessageCodecs forms;
+    private final MessageCodecs codecs;
 
     public DistroCodec(NodeId sender, long incarnation, InstanceInterner shared) {
-        this.forms = new MessageCodecs(sender, incarnation, new RecordCodecs(sender, shared));
+        this.codecs = new MessageCodecs(sender, incarnation, new RecordCodecs(sender, shared));
     }
 
     /** Encodes a message, leaving {@code before} and {@code after} bytes free for the frame. */
     public byte[] encode(int before, DistroMessage<ServiceKey, ClientData> message, int after) {
-        return MessageWriter.framed(before, forms.message, message, after);
+        return MessageWriter.framed(before, codecs.message, message, after);
     }
 
     /** Decodes a message. Memory use is proportional to {@code length}. */
     public DistroMessage<ServiceKey, ClientData> decode(byte[] bytes, int from, int length)
             throws MalformedMessageException {
         try {
-            return MessageReader.readKnown(ByteBuffer.wrap(bytes, from, length), forms.message);
+            return MessageReader.readKnown(ByteBuffer.wrap(bytes, from, length), codecs.message);
         } catch (RuntimeException e) {
             // Includes validation failures: one bad record must not break the stream.
             throw new MalformedMessageException(e, sequence(ByteBuffer.wrap(bytes, from, length)));

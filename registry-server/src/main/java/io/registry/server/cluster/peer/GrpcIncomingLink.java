@@ -13,7 +13,7 @@ final class GrpcIncomingLink extends ServerCall.Listener<byte[]> implements Inco
     private final GrpcPort.@Nullable Caller caller;
     private final AcceptedSockets sockets;
     private PeerLink.@Nullable Listener listener;
-    private boolean over;
+    private boolean closed;
 
     GrpcIncomingLink(ServerCall<byte[], byte[]> call, GrpcPort.@Nullable Caller caller, AcceptedSockets sockets) {
         this.call = call;
@@ -22,27 +22,27 @@ final class GrpcIncomingLink extends ServerCall.Listener<byte[]> implements Inco
     }
 
     /** Sends the response headers and requests the first frame. */
-    void start(PeerLink.Listener hearing) {
-        listener = hearing;
+    void start(PeerLink.Listener newListener) {
+        listener = newListener;
         call.sendHeaders(new Metadata());
         call.request(1);
     }
 
     @Override
     public void send(byte[] frame) {
-        if (!over) {
+        if (!closed) {
             call.sendMessage(frame);
         }
     }
 
     @Override
     public boolean isReady() {
-        return !over && call.isReady();
+        return !closed && call.isReady();
     }
 
     @Override
     public void next() {
-        if (!over) {
+        if (!closed) {
             call.request(1);
         }
     }
@@ -56,8 +56,8 @@ final class GrpcIncomingLink extends ServerCall.Listener<byte[]> implements Inco
 
     @Override
     public void end(End end, String cause) {
-        if (!over) {
-            over = true;
+        if (!closed) {
+            closed = true;
             call.close(status(end).withDescription(cause), new Metadata());
         }
         if (caller == null) {
@@ -85,21 +85,21 @@ final class GrpcIncomingLink extends ServerCall.Listener<byte[]> implements Inco
 
     @Override
     public void onMessage(byte[] message) {
-        if (!over && listener != null) {
+        if (!closed && listener != null) {
             listener.frame(message);
         }
     }
 
     @Override
     public void onReady() {
-        if (!over && listener != null) {
+        if (!closed && listener != null) {
             listener.ready();
         }
     }
 
     @Override
     public void onHalfClose() {
-        if (!over) {
+        if (!closed) {
             call.close(Status.OK, new Metadata());
             gone("ended by the peer");
         }
@@ -116,8 +116,8 @@ final class GrpcIncomingLink extends ServerCall.Listener<byte[]> implements Inco
     }
 
     private void gone(String cause) {
-        if (!over) {
-            over = true;
+        if (!closed) {
+            closed = true;
             if (listener != null) {
                 listener.ended(cause);
             }

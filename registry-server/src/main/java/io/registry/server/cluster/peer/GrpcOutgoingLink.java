@@ -32,7 +32,7 @@ final class GrpcOutgoingLink extends ClientCall.Listener<byte[]> implements Outg
     private final PeerLink.Listener listener;
     private final ManagedChannel channel;
     private final ClientCall<byte[], byte[]> call;
-    private boolean over;
+    private boolean closed;
 
     GrpcOutgoingLink(
             InetSocketAddress address,
@@ -68,40 +68,40 @@ final class GrpcOutgoingLink extends ClientCall.Listener<byte[]> implements Outg
 
     @Override
     public void send(byte[] frame) {
-        if (!over) {
+        if (!closed) {
             call.sendMessage(frame);
         }
     }
 
     @Override
     public boolean isReady() {
-        return !over && call.isReady();
+        return !closed && call.isReady();
     }
 
     @Override
     public void next() {
-        if (!over) {
+        if (!closed) {
             call.request(1);
         }
     }
 
     @Override
     public void finish() {
-        if (!over) {
+        if (!closed) {
             call.halfClose();
         }
     }
 
     @Override
     public void close() {
-        over = true;
+        closed = true;
         channel.shutdownNow();
     }
 
     @Override
     public void onMessage(byte[] message) {
         thread.run(() -> {
-            if (!over) {
+            if (!closed) {
                 listener.frame(message);
             }
         });
@@ -110,7 +110,7 @@ final class GrpcOutgoingLink extends ClientCall.Listener<byte[]> implements Outg
     @Override
     public void onReady() {
         thread.run(() -> {
-            if (!over) {
+            if (!closed) {
                 listener.ready();
             }
         });
@@ -119,7 +119,7 @@ final class GrpcOutgoingLink extends ClientCall.Listener<byte[]> implements Outg
     @Override
     public void onClose(Status status, Metadata trailers) {
         thread.run(() -> {
-            if (!over) {
+            if (!closed) {
                 close();
                 listener.ended(cause(status));
             }

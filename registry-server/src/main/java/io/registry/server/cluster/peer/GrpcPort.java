@@ -32,7 +32,7 @@ final class GrpcPort implements LinkPort {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcPort.class);
 
     /** The limit before authentication. A handshake needs a few hundred bytes. */
-    private static final int STRANGER_BYTES_MAX = 4_096;
+    private static final int HANDSHAKE_BYTES_MAX = 4_096;
 
     private static final int HEADER_BYTES_MAX = 4_096;
 
@@ -99,7 +99,7 @@ final class GrpcPort implements LinkPort {
                 .permitKeepAliveWithoutCalls(true)
                 .maxConnectionIdle(IDLE_SECONDS, TimeUnit.SECONDS)
                 .addTransportFilter(new Callers())
-                .addStreamTracerFactory(new Arriving.Factory())
+                .addStreamTracerFactory(new HandshakeLimit.Factory())
                 .addService(ServerServiceDefinition.builder(PeerMethod.SERVICE)
                         .addMethod(PeerMethod.STREAM, (call, headers) -> accept(call, acceptor))
                         .build())
@@ -118,15 +118,15 @@ final class GrpcPort implements LinkPort {
 
     @Override
     public OutgoingLink call(InetSocketAddress address, PeerLink.Listener listener) {
-        GrpcOutgoingLink line = new GrpcOutgoingLink(
+        GrpcOutgoingLink link = new GrpcOutgoingLink(
                 address,
                 thread,
                 loops.outgoing(),
                 tls == null ? null : tls.outgoing(),
                 config.limits().frameBytesMax(),
                 listener);
-        line.start();
-        return line;
+        link.start();
+        return link;
     }
 
     @Override
@@ -145,9 +145,9 @@ final class GrpcPort implements LinkPort {
     }
 
     private ServerCall.Listener<byte[]> accept(ServerCall<byte[], byte[]> call, Acceptor acceptor) {
-        GrpcIncomingLink line = new GrpcIncomingLink(call, call.getAttributes().get(CALLER), sockets);
-        line.start(acceptor.accept(line));
-        return line;
+        GrpcIncomingLink link = new GrpcIncomingLink(call, call.getAttributes().get(CALLER), sockets);
+        link.start(acceptor.accept(link));
+        return link;
     }
 
     /** Closes connections that do not authenticate in time. */
@@ -170,12 +170,12 @@ final class GrpcPort implements LinkPort {
     }
 
     /** Limits the bytes received before authentication. */
-    private static final class Arriving extends ServerStreamTracer {
+    private static final class HandshakeLimit extends ServerStreamTracer {
 
         static final class Factory extends ServerStreamTracer.Factory {
             @Override
             public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-                return new Arriving();
+                return new HandshakeLimit();
             }
         }
 
@@ -192,11 +192,11 @@ final class GrpcPort implements LinkPort {
             if (from == null || from.admitted) {
                 return;
             }
-            from.bytes += (int) Math.min(bytes, STRANGER_BYTES_MAX);
-            if (from.bytes > STRANGER_BYTES_MAX) {
+            from.bytes += (int) Math.min(bytes, HANDSHAKE_BYTES_MAX);
+            if (from.bytes > HANDSHAKE_BYTES_MAX) {
                 // As for a message that is too long: gRPC drops what it has of the message and ends the call.
                 throw Status.RESOURCE_EXHAUSTED
-                        .withDescription("handshake: more than " + STRANGER_BYTES_MAX + " bytes")
+                        .withDescription("handshake: more than " + HANDSHAKE_BYTES_MAX + " bytes")
                         .asRuntimeException();
             }
         }

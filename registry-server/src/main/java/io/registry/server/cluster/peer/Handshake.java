@@ -22,11 +22,11 @@ final class Handshake {
     private static final String CALLED = "peer called";
 
     /** The maximum length of a node id, and of an untrusted name in a message. */
-    private static final int SHOWN_MAX = 64;
+    private static final int NAME_MAX = 64;
 
     private final PeerConfig config;
     private final byte[] nonce = PeerSecret.nonce();
-    private byte[] said = new byte[0];
+    private byte[] transcript = new byte[0];
     private byte[] otherNonce = new byte[0];
     private @Nullable NodeId peer;
     private long incarnation;
@@ -46,7 +46,7 @@ final class Handshake {
                         config.self().value(),
                         config.incarnation(),
                         nonce));
-        say(hello);
+        append(hello);
         return hello;
     }
 
@@ -54,7 +54,7 @@ final class Handshake {
     byte[] challenge(byte[] hello) throws RefusedException {
         Hello caller = read(hello, StreamCodecs.HELLO);
         if (!caller.cluster().equals(config.secret().cluster())) {
-            throw new RefusedException("registry.cluster.name: " + shown(caller.cluster()) + " (expected: "
+            throw new RefusedException("registry.cluster.name: " + sanitize(caller.cluster()) + " (expected: "
                     + config.secret().cluster() + ")");
         }
         PeerConfig.Versions mine = config.versions();
@@ -65,13 +65,14 @@ final class Handshake {
         }
         learn(caller.node(), caller.incarnation(), caller.nonce());
         if (config.self().equals(peer)) {
-            throw new RefusedException("node: " + shown(caller.node()) + ", which is the one that was called (expected:"
-                    + " another; a data directory was copied, or an address leads back to this node)");
+            throw new RefusedException(
+                    "node: " + sanitize(caller.node()) + ", which is the one that was called (expected:"
+                            + " another; a data directory was copied, or an address leads back to this node)");
         }
         byte[] challenge = MessageWriter.write(
                 StreamCodecs.CHALLENGE, new Challenge(version, config.self().value(), config.incarnation(), nonce));
-        say(hello);
-        say(challenge);
+        append(hello);
+        append(challenge);
         return challenge;
     }
 
@@ -80,7 +81,7 @@ final class Handshake {
         Challenge called = read(challenge, StreamCodecs.CHALLENGE);
         learn(called.node(), called.incarnation(), called.nonce());
         if (!expected.equals(peer)) {
-            throw new RefusedException("node: " + shown(called.node()) + " (expected: " + expected
+            throw new RefusedException("node: " + sanitize(called.node()) + " (expected: " + expected
                     + "; its address has gone to another member)");
         }
         version = called.version();
@@ -88,7 +89,7 @@ final class Handshake {
             throw new RefusedException("version: " + version + " (expected: "
                     + config.versions().min() + ".." + config.versions().max() + ")");
         }
-        say(challenge);
+        append(challenge);
         return MessageWriter.write(StreamCodecs.PROOF, proof(CALLER, nonce, otherNonce));
     }
 
@@ -123,7 +124,7 @@ final class Handshake {
     }
 
     private byte[] proof(String side, byte[] callerNonce, byte[] calledNonce) {
-        return config.secret().proof(side, callerNonce, calledNonce, said);
+        return config.secret().proof(side, callerNonce, calledNonce, transcript);
     }
 
     private static void check(byte[] message, byte[] expected) throws RefusedException {
@@ -134,9 +135,9 @@ final class Handshake {
     }
 
     private void learn(String node, long itsIncarnation, byte[] itsNonce) throws RefusedException {
-        if (node.isEmpty() || node.length() > SHOWN_MAX || itsNonce.length != PeerSecret.NONCE_BYTES) {
-            throw new RefusedException("node: " + shown(node) + " with a nonce of " + itsNonce.length
-                    + " bytes (expected: an id of 1.." + SHOWN_MAX + " characters, " + PeerSecret.NONCE_BYTES
+        if (node.isEmpty() || node.length() > NAME_MAX || itsNonce.length != PeerSecret.NONCE_BYTES) {
+            throw new RefusedException("node: " + sanitize(node) + " with a nonce of " + itsNonce.length
+                    + " bytes (expected: an id of 1.." + NAME_MAX + " characters, " + PeerSecret.NONCE_BYTES
                     + " bytes)");
         }
         peer = new NodeId(node);
@@ -145,28 +146,28 @@ final class Handshake {
     }
 
     /** Both sides append the same messages in the same order, each prefixed with its length. */
-    private void say(byte[] message) {
-        said = ByteBuffer.allocate(said.length + Integer.BYTES + message.length)
-                .put(said)
+    private void append(byte[] message) {
+        transcript = ByteBuffer.allocate(transcript.length + Integer.BYTES + message.length)
+                .put(transcript)
                 .putInt(message.length)
                 .put(message)
                 .array();
     }
 
-    private static <T> T read(byte[] message, Codec<T> form) throws RefusedException {
+    private static <T> T read(byte[] message, Codec<T> codec) throws RefusedException {
         try {
-            return MessageReader.readKnown(ByteBuffer.wrap(message), form);
+            return MessageReader.readKnown(ByteBuffer.wrap(message), codec);
         } catch (DecodeException e) {
-            throw new RefusedException("not a member's " + form.name() + ": " + e.getMessage());
+            throw new RefusedException("not a member's " + codec.name() + ": " + e.getMessage());
         }
     }
 
     /** Truncates untrusted text and replaces non-printable characters to prevent log injection. */
-    static String shown(String text) {
-        return shown(text, SHOWN_MAX);
+    static String sanitize(String text) {
+        return sanitize(text, NAME_MAX);
     }
 
-    static String shown(String text, int max) {
+    static String sanitize(String text, int max) {
         String start = text.length() > max ? text.substring(0, max) + "..." : text;
         return start.replaceAll("[^\\x20-\\x7e]", "?");
     }

@@ -51,19 +51,19 @@ final class IncomingStream implements PeerLink.Listener {
 
     private record Admitted(Session session, DistroCodec codec, PeerCounters counters) {}
 
-    private final IncomingLink line;
+    private final IncomingLink link;
     private final PortContext port;
     private final InstanceInterner shared;
     private final Host host;
     private final Handshake handshake;
     private boolean challenged;
-    private boolean over;
-    private boolean waitsForRoom;
-    private int callsUnderWay;
+    private boolean closed;
+    private boolean awaitingReady;
+    private int callsInFlight;
     private @Nullable Admitted admitted;
 
-    IncomingStream(IncomingLink line, PortContext port, InstanceInterner shared, Host host) {
-        this.line = line;
+    IncomingStream(IncomingLink link, PortContext port, InstanceInterner shared, Host host) {
+        this.link = link;
         this.port = port;
         this.shared = shared;
         this.host = host;
@@ -71,7 +71,7 @@ final class IncomingStream implements PeerLink.Listener {
     }
 
     String remote() {
-        return line.remote();
+        return link.remote();
     }
 
     /** Returns null before authentication. */
@@ -82,7 +82,7 @@ final class IncomingStream implements PeerLink.Listener {
 
     @Override
     public void frame(byte[] message) {
-        if (over) {
+        if (closed) {
             return;
         }
         try {
@@ -92,9 +92,9 @@ final class IncomingStream implements PeerLink.Listener {
             } else if (challenged) {
                 prove(message);
             } else {
-                line.send(handshake.challenge(message));
+                link.send(handshake.challenge(message));
                 challenged = true;
-                line.next();
+                link.next();
             }
         } catch (RefusedException e) {
             String cause = String.valueOf(e.getMessage());
@@ -107,9 +107,9 @@ final class IncomingStream implements PeerLink.Listener {
         Session session = handshake.accept(proof);
         PeerCounters counters = host.admit(this, session);
         admitted = new Admitted(session, new DistroCodec(session.peer(), session.incarnation(), shared), counters);
-        line.admitted();
-        line.send(handshake.proveCalled());
-        line.next();
+        link.admitted();
+        link.send(handshake.proveCalled());
+        link.next();
     }
 
     private void sealed(Admitted known, byte[] frame) throws RefusedException {
@@ -136,7 +136,7 @@ final class IncomingStream implements PeerLink.Listener {
                 LOG.warn(
                         "message of a peer not understood, it will send what is in it apart: peer={} cause={}",
                         known.session.peer(),
-                        Handshake.shown(String.valueOf(e.getMessage()), 400));
+                        Handshake.sanitize(String.valueOf(e.getMessage()), 400));
             }
             e.sequence().ifPresent(sequence -> host.unreadable(known.session, sequence));
             next();
@@ -154,11 +154,11 @@ final class IncomingStream implements PeerLink.Listener {
             throw new RefusedException("call: " + e.getMessage());
         }
         int max = port.config().limits().callsMax();
-        if (callsUnderWay >= max) {
+        if (callsInFlight >= max) {
             reply(known, asked.id(), NOTHING, "calls under way: " + max + " (expected: fewer; try again later)");
             return;
         }
-        callsUnderWay++;
+        callsInFlight++;
         CompletionStage<byte[]> answer;
         try {
             answer = host.answers().answer(known.session.peer(), asked.command());
@@ -176,8 +176,8 @@ final class IncomingStream implements PeerLink.Listener {
     }
 
     private void replied(Admitted known, long id, byte @Nullable [] bytes, @Nullable Throwable failure) {
-        callsUnderWay--;
-        if (over) {
+        callsInFlight--;
+        if (closed) {
             return;
         }
         if (bytes != null
@@ -197,42 +197,42 @@ final class IncomingStream implements PeerLink.Listener {
     private void reply(Admitted known, long id, byte[] answer, String refusal) {
         byte[] frame =
                 known.session.frame(Session.ANSWER, StreamCodecs.ANSWER, new StreamCodecs.Answer(id, answer, refusal));
-        line.send(frame);
+        link.send(frame);
         known.counters.sent.increment();
         known.counters.sentBytes.add(frame.length);
     }
 
     /** Requests the next frame unless the peer has stopped reading replies. */
     private void next() {
-        if (over) {
+        if (closed) {
             return;
         }
-        if (line.isReady()) {
-            line.next();
+        if (link.isReady()) {
+            link.next();
         } else {
-            waitsForRoom = true;
+            awaitingReady = true;
         }
     }
 
     @Override
     public void ready() {
-        if (waitsForRoom) {
-            waitsForRoom = false;
+        if (awaitingReady) {
+            awaitingReady = false;
             next();
         }
     }
 
     @Override
     public void ended(String cause) {
-        over = true;
+        closed = true;
         host.ended(this);
     }
 
     /** Closes the stream and sends the cause to the peer. */
     void end(IncomingLink.End end, String cause) {
-        if (!over) {
-            over = true;
-            line.end(end, cause);
+        if (!closed) {
+            closed = true;
+            link.end(end, cause);
             host.ended(this);
         }
     }

@@ -15,7 +15,7 @@ public interface LinkPort {
     interface Acceptor {
 
         /** Returns the link's listener. No frame is received or transmitted before this returns. */
-        PeerLink.Listener accept(IncomingLink line);
+        PeerLink.Listener accept(IncomingLink link);
     }
 
     /** Returns the peer thread. The port's creator closes it after closing the port. */

@@ -36,7 +36,8 @@ final class MessageCodecs {
     static final Codec<OptionalLong> SEQUENCE = new Codec<>("Message", (out, sequence) -> {}, in -> {
         int kind = in.field();
         return kind == BUCKET_SYNC || kind == SYNC
-                ? OptionalLong.of(in.message(kind, new Codec<>("Sequence", (out, said) -> {}, said -> said.int64(1))))
+                ? OptionalLong.of(
+                        in.message(kind, new Codec<>("Sequence", (out, value) -> {}, value -> value.int64(1))))
                 : OptionalLong.empty();
     });
 
@@ -51,12 +52,12 @@ final class MessageCodecs {
     MessageCodecs(NodeId sender, long incarnation, RecordCodecs records) {
         this.digest = new Codec<>(
                 "Digest",
-                (out, said) -> {
-                    out.int64(1, STATES.indexOf(said.state()));
-                    out.bool(2, said.leaving());
-                    out.int64(3, said.clock());
-                    out.repeatedFixed64(4, said.sums().toArray());
-                    out.repeatedFixed64(5, said.busy().words());
+                (out, value) -> {
+                    out.int64(1, STATES.indexOf(value.state()));
+                    out.bool(2, value.leaving());
+                    out.int64(3, value.clock());
+                    out.repeatedFixed64(4, value.sums().toArray());
+                    out.repeatedFixed64(5, value.busy().words());
                 },
                 in -> new Digest<>(
                         sender,
@@ -68,27 +69,27 @@ final class MessageCodecs {
                         Buckets.ofWords(in.repeatedFixed64(5))));
         this.resync = new Codec<>(
                 "Resync",
-                (out, said) -> {
-                    out.repeatedFixed64(1, said.buckets().words());
-                    out.bool(2, said.orphans());
+                (out, value) -> {
+                    out.repeatedFixed64(1, value.buckets().words());
+                    out.bool(2, value.orphans());
                 },
                 in -> new Resync<>(sender, incarnation, Buckets.ofWords(in.repeatedFixed64(1)), in.bool(2)));
         Codec<Orphaned> orphaned = new Codec<>(
                 "Orphaned",
-                (out, said) -> {
-                    out.string(1, said.client().value());
-                    out.int64(2, said.leftMillis());
+                (out, value) -> {
+                    out.string(1, value.client().value());
+                    out.int64(2, value.leftMillis());
                 },
                 in -> new Orphaned(new ClientId(in.string(1)), in.int64(2)));
         Codec<BucketPart<ServiceKey, ClientData>> part = new Codec<>(
                 "BucketPart",
-                (out, said) -> {
-                    out.int64(1, said.bucket());
-                    out.int64(2, said.asOf());
-                    out.int64(3, said.index());
-                    out.int64(4, said.count());
-                    out.messages(5, records.update, said.updates());
-                    out.messages(6, orphaned, said.orphans());
+                (out, value) -> {
+                    out.int64(1, value.bucket());
+                    out.int64(2, value.asOf());
+                    out.int64(3, value.index());
+                    out.int64(4, value.count());
+                    out.messages(5, records.update, value.updates());
+                    out.messages(6, orphaned, value.orphans());
                 },
                 in -> new BucketPart<>(
                         in.int32(1),
@@ -99,11 +100,11 @@ final class MessageCodecs {
                         in.messages(6, orphaned)));
         this.bucketSync = new Codec<>(
                 "BucketSync",
-                (out, said) -> {
-                    out.int64(1, said.sequence());
-                    out.int64(2, said.asOf());
-                    out.repeatedFixed64(3, said.empty().words());
-                    out.messages(4, part, said.parts());
+                (out, value) -> {
+                    out.int64(1, value.sequence());
+                    out.int64(2, value.asOf());
+                    out.repeatedFixed64(3, value.empty().words());
+                    out.messages(4, part, value.parts());
                 },
                 in -> new BucketSync<>(
                         sender,
@@ -114,28 +115,29 @@ final class MessageCodecs {
                         in.messages(4, part)));
         this.sync = new Codec<>(
                 "Sync",
-                (out, said) -> {
-                    out.int64(1, said.sequence());
-                    out.messages(2, records.update, said.updates());
+                (out, value) -> {
+                    out.int64(1, value.sequence());
+                    out.messages(2, records.update, value.updates());
                 },
                 in -> new Sync<>(sender, incarnation, in.int64(1), in.messages(2, records.update)));
-        Codec<RecordRequest> want = new Codec<>(
+        Codec<RecordRequest> request = new Codec<>(
                 "Want",
-                (out, said) -> {
-                    out.string(1, said.client().value());
-                    out.optionalMessage(2, records.stamp, said.held());
+                (out, value) -> {
+                    out.string(1, value.client().value());
+                    out.optionalMessage(2, records.version, value.held());
                 },
-                in -> new RecordRequest(new ClientId(in.string(1)), in.optionalMessage(2, records.stamp)));
+                in -> new RecordRequest(new ClientId(in.string(1)), in.optionalMessage(2, records.version)));
         this.syncAck = new Codec<>(
                 "SyncAck",
-                (out, said) -> {
-                    out.int64(1, said.ofIncarnation());
-                    out.int64(2, said.sequence());
-                    out.messages(3, want, said.wants());
-                    out.bool(4, said.unreadable());
+                (out, value) -> {
+                    out.int64(1, value.ofIncarnation());
+                    out.int64(2, value.sequence());
+                    out.messages(3, request, value.wants());
+                    out.bool(4, value.unreadable());
                 },
-                in -> new SyncAck<>(sender, incarnation, in.int64(1), in.int64(2), in.messages(3, want), in.bool(4)));
-        this.message = new Codec<>("Message", (out, said) -> said.to(new Writer(this, out)), this::read);
+                in -> new SyncAck<>(
+                        sender, incarnation, in.int64(1), in.int64(2), in.messages(3, request), in.bool(4)));
+        this.message = new Codec<>("Message", (out, value) -> value.to(new Writer(this, out)), this::read);
     }
 
     private DistroMessage<ServiceKey, ClientData> read(MessageReader in) {
@@ -150,32 +152,32 @@ final class MessageCodecs {
         };
     }
 
-    private record Writer(MessageCodecs forms, MessageWriter out)
+    private record Writer(MessageCodecs codecs, MessageWriter out)
             implements DistroMessage.Handler<ServiceKey, ClientData> {
 
         @Override
-        public void digest(Digest<ServiceKey, ClientData> said) {
-            out.message(1, forms.digest, said);
+        public void digest(Digest<ServiceKey, ClientData> value) {
+            out.message(1, codecs.digest, value);
         }
 
         @Override
-        public void resync(Resync<ServiceKey, ClientData> said) {
-            out.message(2, forms.resync, said);
+        public void resync(Resync<ServiceKey, ClientData> value) {
+            out.message(2, codecs.resync, value);
         }
 
         @Override
-        public void bucketSync(BucketSync<ServiceKey, ClientData> said) {
-            out.message(BUCKET_SYNC, forms.bucketSync, said);
+        public void bucketSync(BucketSync<ServiceKey, ClientData> value) {
+            out.message(BUCKET_SYNC, codecs.bucketSync, value);
         }
 
         @Override
-        public void sync(Sync<ServiceKey, ClientData> said) {
-            out.message(SYNC, forms.sync, said);
+        public void sync(Sync<ServiceKey, ClientData> value) {
+            out.message(SYNC, codecs.sync, value);
         }
 
         @Override
-        public void syncAck(SyncAck<ServiceKey, ClientData> said) {
-            out.message(5, forms.syncAck, said);
+        public void syncAck(SyncAck<ServiceKey, ClientData> value) {
+            out.message(5, codecs.syncAck, value);
         }
     }
 }

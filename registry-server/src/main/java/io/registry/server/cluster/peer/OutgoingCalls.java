@@ -26,13 +26,13 @@ final class OutgoingCalls {
     private final int max;
     private final PeerThread thread;
     private final PeerCounters counters;
-    private final AtomicInteger underWay = new AtomicInteger();
-    private final Queue<Asking> waiting = new ArrayDeque<>();
-    private final Map<Long, Asking> sent = new HashMap<>();
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private final Queue<PendingCall> queued = new ArrayDeque<>();
+    private final Map<Long, PendingCall> sent = new HashMap<>();
     private boolean open;
     private long lastId;
 
-    private final class Asking {
+    private final class PendingCall {
 
         final byte[] command;
         final CompletableFuture<byte[]> answer = new CompletableFuture<>();
@@ -42,17 +42,17 @@ final class OutgoingCalls {
 
         long id;
 
-        Asking(byte[] command) {
+        PendingCall(byte[] command) {
             this.command = command;
         }
 
         void answered(byte[] bytes) {
-            over();
+            release();
             answer.complete(bytes);
         }
 
         void failed(Reason reason, String message) {
-            over();
+            release();
             if (reason == Reason.UNREACHED) {
                 counters.unreached.increment();
             } else if (reason == Reason.UNANSWERED) {
@@ -61,8 +61,8 @@ final class OutgoingCalls {
             answer.completeExceptionally(new PeerCallException(reason, "node " + peer + ": " + message));
         }
 
-        private void over() {
-            underWay.decrementAndGet();
+        private void release() {
+            inFlight.decrementAndGet();
             if (deadline != null) {
                 deadline.cancel(false);
             }
@@ -78,30 +78,30 @@ final class OutgoingCalls {
 
     /** Queues a call, then runs {@code wake} on the peer thread. */
     CompletableFuture<byte[]> ask(byte[] command, Duration within, Runnable wake) {
-        Asking asking = new Asking(command);
-        if (underWay.incrementAndGet() > max) {
-            asking.failed(Reason.UNREACHED, "calls under way: " + max + " (expected: fewer; try again later)");
-        } else if (!thread.tryExecute(() -> begin(asking, within, wake))) {
-            asking.failed(Reason.UNREACHED, "this node is stopping");
+        PendingCall pending = new PendingCall(command);
+        if (inFlight.incrementAndGet() > max) {
+            pending.failed(Reason.UNREACHED, "calls under way: " + max + " (expected: fewer; try again later)");
+        } else if (!thread.tryExecute(() -> begin(pending, within, wake))) {
+            pending.failed(Reason.UNREACHED, "this node is stopping");
         }
-        return asking.answer;
+        return pending.answer;
     }
 
-    private void begin(Asking asking, Duration within, Runnable wake) {
+    private void begin(PendingCall pending, Duration within, Runnable wake) {
         if (!open) {
-            asking.failed(Reason.UNREACHED, "there is no stream to it");
+            pending.failed(Reason.UNREACHED, "there is no stream to it");
             return;
         }
-        asking.deadline = thread.after(within, () -> tooLate(asking, within));
-        waiting.add(asking);
+        pending.deadline = thread.after(within, () -> timeOut(pending, within));
+        queued.add(pending);
         wake.run();
     }
 
-    private void tooLate(Asking asking, Duration within) {
-        if (sent.remove(asking.id) != null) {
-            asking.failed(Reason.UNANSWERED, "no answer within " + within.toMillis() + " ms");
-        } else if (waiting.remove(asking)) {
-            asking.failed(Reason.UNREACHED, "it has taken nothing for " + within.toMillis() + " ms");
+    private void timeOut(PendingCall pending, Duration within) {
+        if (sent.remove(pending.id) != null) {
+            pending.failed(Reason.UNANSWERED, "no answer within " + within.toMillis() + " ms");
+        } else if (queued.remove(pending)) {
+            pending.failed(Reason.UNREACHED, "it has taken nothing for " + within.toMillis() + " ms");
         }
     }
 
@@ -112,37 +112,37 @@ final class OutgoingCalls {
 
     /** Returns the next call to send, or null. */
     StreamCodecs.@Nullable Call next() {
-        Asking asking = waiting.poll();
-        if (asking == null) {
+        PendingCall pending = queued.poll();
+        if (pending == null) {
             return null;
         }
-        asking.id = ++lastId;
-        sent.put(asking.id, asking);
+        pending.id = ++lastId;
+        sent.put(pending.id, pending);
         counters.calls.increment();
-        return new StreamCodecs.Call(asking.id, asking.command);
+        return new StreamCodecs.Call(pending.id, pending.command);
     }
 
     /** Completes a call. A reply after the deadline is dropped. */
     void answered(StreamCodecs.Answer answer) {
-        Asking asking = sent.remove(answer.id());
-        if (asking == null) {
+        PendingCall pending = sent.remove(answer.id());
+        if (pending == null) {
             return;
         }
         if (answer.refusal().isEmpty()) {
-            asking.answered(answer.answer());
+            pending.answered(answer.answer());
         } else {
-            asking.failed(Reason.REFUSED, answer.refusal());
+            pending.failed(Reason.REFUSED, answer.refusal());
         }
     }
 
     /** Fails all calls when the stream closes. */
     void closed(String cause) {
         open = false;
-        List<Asking> unsent = new ArrayList<>(waiting);
-        List<Asking> unanswered = new ArrayList<>(sent.values());
-        waiting.clear();
+        List<PendingCall> unsent = new ArrayList<>(queued);
+        List<PendingCall> unanswered = new ArrayList<>(sent.values());
+        queued.clear();
         sent.clear();
-        unsent.forEach(asking -> asking.failed(Reason.UNREACHED, cause));
-        unanswered.forEach(asking -> asking.failed(Reason.UNANSWERED, cause));
+        unsent.forEach(pending -> pending.failed(Reason.UNREACHED, cause));
+        unanswered.forEach(pending -> pending.failed(Reason.UNANSWERED, cause));
     }
 }

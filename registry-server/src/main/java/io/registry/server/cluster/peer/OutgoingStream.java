@@ -229,10 +229,10 @@ final class OutgoingStream {
     private final class Attempt implements PeerLink.Listener {
 
         private final Handshake handshake = new Handshake(port.config());
-        private @Nullable OutgoingLink line;
+        private @Nullable OutgoingLink link;
         private @Nullable Future<?> deadline;
         private boolean proved;
-        private boolean over;
+        private boolean failed;
         private @Nullable Session session;
         private long upSince;
 
@@ -260,18 +260,18 @@ final class OutgoingStream {
         }
 
         private void start(InetSocketAddress address) {
-            if (over) {
+            if (failed) {
                 return;
             }
-            OutgoingLink opened = port.lines().call(address, this);
-            line = opened;
+            OutgoingLink opened = port.links().call(address, this);
+            link = opened;
             opened.send(handshake.hello());
         }
 
         @Override
         public void frame(byte[] message) {
-            OutgoingLink stream = line;
-            if (over || stream == null) {
+            OutgoingLink stream = link;
+            if (failed || stream == null) {
                 return;
             }
             try {
@@ -324,8 +324,8 @@ final class OutgoingStream {
         /** Sends queued frames while the link is ready. */
         void pump() {
             Session known = session;
-            OutgoingLink stream = line;
-            if (known == null || stream == null || over) {
+            OutgoingLink stream = link;
+            if (known == null || stream == null || failed) {
                 return;
             }
             while (stream.isReady()) {
@@ -340,26 +340,26 @@ final class OutgoingStream {
         }
 
         void finish() {
-            if (line != null && !over) {
-                line.finish();
+            if (link != null && !failed) {
+                link.finish();
             }
         }
 
         @Override
         public void ended(String cause) {
-            fail(Handshake.shown(cause, CAUSE_MAX));
+            fail(Handshake.sanitize(cause, CAUSE_MAX));
         }
 
         void fail(String cause) {
-            if (over) {
+            if (failed) {
                 return;
             }
-            over = true;
+            failed = true;
             if (deadline != null) {
                 deadline.cancel(false);
             }
-            if (line != null) {
-                line.close();
+            if (link != null) {
+                link.close();
             }
             lost(this, cause);
         }

@@ -48,7 +48,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
     private static final Logger LOG = LoggerFactory.getLogger(PeerChannel.class);
 
     /** Bounds each step of a graceful close. Peers detect the shutdown anyway. */
-    private static final Duration FAREWELL_WITHIN = Duration.ofMillis(500);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofMillis(500);
 
     /** Receives the messages of other members, on the loop. */
     @FunctionalInterface
@@ -61,13 +61,13 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
     }
 
     private final PeerConfig config;
-    private final LinkTransport lines;
+    private final LinkTransport links;
     private final Membership membership;
     private final Executor loop;
     private final Executor names;
     private final Jitter jitter;
     private final LongSupplier nanos;
-    private final BiConsumer<NodeId, PeerCounters> appeared;
+    private final BiConsumer<NodeId, PeerCounters> onNewMember;
     private final LongAdder refusals = new LongAdder();
     private final LongAdder unknown = new LongAdder();
     private final ConcurrentMap<NodeId, OutgoingStream> outgoing = new ConcurrentHashMap<>();
@@ -76,29 +76,29 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
     /**
      * Creates a channel without opening its port.
      *
-     * @param lines must be the same transport on every member
+     * @param links must be the same transport on every member
      * @param loop runs tasks one at a time and never rejects them
      * @param names resolves host names; may block
      * @param nanos a monotonic clock
-     * @param appeared receives each member's counters once, on the peer thread
+     * @param onNewMember receives each member's counters once, on the peer thread
      */
     public PeerChannel(
             PeerConfig config,
-            LinkTransport lines,
+            LinkTransport links,
             Membership membership,
             Executor loop,
             Executor names,
             Jitter jitter,
             LongSupplier nanos,
-            BiConsumer<NodeId, PeerCounters> appeared) {
+            BiConsumer<NodeId, PeerCounters> onNewMember) {
         this.config = config;
-        this.lines = lines;
+        this.links = links;
         this.membership = membership;
         this.loop = loop;
         this.names = names;
         this.jitter = jitter;
         this.nanos = nanos;
-        this.appeared = appeared;
+        this.onNewMember = onNewMember;
     }
 
     /** Opens the port and starts connecting to the members. */
@@ -118,7 +118,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
     /** Returns the bound port; 0 if the transport has no port of its own. */
     public int port() {
         Running now = running;
-        return now == null ? 0 : now.context.lines().number();
+        return now == null ? 0 : now.context.links().number();
     }
 
     /** Counts connections rejected by authentication or by a limit. */
@@ -158,10 +158,10 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
             return;
         }
         running = null;
-        CountDownLatch farewell = new CountDownLatch(1);
-        now.thread().execute(() -> now.finish(farewell::countDown));
+        CountDownLatch flushed = new CountDownLatch(1);
+        now.thread().execute(() -> now.finish(flushed::countDown));
         try {
-            if (!farewell.await(FAREWELL_WITHIN.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!flushed.await(SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.debug("not every peer has taken the last words");
             }
         } catch (InterruptedException e) {
@@ -171,15 +171,15 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
         now.thread().execute(() -> {
             List.copyOf(outgoing.values()).forEach(stream -> stream.close("this node is stopping"));
             outgoing.clear();
-            now.sayGoodbye();
+            now.closeIncoming();
             closed.countDown();
         });
         try {
-            closed.await(FAREWELL_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
+            closed.await(SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        now.context.lines().close();
+        now.context.links().close();
         if (!now.thread().close()) {
             LOG.warn("the thread of the streams to members still runs after 3 s, left to the end of the process");
         }
@@ -192,7 +192,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
         private final Receiver receiver;
         private final PeerCalls.Answers answers;
         private final InstanceInterner shared = new InstanceInterner();
-        private final RateLimitedLog strangers = new RateLimitedLog(nanos);
+        private final RateLimitedLog rejectionLog = new RateLimitedLog(nanos);
         private final Map<NodeId, PeerCounters> counters = new HashMap<>();
         private final Map<NodeId, IncomingStream> incoming = new HashMap<>();
 
@@ -201,7 +201,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
             this.answers = answers;
             this.context = new PortContext(
                     config,
-                    lines.port(refusals::increment),
+                    links.port(refusals::increment),
                     new DistroCodec(config.self(), config.incarnation(), new InstanceInterner()),
                     new Incarnations(),
                     names,
@@ -212,7 +212,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
         }
 
         void open() throws IOException {
-            context.lines().listen(line -> new IncomingStream(line, context, shared, this));
+            context.links().listen(link -> new IncomingStream(link, context, shared, this));
         }
 
         PeerThread thread() {
@@ -240,21 +240,21 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
             }
             for (Map.Entry<NodeId, IncomingStream> each : List.copyOf(incoming.entrySet())) {
                 if (!members.containsKey(each.getKey())) {
-                    hangUp(each.getValue(), "node " + each.getKey() + ": not a member of the cluster any more");
+                    closeStream(each.getValue(), "node " + each.getKey() + ": not a member of the cluster any more");
                 }
             }
             context.incarnations().keepOnly(members.keySet());
             for (ClusterMember member : members.values()) {
                 try {
-                    speakWith(member);
+                    connectTo(member);
                 } catch (RuntimeException e) {
                     LOG.error("cannot speak with a member; the others are spoken with: member={}", member, e);
                 }
             }
         }
 
-        private void speakWith(ClusterMember member) {
-            String text = lines.addressOf(member);
+        private void connectTo(ClusterMember member) {
+            String text = links.addressOf(member);
             if (text.isEmpty()) {
                 LOG.warn("member without an address for replication, nothing is said to it: member={}", member);
                 return;
@@ -278,7 +278,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
             }
             PeerCounters fresh = new PeerCounters();
             counters.put(peer, fresh);
-            appeared.accept(peer, fresh);
+            onNewMember.accept(peer, fresh);
             return fresh;
         }
 
@@ -300,7 +300,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
             }
         }
 
-        void sayGoodbye() {
+        void closeIncoming() {
             List.copyOf(incoming.values())
                     .forEach(stream -> stream.end(IncomingLink.End.STOPPING, "the node is stopping"));
         }
@@ -315,13 +315,13 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
             context.incarnations().see(session.peer(), session.incarnation());
             IncomingStream before = incoming.put(session.peer(), stream);
             if (before != null) {
-                hangUp(before, "another stream of this node has come");
+                closeStream(before, "another stream of this node has come");
             }
             back.wake();
             return countersOf(session.peer());
         }
 
-        private void hangUp(IncomingStream stream, String cause) {
+        private void closeStream(IncomingStream stream, String cause) {
             stream.end(IncomingLink.End.OVER, cause);
         }
 
@@ -352,12 +352,12 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
         @Override
         public void refused(IncomingStream stream, String cause) {
             refusals.increment();
-            if (strangers.open()) {
+            if (rejectionLog.open()) {
                 LOG.warn(
                         "stream of another node refused, and so may be others that are not logged for a while:"
                                 + " from={} cause={}",
                         stream.remote(),
-                        Handshake.shown(cause, 400));
+                        Handshake.sanitize(cause, 400));
             }
         }
 

@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
  */
 record PortContext(
         PeerConfig config,
-        LinkPort lines,
+        LinkPort links,
         DistroCodec codec,
         Incarnations incarnations,
         Executor names,
@@ -31,7 +31,7 @@ record PortContext(
         RateLimitedLog log) {
 
     PeerThread thread() {
-        return lines.thread();
+        return links.thread();
     }
 
     long nanos() {

@@ -26,8 +26,8 @@ import java.util.Map;
 final class RecordCodecs {
 
     private static final int WHOLE = 0;
-    private static final int PIECE = 1;
-    private static final int MENTION = 2;
+    private static final int CHUNK = 1;
+    private static final int REFERENCE = 2;
 
     /** The index is the wire number: append only. */
     private static final List<Cause> CAUSES = List.of(
@@ -42,7 +42,7 @@ final class RecordCodecs {
     /** The index is the wire number: append only. */
     private static final List<ClientKind> KINDS = List.of(ClientKind.CONNECTION, ClientKind.BEAT);
 
-    final Codec<Version> stamp;
+    final Codec<Version> version;
     final Codec<RecordUpdate<ServiceKey, ClientData>> update;
 
     private final NodeId sender;
@@ -57,7 +57,7 @@ final class RecordCodecs {
     RecordCodecs(NodeId sender, InstanceInterner shared) {
         this.sender = sender;
         this.shared = shared;
-        this.stamp = new Codec<>("Stamp", this::writeStamp, this::readStamp);
+        this.version = new Codec<>("Stamp", this::writeVersion, this::readVersion);
         this.update = new Codec<>("Update", this::writeUpdate, this::readUpdate);
     }
 
@@ -87,7 +87,7 @@ final class RecordCodecs {
         return id.isEmpty() ? sender : new NodeId(shared.text(id));
     }
 
-    private void writeStamp(MessageWriter out, Version value) {
+    private void writeVersion(MessageWriter out, Version value) {
         out.int64(1, value.contentTime());
         out.int64(2, value.renewedTime());
         out.int64(3, value.timeouts());
@@ -95,7 +95,7 @@ final class RecordCodecs {
         out.int64(5, value.writerIncarnation());
     }
 
-    private Version readStamp(MessageReader in) {
+    private Version readVersion(MessageReader in) {
         return new Version(in.int64(1), in.int64(2), in.int32(3), node(in, 4), in.int64(5));
     }
 
@@ -109,9 +109,9 @@ final class RecordCodecs {
         return new ServiceKey(shared.text(in.string(1)), shared.text(in.string(2)), shared.text(in.string(3)));
     }
 
-    private static void writePublication(MessageWriter out, Map.Entry<ServiceKey, Publication> said) {
-        writeService(out, said.getKey());
-        for (InstanceBytes instance : said.getValue().instances()) {
+    private static void writePublication(MessageWriter out, Map.Entry<ServiceKey, Publication> value) {
+        writeService(out, value.getKey());
+        for (InstanceBytes instance : value.getValue().instances()) {
             out.bytes(4, instance.json());
         }
     }
@@ -139,8 +139,8 @@ final class RecordCodecs {
         return data;
     }
 
-    private void writeUpdate(MessageWriter out, RecordUpdate<ServiceKey, ClientData> said) {
-        if (said instanceof RecordUpdate.Whole<ServiceKey, ClientData> whole) {
+    private void writeUpdate(MessageWriter out, RecordUpdate<ServiceKey, ClientData> value) {
+        if (value instanceof RecordUpdate.Whole<ServiceKey, ClientData> whole) {
             DistroRecord<ClientData> record = whole.record();
             begin(out, WHOLE, record.client(), record.kind());
             owner(out, record.owner(), record.ownerIncarnation(), record.version());
@@ -149,28 +149,28 @@ final class RecordCodecs {
             if (data != null) {
                 out.messages(11, publication, data.publications().entrySet());
             }
-        } else if (said instanceof RecordUpdate.Chunk<ServiceKey, ClientData> piece) {
-            begin(out, PIECE, piece.client(), piece.kind());
-            owner(out, piece.owner(), piece.ownerIncarnation(), piece.stamp());
-            out.int64(7, number(piece.cause()));
-            out.optionalMessage(8, stamp, piece.base());
-            out.int64(9, piece.index());
-            out.int64(10, piece.count());
-            out.messages(11, publication, piece.puts().publications().entrySet());
-            out.messages(12, serviceKey, piece.removed());
-            out.fixed64(13, piece.sum());
-        } else if (said instanceof RecordUpdate.Reference<ServiceKey, ClientData> mention) {
-            begin(out, MENTION, mention.client(), ClientKind.CONNECTION);
-            owner(out, mention.owner(), mention.ownerIncarnation(), mention.stamp());
-            out.fixed64(13, mention.sum());
-            out.bool(14, mention.setAside());
+        } else if (value instanceof RecordUpdate.Chunk<ServiceKey, ClientData> chunk) {
+            begin(out, CHUNK, chunk.client(), chunk.kind());
+            owner(out, chunk.owner(), chunk.ownerIncarnation(), chunk.stamp());
+            out.int64(7, number(chunk.cause()));
+            out.optionalMessage(8, version, chunk.base());
+            out.int64(9, chunk.index());
+            out.int64(10, chunk.count());
+            out.messages(11, publication, chunk.puts().publications().entrySet());
+            out.messages(12, serviceKey, chunk.removed());
+            out.fixed64(13, chunk.sum());
+        } else if (value instanceof RecordUpdate.Reference<ServiceKey, ClientData> reference) {
+            begin(out, REFERENCE, reference.client(), ClientKind.CONNECTION);
+            owner(out, reference.owner(), reference.ownerIncarnation(), reference.stamp());
+            out.fixed64(13, reference.sum());
+            out.bool(14, reference.setAside());
         } else {
-            throw new IllegalStateException("update of no known form: " + said);
+            throw new IllegalStateException("update of no known form: " + value);
         }
     }
 
-    private static void begin(MessageWriter out, int form, ClientId client, ClientKind kind) {
-        out.int64(1, form);
+    private static void begin(MessageWriter out, int type, ClientId client, ClientKind kind) {
+        out.int64(1, type);
         out.string(2, client.value());
         out.int64(3, KINDS.indexOf(kind));
     }
@@ -178,7 +178,7 @@ final class RecordCodecs {
     private void owner(MessageWriter out, NodeId owner, long incarnation, Version written) {
         node(out, 4, owner);
         out.int64(5, incarnation);
-        out.message(6, stamp, written);
+        out.message(6, version, written);
     }
 
     /** A newer member may send an unknown cause. The publications then show whether the client is alive. */
@@ -199,23 +199,23 @@ final class RecordCodecs {
     }
 
     private RecordUpdate<ServiceKey, ClientData> readUpdate(MessageReader in) {
-        int form = in.int32(1);
+        int type = in.int32(1);
         ClientId client = new ClientId(in.string(2));
         ClientKind kind = known("kind of client", KINDS, in.int32(3));
         NodeId owner = node(in, 4);
         long ownerIncarnation = in.int64(5);
-        Version written = in.message(6, stamp);
+        Version written = in.message(6, version);
         int cause = in.int32(7);
-        Version base = in.optionalMessage(8, stamp);
+        Version base = in.optionalMessage(8, version);
         int index = in.int32(9);
         int count = in.int32(10);
         ClientData data = readData(in, 11);
         List<ServiceKey> removed = in.messages(12, serviceKey);
         long sum = in.fixed64(13);
         boolean setAside = in.bool(14);
-        return switch (form) {
+        return switch (type) {
             case WHOLE -> new RecordUpdate.Whole<>(whole(client, kind, owner, ownerIncarnation, written, cause, data));
-            case PIECE ->
+            case CHUNK ->
                 new RecordUpdate.Chunk<>(
                         client,
                         kind,
@@ -229,8 +229,8 @@ final class RecordCodecs {
                         data,
                         removed,
                         sum);
-            case MENTION -> new RecordUpdate.Reference<>(client, owner, ownerIncarnation, written, sum, setAside);
-            default -> throw new DecodeException("form of an update: " + form + " (expected: 0..2)");
+            case REFERENCE -> new RecordUpdate.Reference<>(client, owner, ownerIncarnation, written, sum, setAside);
+            default -> throw new DecodeException("form of an update: " + type + " (expected: 0..2)");
         };
     }
 }

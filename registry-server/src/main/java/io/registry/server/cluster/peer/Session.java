@@ -49,8 +49,8 @@ final class Session {
     }
 
     /** Builds the next outgoing frame. */
-    <T> byte[] frame(int kind, Codec<T> form, T content) {
-        return seal(kind, MessageWriter.framed(HEAD_BYTES, form, content, FrameMac.BYTES));
+    <T> byte[] frame(int kind, Codec<T> codec, T content) {
+        return seal(kind, MessageWriter.framed(HEAD_BYTES, codec, content, FrameMac.BYTES));
     }
 
     /** Fills in the header and MAC of the next outgoing frame, which must have room for both. */

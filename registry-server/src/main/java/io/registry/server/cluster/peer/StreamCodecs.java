@@ -23,23 +23,23 @@ final class StreamCodecs {
 
     static final Codec<Hello> HELLO = new Codec<>(
             "Hello",
-            (out, said) -> {
-                out.int64(1, said.versionMin());
-                out.int64(2, said.versionMax());
-                out.string(3, said.cluster());
-                out.string(4, said.node());
-                out.int64(5, said.incarnation());
-                out.bytes(6, said.nonce());
+            (out, value) -> {
+                out.int64(1, value.versionMin());
+                out.int64(2, value.versionMax());
+                out.string(3, value.cluster());
+                out.string(4, value.node());
+                out.int64(5, value.incarnation());
+                out.bytes(6, value.nonce());
             },
             in -> new Hello(in.int32(1), in.int32(2), in.string(3), in.string(4), in.int64(5), in.bytes(6)));
 
     static final Codec<Challenge> CHALLENGE = new Codec<>(
             "Challenge",
-            (out, said) -> {
-                out.int64(1, said.version());
-                out.string(2, said.node());
-                out.int64(3, said.incarnation());
-                out.bytes(4, said.nonce());
+            (out, value) -> {
+                out.int64(1, value.version());
+                out.string(2, value.node());
+                out.int64(3, value.incarnation());
+                out.bytes(4, value.nonce());
             },
             in -> new Challenge(in.int32(1), in.string(2), in.int64(3), in.bytes(4)));
 
@@ -47,18 +47,18 @@ final class StreamCodecs {
 
     static final Codec<Call> CALL = new Codec<>(
             "Call",
-            (out, said) -> {
-                out.int64(1, said.id());
-                out.bytes(2, said.command());
+            (out, value) -> {
+                out.int64(1, value.id());
+                out.bytes(2, value.command());
             },
             in -> new Call(in.int64(1), in.bytes(2)));
 
     static final Codec<Answer> ANSWER = new Codec<>(
             "Answer",
-            (out, said) -> {
-                out.int64(1, said.id());
-                out.bytes(2, said.answer());
-                out.string(3, said.refusal());
+            (out, value) -> {
+                out.int64(1, value.id());
+                out.bytes(2, value.answer());
+                out.string(3, value.refusal());
             },
             in -> new Answer(in.int64(1), in.bytes(2), in.string(3)));
 

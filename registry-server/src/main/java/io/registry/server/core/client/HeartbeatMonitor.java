@@ -28,13 +28,13 @@ public final class HeartbeatMonitor {
     private static final long BUCKET_MILLIS = 500;
 
     /** The recheck interval while expiry is suspended, or after a failed check. */
-    private static final long KEPT_LOOK_MILLIS = 5_000;
+    private static final long RECHECK_MILLIS = 5_000;
 
     /** The maximum interval between checks, since an operator may change an instance's timeouts. */
-    private static final long LOOK_MILLIS_MAX = 60_000;
+    private static final long CHECK_MILLIS_MAX = 60_000;
 
     /** Marks an instance that is in no bucket. */
-    private static final long NOWHERE = Long.MAX_VALUE;
+    private static final long UNSCHEDULED = Long.MAX_VALUE;
 
     /** Supplies the timeouts and acts on them. */
     public interface ExpirationListener {
@@ -61,18 +61,18 @@ public final class HeartbeatMonitor {
      */
     public record Times(long timeoutMillis, long deleteMillis, boolean exempt) {}
 
-    private static final class Beating {
+    private static final class Lease {
         final ClientId client;
         final ServiceKey service;
         final String ip;
         final int port;
         long lastMillis;
-        long bucket = NOWHERE;
-        boolean marked;
+        long bucket = UNSCHEDULED;
+        boolean timedOut;
         boolean mustRegister;
-        boolean over;
+        boolean removed;
 
-        Beating(ClientId client, ServiceKey service, String ip, int port) {
+        Lease(ClientId client, ServiceKey service, String ip, int port) {
             this.client = client;
             this.service = service;
             this.ip = ip;
@@ -82,9 +82,9 @@ public final class HeartbeatMonitor {
 
     private final DistroTimer timer;
     private final DistroClock clock;
-    private final Map<ClientId, Beating> beating = new LinkedHashMap<>();
-    private final TreeMap<Long, Queue<Beating>> buckets = new TreeMap<>();
-    private ExpirationListener silence = new ExpirationListener() {
+    private final Map<ClientId, Lease> leases = new LinkedHashMap<>();
+    private final TreeMap<Long, Queue<Lease>> buckets = new TreeMap<>();
+    private ExpirationListener listener = new ExpirationListener() {
         @Override
         public Times times(ClientId client) {
             return new Times(Long.MAX_VALUE, Long.MAX_VALUE, true);
@@ -110,93 +110,93 @@ public final class HeartbeatMonitor {
     }
 
     /** Call once, before the first heartbeat. */
-    public void onSilence(ExpirationListener what) {
-        this.silence = what;
+    public void setListener(ExpirationListener newListener) {
+        this.listener = newListener;
     }
 
     /** Starts monitoring an instance. The registration counts as a heartbeat. */
     public void registered(ClientId client, ServiceKey service, String ip, int port) {
-        Beating entry = beating.get(client);
+        Lease entry = leases.get(client);
         if (entry == null) {
-            entry = new Beating(client, service, ip, port);
-            beating.put(client, entry);
+            entry = new Lease(client, service, ip, port);
+            leases.put(client, entry);
         }
         entry.lastMillis = clock.monotonicMillis();
-        entry.marked = false;
+        entry.timedOut = false;
         entry.mustRegister = false;
-        place(entry);
+        schedule(entry);
     }
 
     /** Records a heartbeat; returns false if the instance is not monitored here. */
     public boolean renew(ClientId client) {
-        Beating entry = beating.get(client);
+        Lease entry = leases.get(client);
         if (entry == null) {
             return false;
         }
         entry.lastMillis = clock.monotonicMillis();
-        if (entry.marked) {
+        if (entry.timedOut) {
             // It is scheduled for the delete timeout, but may become unhealthy again earlier.
-            entry.marked = false;
-            place(entry);
+            entry.timedOut = false;
+            schedule(entry);
         }
         return true;
     }
 
     /** Returns whether the instance's last heartbeat is within its timeout. */
     public boolean isAlive(ClientId client) {
-        Beating entry = beating.get(client);
+        Lease entry = leases.get(client);
         return entry != null
                 && clock.monotonicMillis() - entry.lastMillis
-                        <= silence.times(client).timeoutMillis();
+                        <= listener.times(client).timeoutMillis();
     }
 
     /** Marks the record as possibly stale. Every heartbeat reply then asks the client to register, until it does. */
     public void mustRegister(ClientId client) {
-        Beating entry = beating.get(client);
+        Lease entry = leases.get(client);
         if (entry != null) {
             entry.mustRegister = true;
         }
     }
 
     public boolean isAskedToRegister(ClientId client) {
-        Beating entry = beating.get(client);
+        Lease entry = leases.get(client);
         return entry != null && entry.mustRegister;
     }
 
     /** Stops watching an instance. */
     public void forget(ClientId client) {
-        Beating entry = beating.remove(client);
+        Lease entry = leases.remove(client);
         if (entry != null) {
-            entry.over = true;
+            entry.removed = true;
         }
     }
 
     public int size() {
-        return beating.size();
+        return leases.size();
     }
 
     /** Returns the service of a watched instance, or null. */
     public @Nullable ServiceKey service(ClientId client) {
-        Beating entry = beating.get(client);
+        Lease entry = leases.get(client);
         return entry == null ? null : entry.service;
     }
 
     /** Returns the address of a watched instance, {@code ip:port}, or null. */
     public @Nullable String address(ClientId client) {
-        Beating entry = beating.get(client);
+        Lease entry = leases.get(client);
         return entry == null ? null : entry.ip + ":" + entry.port;
     }
 
-    private void place(Beating entry) {
-        Times times = silence.times(entry.client);
-        long wait = entry.marked ? times.deleteMillis() : Math.min(times.timeoutMillis(), times.deleteMillis());
+    private void schedule(Lease entry) {
+        Times times = listener.times(entry.client);
+        long wait = entry.timedOut ? times.deleteMillis() : Math.min(times.timeoutMillis(), times.deleteMillis());
         long nowMillis = clock.monotonicMillis();
-        long left = times.exempt() ? LOOK_MILLIS_MAX : entry.lastMillis + wait - nowMillis;
-        placeAt(entry, nowMillis + Math.max(0, Math.min(left, LOOK_MILLIS_MAX)));
+        long left = times.exempt() ? CHECK_MILLIS_MAX : entry.lastMillis + wait - nowMillis;
+        scheduleAt(entry, nowMillis + Math.max(0, Math.min(left, CHECK_MILLIS_MAX)));
     }
 
     /** Schedules a check unless an earlier one is pending, which will reschedule the instance. */
-    private void placeAt(Beating entry, long dueMillis) {
+    private void scheduleAt(Lease entry, long dueMillis) {
         long bucket = dueMillis / BUCKET_MILLIS + 1;
         if (bucket < entry.bucket) {
             entry.bucket = bucket;
@@ -226,13 +226,13 @@ public final class HeartbeatMonitor {
         long now = clock.monotonicMillis();
         try {
             while (!buckets.isEmpty() && buckets.firstKey() * BUCKET_MILLIS <= now) {
-                Map.Entry<Long, Queue<Beating>> bucket = buckets.firstEntry();
-                Beating entry = bucket.getValue().poll();
+                Map.Entry<Long, Queue<Lease>> bucket = buckets.firstEntry();
+                Lease entry = bucket.getValue().poll();
                 if (entry == null) {
                     buckets.remove(bucket.getKey());
-                } else if (!entry.over && entry.bucket == bucket.getKey()) {
-                    entry.bucket = NOWHERE;
-                    lookOrLater(entry, now);
+                } else if (!entry.removed && entry.bucket == bucket.getKey()) {
+                    entry.bucket = UNSCHEDULED;
+                    checkOrReschedule(entry, now);
                 }
             }
         } finally {
@@ -242,32 +242,32 @@ public final class HeartbeatMonitor {
     }
 
     /** Reschedules after a failed check, because an instance in no bucket would never expire. */
-    private void lookOrLater(Beating entry, long now) {
+    private void checkOrReschedule(Lease entry, long now) {
         try {
-            look(entry, now);
+            check(entry, now);
         } catch (RuntimeException | Error e) {
-            placeAt(entry, now + KEPT_LOOK_MILLIS);
+            scheduleAt(entry, now + RECHECK_MILLIS);
             throw e;
         }
     }
 
-    private void look(Beating entry, long now) {
-        Times times = silence.times(entry.client);
-        long silent = now - entry.lastMillis;
-        boolean isOver = !times.exempt() && silent > times.deleteMillis();
-        if (isOver && silence.mayExpire()) {
-            silence.expired(entry.client);
+    private void check(Lease entry, long now) {
+        Times times = listener.times(entry.client);
+        long idleMillis = now - entry.lastMillis;
+        boolean isExpired = !times.exempt() && idleMillis > times.deleteMillis();
+        if (isExpired && listener.mayExpire()) {
+            listener.expired(entry.client);
             forget(entry.client);
             return;
         }
-        if (!times.exempt() && silent > times.timeoutMillis() && !entry.marked) {
-            silence.unhealthy(entry.client);
-            entry.marked = true;
+        if (!times.exempt() && idleMillis > times.timeoutMillis() && !entry.timedOut) {
+            listener.unhealthy(entry.client);
+            entry.timedOut = true;
         }
-        if (isOver) {
-            placeAt(entry, now + KEPT_LOOK_MILLIS);
+        if (isExpired) {
+            scheduleAt(entry, now + RECHECK_MILLIS);
         } else {
-            place(entry);
+            schedule(entry);
         }
     }
 }

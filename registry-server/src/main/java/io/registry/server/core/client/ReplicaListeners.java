@@ -53,7 +53,7 @@ public final class ReplicaListeners implements DistroListener<ServiceKey, Client
 
     @Override
     public void changed(DistroChange<ServiceKey, ClientData> change) {
-        if (!tell(change.client(), listener -> listener.changed(change))) {
+        if (!dispatch(change.client(), listener -> listener.changed(change))) {
             try {
                 index.follow(change);
             } catch (RuntimeException e) {
@@ -66,27 +66,27 @@ public final class ReplicaListeners implements DistroListener<ServiceKey, Client
 
     @Override
     public void memberChanged(Member member) {
-        tell(null, listener -> listener.memberChanged(member));
+        dispatch(null, listener -> listener.memberChanged(member));
     }
 
     @Override
     public void onConflict(ClientId client) {
-        tell(client, listener -> listener.onConflict(client));
+        dispatch(client, listener -> listener.onConflict(client));
     }
 
     @Override
     public void onTombstone(DistroRecord<ClientData> tombstone) {
-        tell(tombstone.client(), listener -> listener.onTombstone(tombstone));
+        dispatch(tombstone.client(), listener -> listener.onTombstone(tombstone));
     }
 
     @Override
     public void setAside(NodeId peer, ClientId client) {
-        tell(client, listener -> listener.setAside(peer, client));
+        dispatch(client, listener -> listener.setAside(peer, client));
     }
 
     @Override
     public void ready() {
-        tell(null, DistroListener::ready);
+        dispatch(null, DistroListener::ready);
     }
 
     @Override
@@ -100,11 +100,11 @@ public final class ReplicaListeners implements DistroListener<ServiceKey, Client
     }
 
     /** Returns false if a listener threw. */
-    private boolean tell(@Nullable ClientId client, Consumer<DistroListener<ServiceKey, ClientData>> what) {
+    private boolean dispatch(@Nullable ClientId client, Consumer<DistroListener<ServiceKey, ClientData>> event) {
         boolean all = true;
         for (DistroListener<ServiceKey, ClientData> listener : listeners) {
             try {
-                what.accept(listener);
+                event.accept(listener);
             } catch (RuntimeException e) {
                 all = false;
                 failed(client, e);

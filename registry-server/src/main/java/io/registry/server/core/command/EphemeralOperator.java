@@ -79,7 +79,7 @@ final class EphemeralOperator {
         return true;
     }
 
-    void publishBeating(ClientId client, ServiceKey service, InstanceBytes instance) {
+    void publishHeartbeatInstance(ClientId client, ServiceKey service, InstanceBytes instance) {
         Publication old = data(client).about(service);
         if (instance.equals(old) && !distro.isOrphan(client)) {
             return;
@@ -101,14 +101,14 @@ final class EphemeralOperator {
     }
 
     void heartbeatTimedOut(ClientId client, ServiceKey service) {
-        flip(client, service, false);
+        setHealth(client, service, false);
     }
 
     void revive(ClientId client, ServiceKey service) {
-        flip(client, service, true);
+        setHealth(client, service, true);
     }
 
-    private void flip(ClientId client, ServiceKey service, boolean healthy) {
+    private void setHealth(ClientId client, ServiceKey service, boolean healthy) {
         Publication publication = data(client).about(service);
         if (publication == null) {
             return;

@@ -53,7 +53,7 @@ final class HeartbeatOperator {
         this.services = services;
         this.switches = switches;
         this.acceptance = acceptance;
-        monitor.onSilence(new Consequences());
+        monitor.setListener(new Expiration());
     }
 
     /** A command and its encoded instance, if it has one. */
@@ -82,11 +82,11 @@ final class HeartbeatOperator {
         PeerCommand.OfInstance command = prepared.command();
         ServiceKey service = command.service();
         ClientId client = HeartbeatIds.of(service, command.ip(), command.port());
-        if (command instanceof PeerCommand.Beat beat) {
-            return heard(client, service, beat.ip(), beat.port(), beat.full());
+        if (command instanceof PeerCommand.Heartbeat beat) {
+            return heartbeat(client, service, beat.ip(), beat.port(), beat.full());
         }
         if (prepared.bytes() != null) {
-            ephemeral.publishBeating(client, service, prepared.bytes());
+            ephemeral.publishHeartbeatInstance(client, service, prepared.bytes());
             monitor.registered(client, service, command.ip(), command.port());
         } else {
             monitor.forget(client);
@@ -96,7 +96,8 @@ final class HeartbeatOperator {
         return DONE;
     }
 
-    private HeartbeatResult heard(ClientId client, ServiceKey service, String ip, int port, @Nullable Instance full) {
+    private HeartbeatResult heartbeat(
+            ClientId client, ServiceKey service, String ip, int port, @Nullable Instance full) {
         Publication publication = ephemeral.data(client).about(service);
         if (publication == null) {
             return unknown(client, service, full);
@@ -145,7 +146,7 @@ final class HeartbeatOperator {
     }
 
     /** Applies heartbeat timeouts to the records. */
-    private final class Consequences implements HeartbeatMonitor.ExpirationListener {
+    private final class Expiration implements HeartbeatMonitor.ExpirationListener {
 
         @Override
         public HeartbeatMonitor.Times times(ClientId client) {

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InstanceOperator {
 
-    private final HeartbeatOperator beats;
+    private final HeartbeatOperator heartbeats;
     private final ResponsibleRouter router;
     private final ServiceManager services;
     private final PersistentLog log;
@@ -48,7 +48,7 @@ public final class InstanceOperator {
     private final OverrideOperator overrides;
 
     InstanceOperator(
-            HeartbeatOperator beats,
+            HeartbeatOperator heartbeats,
             ResponsibleRouter router,
             ServiceManager services,
             PersistentLog log,
@@ -57,7 +57,7 @@ public final class InstanceOperator {
             InstanceAcceptance acceptance,
             NodeLimits limits,
             OverrideOperator overrides) {
-        this.beats = beats;
+        this.heartbeats = heartbeats;
         this.router = router;
         this.services = services;
         this.log = log;
@@ -71,7 +71,7 @@ public final class InstanceOperator {
     /** Registers an instance, replacing the one at the same address. */
     public CompletionStage<@Nullable Void> register(Origin origin, ServiceKey service, Instance instance) {
         if (instance.ephemeral()) {
-            return done(router.run(beats.accept(new PeerCommand.Register(origin, service, instance))));
+            return done(router.run(heartbeats.accept(new PeerCommand.Register(origin, service, instance))));
         }
         Boolean ephemeral = services.ephemeral(service);
         if (ephemeral != null && ephemeral) {
@@ -127,7 +127,7 @@ public final class InstanceOperator {
     /** Processes a heartbeat. {@code full} is the instance that it carries; null for a light heartbeat. */
     public CompletionStage<HeartbeatResult> beat(
             Origin origin, ServiceKey service, String ip, int port, @Nullable Instance full) {
-        return router.run(beats.accept(new PeerCommand.Beat(origin, service, ip, port, full)))
+        return router.run(heartbeats.accept(new PeerCommand.Heartbeat(origin, service, ip, port, full)))
                 .thenApply(reply -> new HeartbeatResult(reply.code(), reply.intervalMillis(), reply.light()));
     }
 

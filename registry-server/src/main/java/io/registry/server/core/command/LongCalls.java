@@ -24,7 +24,7 @@ import java.util.function.Function;
 final class LongCalls {
 
     /** Half of the channel's limit per member. */
-    private static final int UNDER_WAY_MAX = 128;
+    private static final int IN_FLIGHT_MAX = 128;
 
     private final RegistryLoop loop;
     private final DistroClock clock;
@@ -32,11 +32,11 @@ final class LongCalls {
     private final Map<NodeId, Lane> lanes = new TreeMap<>();
 
     private static final class Lane {
-        int underWay;
-        final Queue<Waiting> waiting = new ArrayDeque<>();
+        int inFlight;
+        final Queue<QueuedCall> queued = new ArrayDeque<>();
     }
 
-    private record Waiting(
+    private record QueuedCall(
             long untilMillis, Function<Duration, PeerCommand> question, CompletableFuture<PeerReply> reply) {}
 
     LongCalls(RegistryLoop loop, DistroClock clock, PeerCalls peers) {
@@ -58,30 +58,30 @@ final class LongCalls {
             NodeId member, Duration within, Duration grace, Function<Duration, PeerCommand> question) {
         CompletableFuture<PeerReply> reply = new CompletableFuture<>();
         Lane lane = lanes.computeIfAbsent(member, id -> new Lane());
-        lane.waiting.add(new Waiting(clock.monotonicMillis() + within.toMillis(), question, reply));
+        lane.queued.add(new QueuedCall(clock.monotonicMillis() + within.toMillis(), question, reply));
         next(member, lane, grace);
         return reply;
     }
 
     private void next(NodeId member, Lane lane, Duration grace) {
-        while (lane.underWay < UNDER_WAY_MAX) {
-            Waiting waiting = lane.waiting.poll();
-            if (waiting == null) {
+        while (lane.inFlight < IN_FLIGHT_MAX) {
+            QueuedCall queued = lane.queued.poll();
+            if (queued == null) {
                 return;
             }
-            lane.underWay++;
-            Duration left = Duration.ofMillis(Math.max(0, waiting.untilMillis() - clock.monotonicMillis()));
-            byte[] command = PeerCommandCodec.encode(waiting.question().apply(left));
+            lane.inFlight++;
+            Duration left = Duration.ofMillis(Math.max(0, queued.untilMillis() - clock.monotonicMillis()));
+            byte[] command = PeerCommandCodec.encode(queued.question().apply(left));
             var unused = peers.ask(member, command, left.plus(grace))
                     .thenApply(PeerCommandCodec::carriedOut)
                     .whenComplete((reply, failure) -> {
                         if (failure == null) {
-                            waiting.reply().complete(reply);
+                            queued.reply().complete(reply);
                         } else {
-                            waiting.reply().completeExceptionally(failure);
+                            queued.reply().completeExceptionally(failure);
                         }
                         loop.post(() -> {
-                            lane.underWay--;
+                            lane.inFlight--;
                             next(member, lane, grace);
                         });
                     });

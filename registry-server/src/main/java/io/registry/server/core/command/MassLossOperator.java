@@ -15,20 +15,20 @@ import java.util.concurrent.CompletableFuture;
 public final class MassLossOperator {
 
     private final RegistryLoop loop;
-    private final MassLossProtection guard;
+    private final MassLossProtection protection;
 
-    public MassLossOperator(RegistryLoop loop, MassLossProtection guard) {
+    public MassLossOperator(RegistryLoop loop, MassLossProtection protection) {
         this.loop = loop;
-        this.guard = guard;
+        this.protection = protection;
     }
 
     /** Returns the retained losses, oldest first. */
     public CompletableFuture<List<RetainedLoss>> list() {
-        return loop.call(guard::list);
+        return loop.call(protection::list);
     }
 
     /** Removes a service's retained instances and returns their number. */
     public CompletableFuture<Integer> release(ServiceKey service) {
-        return loop.call(() -> guard.release(service));
+        return loop.call(() -> protection.release(service));
     }
 }

@@ -45,7 +45,7 @@ public final class OverrideOperator {
     private final NodeLimits limits;
 
     /** The metadata characters in uncommitted proposals, per target. */
-    private final Map<Place, Long> coming = new ConcurrentHashMap<>();
+    private final Map<Place, Long> reserved = new ConcurrentHashMap<>();
 
     private record Place(ServiceKey service, OverrideTarget target) {}
 
@@ -144,20 +144,20 @@ public final class OverrideOperator {
     private CompletionStage<@Nullable Void> propose(
             PersistentCommand change, List<Place> places, Map<String, String> metadata, Runnable check) {
         long length = Names.metadataLength(metadata);
-        bring(places, length);
+        reserve(places, length);
         try {
             check.run();
-            return log.propose(change).whenComplete((done, failure) -> bring(places, -length));
+            return log.propose(change).whenComplete((done, failure) -> reserve(places, -length));
         } catch (RuntimeException e) {
-            bring(places, -length);
+            reserve(places, -length);
             throw e;
         }
     }
 
-    private void bring(List<Place> places, long length) {
+    private void reserve(List<Place> places, long length) {
         if (length != 0) {
-            places.forEach(
-                    place -> coming.merge(place, length, (before, more) -> before + more == 0 ? null : before + more));
+            places.forEach(place ->
+                    reserved.merge(place, length, (before, more) -> before + more == 0 ? null : before + more));
         }
     }
 
@@ -197,13 +197,14 @@ public final class OverrideOperator {
         PersistentState state = store.state();
         long own = Names.metadataLength(metadata);
         for (Place place : places) {
-            InstanceOverride kept = state.service(place.service()).override(place.target(), now);
-            long length = Names.metadataLength(kept.merged(metadata, false, now).metadata());
+            InstanceOverride stored = state.service(place.service()).override(place.target(), now);
+            long length =
+                    Names.metadataLength(stored.merged(metadata, false, now).metadata());
             if (length > limits.metadata()) {
                 throw invalid("metadata set for " + place.target() + ", with these: " + length
                         + " characters (expected: at most " + limits.metadata() + ")");
             }
-            long others = coming.getOrDefault(place, own) - own;
+            long others = reserved.getOrDefault(place, own) - own;
             if (length + others > limits.metadata()) {
                 throw new RegistryException(
                         ErrorCode.OVER_LIMIT,
@@ -217,16 +218,16 @@ public final class OverrideOperator {
     /** Enforces the limits on stored services and on overrides per service. */
     void checkRoom(ServiceKey service, OverrideTarget target) {
         PersistentState state = store.state();
-        PersistentState.Service kept = state.services().get(service);
-        if (kept == null && state.services().size() >= limits.services()) {
+        PersistentState.Service stored = state.services().get(service);
+        if (stored == null && state.services().size() >= limits.services()) {
             throw new RegistryException(
                     ErrorCode.OVER_LIMIT,
                     "services about which something is kept: "
                             + state.services().size() + " (expected: fewer than " + limits.services() + " to add one)");
         }
-        if (kept != null
-                && kept.overrides().size() >= OVERRIDES_MAX
-                && !kept.overrides().containsKey(target)) {
+        if (stored != null
+                && stored.overrides().size() >= OVERRIDES_MAX
+                && !stored.overrides().containsKey(target)) {
             throw new RegistryException(
                     ErrorCode.OVER_LIMIT,
                     "overrides of " + service.groupedName() + ": " + OVERRIDES_MAX + " (expected: fewer)");

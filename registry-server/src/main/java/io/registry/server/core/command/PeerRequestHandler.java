@@ -41,7 +41,7 @@ public final class PeerRequestHandler implements PeerCalls.Answers {
         this.handler = new PeerCommand.Handler<>() {
             @Override
             public CompletionStage<PeerReply> instance(PeerCommand.OfInstance command) {
-                return router.carryOut(command);
+                return router.runForwarded(command);
             }
 
             @Override
@@ -60,7 +60,7 @@ public final class PeerRequestHandler implements PeerCalls.Answers {
             }
 
             @Override
-            public CompletionStage<PeerReply> shed(PeerCommand.Shed command) {
+            public CompletionStage<PeerReply> shed(PeerCommand.Drain command) {
                 return rebalancer.drainTo(command.keep(), null).thenApply(PeerReply::of);
             }
 

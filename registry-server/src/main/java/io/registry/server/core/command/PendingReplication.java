@@ -24,17 +24,17 @@ final class PendingReplication {
 
     private final DistroTimer timer;
     private final DistroProtocol<ServiceKey, ClientData> distro;
-    private final Map<ClientId, List<Waiting>> waiting = new LinkedHashMap<>();
+    private final Map<ClientId, List<AwaitedWrite>> waiting = new LinkedHashMap<>();
 
-    private static final class Waiting {
-        final long told;
+    private static final class AwaitedWrite {
+        final long contentTime;
         final Consumer<Boolean> then;
 
         @Nullable
         Cancellable timeout;
 
-        Waiting(long told, Consumer<Boolean> then) {
-            this.told = told;
+        AwaitedWrite(long contentTime, Consumer<Boolean> then) {
+            this.contentTime = contentTime;
             this.then = then;
         }
     }
@@ -47,34 +47,34 @@ final class PendingReplication {
     /**
      * Waits for a client's write, or a later one.
      *
-     * @param told the hybrid time of the write; 0 completes immediately
+     * @param contentTime the hybrid time of the write; 0 completes immediately
      * @param then receives true on arrival and false on timeout
      */
-    void await(ClientId client, long told, Duration within, Consumer<Boolean> then) {
-        if (isKnown(client, told) || within.isZero()) {
-            then.accept(isKnown(client, told));
+    void await(ClientId client, long contentTime, Duration within, Consumer<Boolean> then) {
+        if (isKnown(client, contentTime) || within.isZero()) {
+            then.accept(isKnown(client, contentTime));
             return;
         }
-        Waiting wait = new Waiting(told, then);
+        AwaitedWrite wait = new AwaitedWrite(contentTime, then);
         waiting.computeIfAbsent(client, key -> new ArrayList<>()).add(wait);
         wait.timeout = timer.after(within, () -> end(client, wait, false));
     }
 
     /** Call when a client's record changes. */
     void changed(ClientId client) {
-        List<Waiting> waits = waiting.isEmpty() ? null : waiting.get(client);
+        List<AwaitedWrite> waits = waiting.isEmpty() ? null : waiting.get(client);
         if (waits == null) {
             return;
         }
-        for (Waiting wait : List.copyOf(waits)) {
-            if (isKnown(client, wait.told)) {
+        for (AwaitedWrite wait : List.copyOf(waits)) {
+            if (isKnown(client, wait.contentTime)) {
                 end(client, wait, true);
             }
         }
     }
 
-    private void end(ClientId client, Waiting wait, boolean known) {
-        List<Waiting> waits = waiting.get(client);
+    private void end(ClientId client, AwaitedWrite wait, boolean known) {
+        List<AwaitedWrite> waits = waiting.get(client);
         if (waits == null || !waits.remove(wait)) {
             return;
         }
@@ -87,8 +87,8 @@ final class PendingReplication {
         wait.then.accept(known);
     }
 
-    private boolean isKnown(ClientId client, long told) {
+    private boolean isKnown(ClientId client, long contentTime) {
         DistroRecord<ClientData> known = distro.known(client);
-        return told == 0 || (known != null && known.version().contentTime() >= told);
+        return contentTime == 0 || (known != null && known.version().contentTime() >= contentTime);
     }
 }

@@ -38,12 +38,12 @@ import org.jspecify.annotations.Nullable;
 public final class ResponsibleRouter implements DistroListener<ServiceKey, ClientData> {
 
     /** How long a forwarded write waits for replication; far above the usual latency. */
-    private static final Duration SHOWN_WITHIN = Duration.ofMillis(500);
+    private static final Duration REPLICATION_TIMEOUT = Duration.ofMillis(500);
 
     private final NodeId self;
     private final RegistryLoop loop;
     private final DistroProtocol<ServiceKey, ClientData> distro;
-    private final HeartbeatOperator beats;
+    private final HeartbeatOperator heartbeats;
     private final PeerCalls peers;
     private final Origins origins;
     private final PendingReplication waits;
@@ -55,13 +55,13 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
             NodeId self,
             RegistryLoop loop,
             DistroProtocol<ServiceKey, ClientData> distro,
-            HeartbeatOperator beats,
+            HeartbeatOperator heartbeats,
             PeerCalls peers,
             Origins origins) {
         this.self = self;
         this.loop = loop;
         this.distro = distro;
-        this.beats = beats;
+        this.heartbeats = heartbeats;
         this.peers = peers;
         this.origins = origins;
         this.waits = new PendingReplication(loop, distro);
@@ -69,7 +69,7 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
 
     /** Fails with a {@link RegistryException} if the command is rejected or the responsible member is unreachable. */
     CompletionStage<PeerReply> run(PeerCommand.OfInstance command) {
-        HeartbeatOperator.Prepared prepared = beats.prepare(command);
+        HeartbeatOperator.Prepared prepared = heartbeats.prepare(command);
         return loop.call(() -> {
                     NodeId node = distro.responsibleFor(command.address());
                     return node.equals(self) ? new Turn(here(prepared), self) : new Turn(null, node);
@@ -88,8 +88,8 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
      * Executes a forwarded command. Rejects it while this node catches up after a pause, because the command may be old
      * and the client may have superseded it.
      */
-    CompletionStage<PeerReply> carryOut(PeerCommand.OfInstance command) {
-        HeartbeatOperator.Prepared prepared = beats.prepare(command);
+    CompletionStage<PeerReply> runForwarded(PeerCommand.OfInstance command) {
+        HeartbeatOperator.Prepared prepared = heartbeats.prepare(command);
         return loop.call(() -> {
             if (distro.isBehind()) {
                 throw new RegistryException(
@@ -100,15 +100,15 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
     }
 
     private PeerReply here(HeartbeatOperator.Prepared prepared) {
-        HeartbeatResult answer = origins.during(prepared.command().origin(), () -> beats.run(prepared));
+        HeartbeatResult answer = origins.during(prepared.command().origin(), () -> heartbeats.run(prepared));
         DistroRecord<ClientData> known = distro.known(clientOf(prepared.command()));
-        long told = known == null ? 0 : known.version().contentTime();
-        long heard = known == null ? 0 : known.version().renewedTime();
+        long contentTime = known == null ? 0 : known.version().contentTime();
+        long renewedTime = known == null ? 0 : known.version().renewedTime();
         return new PeerReply(
                 "",
                 "",
-                told,
-                heard,
+                contentTime,
+                renewedTime,
                 answer.code(),
                 answer.intervalMillis(),
                 answer.light(),
@@ -129,7 +129,7 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
                     }
                     return reply(node, bytes);
                 })
-                .thenCompose(reply -> shown(command, reply));
+                .thenCompose(reply -> replicated(command, reply));
     }
 
     private static PeerReply reply(NodeId node, byte[] bytes) {
@@ -163,14 +163,14 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
     }
 
     /** Waits until the command's write is replicated to this node. Heartbeats do not wait. */
-    private CompletionStage<PeerReply> shown(PeerCommand.OfInstance command, PeerReply reply) {
-        if (command instanceof PeerCommand.Beat) {
+    private CompletionStage<PeerReply> replicated(PeerCommand.OfInstance command, PeerReply reply) {
+        if (command instanceof PeerCommand.Heartbeat) {
             return CompletableFuture.completedFuture(reply);
         }
-        CompletableFuture<@Nullable Void> shown = new CompletableFuture<>();
-        loop.post(() ->
-                waits.await(clientOf(command), reply.contentTime(), SHOWN_WITHIN, isKnown -> shown.complete(null)));
-        return shown.thenApply(ignored -> reply);
+        CompletableFuture<@Nullable Void> replicated = new CompletableFuture<>();
+        loop.post(() -> waits.await(
+                clientOf(command), reply.contentTime(), REPLICATION_TIMEOUT, isKnown -> replicated.complete(null)));
+        return replicated.thenApply(ignored -> reply);
     }
 
     @Override

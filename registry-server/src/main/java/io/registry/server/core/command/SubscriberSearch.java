@@ -32,10 +32,10 @@ import org.jspecify.annotations.Nullable;
 public final class SubscriberSearch {
 
     /** Local pages can be larger than remote ones, because their entries share existing strings. */
-    private static final int HERE_MAX = 200_000;
+    private static final int LOCAL_ENTRIES_MAX = 200_000;
 
     /** The deadline for all pages together; shorter than the HTTP request timeout. */
-    private static final Duration PATIENCE = Duration.ofSeconds(6);
+    private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
     private final DistroClock clock;
     private final ClientManager clients;
@@ -76,7 +76,7 @@ public final class SubscriberSearch {
         if (everywhere) {
             membership.others().forEach(member -> sources.add(new Source(member)));
         }
-        return new Search(filter, sources, each, clock.monotonicMillis() + PATIENCE.toMillis()).next();
+        return new Search(filter, sources, each, clock.monotonicMillis() + TIMEOUT.toMillis()).next();
     }
 
     /** Returns one page to another member. */
@@ -124,7 +124,7 @@ public final class SubscriberSearch {
     private static final class Source {
 
         private final @Nullable ClusterMember member;
-        private final Queue<Subscription> told = new ArrayDeque<>();
+        private final Queue<Subscription> page = new ArrayDeque<>();
         private @Nullable Subscription last;
         private boolean more = true;
 
@@ -133,7 +133,7 @@ public final class SubscriberSearch {
         }
 
         void take(Subscriptions found) {
-            told.addAll(found.entries());
+            page.addAll(found.entries());
             more = found.more() && !found.entries().isEmpty();
             last = found.entries().isEmpty()
                     ? last
@@ -160,7 +160,7 @@ public final class SubscriberSearch {
         /** Fetches the next page of every exhausted source in parallel, then continues the merge. */
         CompletableFuture<List<String>> next() {
             CompletableFuture<?>[] asked = sources.stream()
-                    .filter(source -> source.told.isEmpty() && source.more)
+                    .filter(source -> source.page.isEmpty() && source.more)
                     .map(this::ask)
                     .toArray(CompletableFuture[]::new);
             return CompletableFuture.allOf(asked)
@@ -175,7 +175,8 @@ public final class SubscriberSearch {
         private CompletableFuture<?> ask(Source source) {
             ClusterMember member = source.member;
             if (member == null) {
-                return CompletableFuture.runAsync(() -> source.take(here(filter, source.last, HERE_MAX)), thread);
+                return CompletableFuture.runAsync(
+                        () -> source.take(here(filter, source.last, LOCAL_ENTRIES_MAX)), thread);
             }
             byte[] question = PeerCommandCodec.encode(new PeerCommand.ListSubscriptions(filter, source.last));
             long left = Math.max(0, untilMillis - clock.monotonicMillis());
@@ -201,7 +202,7 @@ public final class SubscriberSearch {
                 Source first = null;
                 Subscription next = null;
                 for (Source source : sources) {
-                    Subscription head = source.told.peek();
+                    Subscription head = source.page.peek();
                     if (head == null && source.more) {
                         return false;
                     }
@@ -213,7 +214,7 @@ public final class SubscriberSearch {
                 if (first == null || next == null) {
                     return true;
                 }
-                first.told.remove();
+                first.page.remove();
                 each.accept(next);
             }
         }

@@ -78,13 +78,14 @@ public final class SubscriberWait implements DistroListener<ServiceKey, ClientDa
         CompletableFuture<SubscriberAcks> result = new CompletableFuture<>();
         return loop.call(() -> {
                     clients.checkConnected(client);
-                    CompletableFuture<SubscriberAcks> seen = onThisNode(service, timeout);
+                    CompletableFuture<SubscriberAcks> acks = onThisNode(service, timeout);
                     DistroRecord<ClientData> written = distro.known(client);
-                    long told = written == null ? 0 : written.version().contentTime();
+                    long contentTime = written == null ? 0 : written.version().contentTime();
                     for (ClusterMember member : membership.others()) {
-                        seen = seen.thenCombine(on(member, service, client, told, timeout), SubscriberAcks::plus);
+                        acks = acks.thenCombine(
+                                on(member, service, client, contentTime, timeout), SubscriberAcks::plus);
                     }
-                    pass(seen, result);
+                    pass(acks, result);
                     return true;
                 })
                 .thenCompose(begun -> result);
@@ -92,15 +93,15 @@ public final class SubscriberWait implements DistroListener<ServiceKey, ClientDa
 
     /** Waits for this node's subscribers on behalf of another member. */
     CompletionStage<PeerReply> here(PeerCommand.AwaitSubscribers command) {
-        CompletableFuture<SubscriberAcks> seen = new CompletableFuture<>();
+        CompletableFuture<SubscriberAcks> acks = new CompletableFuture<>();
         return loop.call(() -> {
                     long until = clock.monotonicMillis() + command.timeout().toMillis();
                     waits.await(command.writer(), command.contentTime(), command.timeout(), known -> {
                         if (known) {
                             long left = Math.max(0, until - clock.monotonicMillis());
-                            pass(onThisNode(command.service(), Duration.ofMillis(left)), seen);
+                            pass(onThisNode(command.service(), Duration.ofMillis(left)), acks);
                         } else {
-                            seen.completeExceptionally(new RegistryException(
+                            acks.completeExceptionally(new RegistryException(
                                     ErrorCode.ILLEGAL_STATE,
                                     "the change has not arrived within "
                                             + command.timeout().toMillis() + " ms"));
@@ -108,7 +109,7 @@ public final class SubscriberWait implements DistroListener<ServiceKey, ClientDa
                     });
                     return true;
                 })
-                .thenCompose(begun -> seen)
+                .thenCompose(begun -> acks)
                 .thenApply(PeerReply::of);
     }
 
@@ -118,53 +119,53 @@ public final class SubscriberWait implements DistroListener<ServiceKey, ClientDa
     }
 
     private CompletableFuture<SubscriberAcks> onThisNode(ServiceKey service, Duration timeout) {
-        CompletableFuture<SubscriberAcks> seen = new CompletableFuture<>();
+        CompletableFuture<SubscriberAcks> acks = new CompletableFuture<>();
         try {
-            pushes.awaitSeen(service, timeout, found -> seen.complete(named(found)));
+            pushes.awaitSeen(service, timeout, found -> acks.complete(named(found)));
         } catch (RegistryException e) {
-            seen.completeExceptionally(e);
+            acks.completeExceptionally(e);
         }
-        return seen;
+        return acks;
     }
 
     private CompletableFuture<SubscriberAcks> on(
-            ClusterMember member, ServiceKey service, ClientId writer, long told, Duration timeout) {
+            ClusterMember member, ServiceKey service, ClientId writer, long contentTime, Duration timeout) {
         return calls.ask(
                         member.id(),
                         timeout,
                         GRACE,
-                        left -> new PeerCommand.AwaitSubscribers(service, writer, told, left))
+                        left -> new PeerCommand.AwaitSubscribers(service, writer, contentTime, left))
                 .handle((reply, failure) -> {
                     if (failure != null) {
                         String why = String.valueOf(Failures.cause(failure).getMessage());
                         return SubscriberAcks.unknown("member " + member.http() + ": " + why);
                     }
-                    SubscriberAcks seen = reply.seen();
-                    return seen == null
+                    SubscriberAcks acks = reply.acks();
+                    return acks == null
                             ? SubscriberAcks.unknown("member " + member.http() + ": no answer to what was asked")
-                            : at(member, seen);
+                            : at(member, acks);
                 });
     }
 
-    private static SubscriberAcks at(ClusterMember member, SubscriberAcks seen) {
-        List<String> names = seen.missing().stream()
+    private static SubscriberAcks at(ClusterMember member, SubscriberAcks acks) {
+        List<String> names = acks.missing().stream()
                 .map(name -> name + " at " + member.http())
                 .toList();
-        return new SubscriberAcks(seen.subscribers(), seen.missingCount(), names);
+        return new SubscriberAcks(acks.subscribers(), acks.missingCount(), names);
     }
 
-    private SubscriberAcks named(AckStatus seen) {
+    private SubscriberAcks named(AckStatus acks) {
         List<String> names = new ArrayList<>();
-        for (ClientId client : seen.missing()) {
+        for (ClientId client : acks.missing()) {
             if (names.size() < SubscriberAcks.NAMED_MAX) {
-                names.add(shown(client));
+                names.add(displayName(client));
             }
         }
-        return new SubscriberAcks(seen.subscribers(), seen.missing().size(), names);
+        return new SubscriberAcks(acks.subscribers(), acks.missing().size(), names);
     }
 
     /** Returns a client's address and application, or its id if it has disconnected. */
-    private String shown(ClientId client) {
+    private String displayName(ClientId client) {
         ConnectionDetails details = clients.details(client);
         return details == null
                 ? client.value()

@@ -30,7 +30,7 @@ class HeartbeatMonitorTest {
 
     @Test
     void oneThatFailsKeepsNobodyElseAliveAndIsTriedAgain() {
-        monitor.onSilence(new Silence());
+        monitor.setListener(new Silence());
         for (int port = 1; port <= 4; port++) {
             monitor.registered(HeartbeatIds.of(orders, "127.0.0.1", port), orders, "127.0.0.1", port);
         }
@@ -54,7 +54,7 @@ class HeartbeatMonitorTest {
                 new HeartbeatMonitor.Times(15_000, 30_000, true),
                 new HeartbeatMonitor.Times(999_999_999_999_999_999L, 999_999_999_999_999_999L, false),
                 new HeartbeatMonitor.Times(3_600_000, 7_200_000, false));
-        monitor.onSilence(new Silence());
+        monitor.setListener(new Silence());
         for (HeartbeatMonitor.Times each : all) {
             times = each;
             for (int i = 0; i < 1_000; i++) {

@@ -27,7 +27,7 @@ class MinorityTest {
     void anInstanceThatFallsSilentStaysUnhealthyUntilThereIsAMajority() {
         PeerCommand.Register register =
                 new PeerCommand.Register(CoreFixture.CALLER, ORDERS, CoreFixture.instance("10.0.0.1", 8080));
-        var unused = node.core.operators().router().carryOut(register);
+        var unused = node.core.operators().router().runForwarded(register);
         trio.cutOff.add(node.id);
 
         trio.time.advance(Duration.ofMinutes(5));

@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
  * The parsed headers of a request.
  *
  * @param stream the link's id; null if the request opens a link
- * @param says true if the request sends frames, false if it polls for them
+ * @param sends true if the request sends frames, false if it polls for them
  * @param repeats how many retries of this kind of request the link has had
  * @param last whether the caller sends nothing afterwards
  */
-record DatumRequest(@Nullable String stream, boolean says, long number, long repeats, boolean last) {
+record DatumRequest(@Nullable String stream, boolean sends, long number, long repeats, boolean last) {
 
     /** Enough for a request a microsecond, for ten thousand years. */
     private static final int DIGITS_MAX = 18;
@@ -22,20 +22,20 @@ record DatumRequest(@Nullable String stream, boolean says, long number, long rep
             throw new Malformed(
                     DatumWire.STREAM + ": malformed (expected: " + DatumWire.STREAM_DIGITS + " hexadecimal digits)");
         }
-        String says = request.getHeader(DatumWire.SAY);
-        String listens = request.getHeader(DatumWire.LISTEN);
-        if ((says == null) == (listens == null)) {
-            throw new Malformed(DatumWire.SAY + ", " + DatumWire.LISTEN + ": " + (says == null ? "none" : "both")
+        String sends = request.getHeader(DatumWire.SEND);
+        String polls = request.getHeader(DatumWire.POLL);
+        if ((sends == null) == (polls == null)) {
+            throw new Malformed(DatumWire.SEND + ", " + DatumWire.POLL + ": " + (sends == null ? "none" : "both")
                     + " (expected: one of them)");
         }
-        long number = says == null ? number(DatumWire.LISTEN, listens) : number(DatumWire.SAY, says);
-        if (stream == null && (says == null || number != 1)) {
-            throw new Malformed(DatumWire.STREAM + ": none (expected: one, but for " + DatumWire.SAY + ": 1)");
+        long number = sends == null ? number(DatumWire.POLL, polls) : number(DatumWire.SEND, sends);
+        if (stream == null && (sends == null || number != 1)) {
+            throw new Malformed(DatumWire.STREAM + ": none (expected: one, but for " + DatumWire.SEND + ": 1)");
         }
         String repeated = request.getHeader(DatumWire.REPEATS);
         long repeats = repeated == null ? 0 : number(DatumWire.REPEATS, repeated);
         return new DatumRequest(
-                stream, says != null, number, repeats, DatumWire.TRUE.equals(request.getHeader(DatumWire.LAST)));
+                stream, sends != null, number, repeats, DatumWire.TRUE.equals(request.getHeader(DatumWire.LAST)));
     }
 
     private static long number(String header, @Nullable String text) throws Malformed {

@@ -22,7 +22,7 @@ public final class DatumServlet extends HttpServlet {
 
     private static final long serialVersionUID = 1L;
 
-    private final transient BiConsumer<HttpServletRequest, HttpServletResponse> giveUp;
+    private final transient BiConsumer<HttpServletRequest, HttpServletResponse> closeConnection;
 
     /** Null before the peer transport starts and after it stops. */
     private final transient AtomicReference<@Nullable HttpPort> port = new AtomicReference<>();
@@ -30,21 +30,21 @@ public final class DatumServlet extends HttpServlet {
     /**
      * Creates a servlet that answers 503 until a port is attached.
      *
-     * @param giveUp closes a request's connection after the response, without reading the rest of the body
+     * @param closeConnection closes a request's connection after the response, without reading the rest of the body
      */
-    public DatumServlet(BiConsumer<HttpServletRequest, HttpServletResponse> giveUp) {
-        this.giveUp = giveUp;
+    public DatumServlet(BiConsumer<HttpServletRequest, HttpServletResponse> closeConnection) {
+        this.closeConnection = closeConnection;
     }
 
-    void attach(HttpPort taking) {
-        port.set(taking);
+    void attach(HttpPort attached) {
+        port.set(attached);
     }
 
     /** Closes incoming links and rejects new ones, so that no long poll delays the HTTP server's shutdown. */
     public void hangUp() {
-        HttpPort taking = port.getAndSet(null);
-        if (taking != null) {
-            taking.hangUp();
+        HttpPort attached = port.getAndSet(null);
+        if (attached != null) {
+            attached.hangUp();
         }
     }
 
@@ -55,8 +55,8 @@ public final class DatumServlet extends HttpServlet {
             answer(response, HttpServletResponse.SC_METHOD_NOT_ALLOWED, "method (expected: " + DatumWire.METHOD + ")");
             return;
         }
-        HttpPort taking = port.get();
-        if (taking == null) {
+        HttpPort attached = port.get();
+        if (attached == null) {
             answer(response, HttpServletResponse.SC_SERVICE_UNAVAILABLE, HttpPort.CLOSED);
             return;
         }
@@ -64,15 +64,15 @@ public final class DatumServlet extends HttpServlet {
         try {
             asked = DatumRequest.of(request);
         } catch (DatumRequest.Malformed e) {
-            taking.refused();
+            attached.refused();
             answer(response, HttpServletResponse.SC_BAD_REQUEST, String.valueOf(e.getMessage()));
             return;
         }
-        HttpPort.Entry entry = taking.entry(asked);
+        HttpPort.Entry entry = attached.entry(asked);
         if (entry.refusal() != null) {
             answer(response, entry.status(), entry.refusal());
         } else if (request.getContentLengthLong() > entry.limit().bytesMax()) {
-            taking.refused();
+            attached.refused();
             answer(
                     response,
                     HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE,
@@ -84,8 +84,8 @@ public final class DatumServlet extends HttpServlet {
                     response,
                     entry.within(),
                     entry.limit(),
-                    () -> giveUp.accept(request, response),
-                    taking::take);
+                    () -> closeConnection.accept(request, response),
+                    attached::take);
         }
     }
 

@@ -14,10 +14,10 @@ final class DatumWire {
     static final String STREAM = "Registry-Stream";
 
     /** The sequence number of a request that sends frames, from 1 on each link. A retry keeps its number. */
-    static final String SAY = "Registry-Say";
+    static final String SEND = "Registry-Say";
 
     /** The sequence number of a long poll, counted separately. */
-    static final String LISTEN = "Registry-Listen";
+    static final String POLL = "Registry-Listen";
 
     /**
      * The link's retry count for this kind of request; omitted if 0. Of two copies of a request, the one with the
@@ -33,7 +33,7 @@ final class DatumWire {
     static final String TEXT = "text/plain;charset=UTF-8";
 
     /** The frames were processed; for a poll, the body holds zero or more frames. */
-    static final int TAKEN = 200;
+    static final int PROCESSED = 200;
 
     /** The frames arrived but are not processed yet. The caller repeats the number with an empty body. */
     static final int ARRIVED = 202;
@@ -48,13 +48,13 @@ final class DatumWire {
     static final Duration HOLD = Duration.ofSeconds(5);
 
     /** The callee's idle timeout. A live caller always has a request in flight. */
-    static final Duration SILENCE = Duration.ofSeconds(15);
+    static final Duration IDLE_TIMEOUT = Duration.ofSeconds(15);
 
     /** The caller's timeout for a poll, which is held for at most {@link #HOLD}. */
-    static final Duration LISTEN_WITHIN = Duration.ofSeconds(15);
+    static final Duration POLL_TIMEOUT = Duration.ofSeconds(15);
 
     /** The caller's timeout for sending, which allows for a large body. */
-    static final Duration SAY_WITHIN = Duration.ofSeconds(30);
+    static final Duration SEND_TIMEOUT = Duration.ofSeconds(30);
 
     private DatumWire() {}
 

@@ -30,21 +30,21 @@ final class Exchange implements ReadListener, WriteListener, AsyncListener {
     private static final byte[] NOTHING = {};
 
     /** The initial buffer size in bytes, enough for a digest. */
-    private static final int FIRST_ROOM = 4_096;
+    private static final int INITIAL_BYTES = 4_096;
 
     /** The size of one write. The container copies the part that the socket does not accept. */
     private static final int STEP_BYTES = 64 * 1024;
 
     private final DatumRequest asked;
     private final String remote;
-    private final AsyncContext later;
+    private final AsyncContext async;
     private final ServletInputStream in;
     private final BodyLimit limit;
-    private final Runnable giveUp;
-    private final Consumer<Exchange> whole;
+    private final Runnable closeConnection;
+    private final Consumer<Exchange> onBody;
 
     /** The thread that sets this flag sends the response. */
-    private final AtomicBoolean over = new AtomicBoolean();
+    private final AtomicBoolean responded = new AtomicBoolean();
 
     private byte[] body = NOTHING;
     private int length;
@@ -54,26 +54,26 @@ final class Exchange implements ReadListener, WriteListener, AsyncListener {
     private Exchange(
             DatumRequest asked,
             HttpServletRequest request,
-            AsyncContext later,
+            AsyncContext async,
             BodyLimit limit,
-            Runnable giveUp,
-            Consumer<Exchange> whole)
+            Runnable closeConnection,
+            Consumer<Exchange> onBody)
             throws IOException {
         this.asked = asked;
         this.remote = request.getRemoteAddr() + ":" + request.getRemotePort();
-        this.later = later;
+        this.async = async;
         this.in = request.getInputStream();
         this.limit = limit;
-        this.giveUp = giveUp;
-        this.whole = whole;
+        this.closeConnection = closeConnection;
+        this.onBody = onBody;
     }
 
     /**
      * Starts reading a request.
      *
      * @param within the timeout of the whole exchange
-     * @param giveUp closes the connection after the response, without reading the rest of the body
-     * @param whole called when the body is complete
+     * @param closeConnection closes the connection after the response, without reading the rest of the body
+     * @param onBody called when the body is complete
      */
     static void begin(
             DatumRequest asked,
@@ -81,16 +81,16 @@ final class Exchange implements ReadListener, WriteListener, AsyncListener {
             HttpServletResponse response,
             Duration within,
             BodyLimit limit,
-            Runnable giveUp,
-            Consumer<Exchange> whole)
+            Runnable closeConnection,
+            Consumer<Exchange> onBody)
             throws IOException {
-        AsyncContext later = request.startAsync(request, response);
-        later.setTimeout(within.toMillis());
-        Exchange exchange = new Exchange(asked, request, later, limit, giveUp, whole);
-        later.addListener(exchange);
+        AsyncContext async = request.startAsync(request, response);
+        async.setTimeout(within.toMillis());
+        Exchange exchange = new Exchange(asked, request, async, limit, closeConnection, onBody);
+        async.addListener(exchange);
         if (request.getContentLengthLong() == 0
                 || request.getContentLengthLong() < 0 && request.getHeader("Transfer-Encoding") == null) {
-            whole.accept(exchange);
+            onBody.accept(exchange);
         } else {
             exchange.in.setReadListener(exchange);
         }
@@ -112,7 +112,7 @@ final class Exchange implements ReadListener, WriteListener, AsyncListener {
         if (!claim()) {
             return;
         }
-        HttpServletResponse response = (HttpServletResponse) later.getResponse();
+        HttpServletResponse response = (HttpServletResponse) async.getResponse();
         if (stream != null) {
             response.setHeader(DatumWire.STREAM, stream);
         }
@@ -125,7 +125,7 @@ final class Exchange implements ReadListener, WriteListener, AsyncListener {
     void refuse(int status, String cause) {
         if (claim()) {
             write(
-                    (HttpServletResponse) later.getResponse(),
+                    (HttpServletResponse) async.getResponse(),
                     status,
                     DatumWire.TEXT,
                     cause.getBytes(StandardCharsets.UTF_8));
@@ -133,7 +133,7 @@ final class Exchange implements ReadListener, WriteListener, AsyncListener {
     }
 
     private boolean claim() {
-        if (!over.compareAndSet(false, true)) {
+        if (!responded.compareAndSet(false, true)) {
             return false;
         }
         limit.release(body.length);
@@ -146,7 +146,7 @@ final class Exchange implements ReadListener, WriteListener, AsyncListener {
             response.setStatus(status);
             response.setContentLength(content.length);
             if (content.length == 0) {
-                later.complete();
+                async.complete();
                 return;
             }
             response.setContentType(type);
@@ -163,7 +163,7 @@ final class Exchange implements ReadListener, WriteListener, AsyncListener {
         ServletOutputStream to = out;
         while (to != null && to.isReady()) {
             if (written == body.length) {
-                later.complete();
+                async.complete();
                 return;
             }
             int count = Math.min(STEP_BYTES, body.length - written);
@@ -174,7 +174,7 @@ final class Exchange implements ReadListener, WriteListener, AsyncListener {
 
     @Override
     public void onDataAvailable() throws IOException {
-        while (!over.get() && in.isReady()) {
+        while (!responded.get() && in.isReady()) {
             if (length == body.length && !grow()) {
                 return;
             }
@@ -189,13 +189,13 @@ final class Exchange implements ReadListener, WriteListener, AsyncListener {
 
     private boolean grow() {
         // One extra byte detects an oversized body that has no Content-Length.
-        int size = (int) Math.min(limit.bytesMax() + 1L, Math.max(FIRST_ROOM, 2L * length));
+        int size = (int) Math.min(limit.bytesMax() + 1L, Math.max(INITIAL_BYTES, 2L * length));
         if (size <= length) {
-            breakOff(HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE, limit.text());
+            abort(HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE, limit.text());
             return false;
         }
         if (!limit.take(size - length)) {
-            breakOff(HttpServletResponse.SC_SERVICE_UNAVAILABLE, "too many bodies are under way");
+            abort(HttpServletResponse.SC_SERVICE_UNAVAILABLE, "too many bodies are under way");
             return false;
         }
         body = Arrays.copyOf(body, size);
@@ -205,29 +205,29 @@ final class Exchange implements ReadListener, WriteListener, AsyncListener {
     @Override
     public void onAllDataRead() {
         if (length > limit.bytesMax()) {
-            breakOff(HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE, limit.text());
-        } else if (!over.get()) {
-            whole.accept(this);
+            abort(HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE, limit.text());
+        } else if (!responded.get()) {
+            onBody.accept(this);
         }
     }
 
     @Override
     public void onError(Throwable problem) {
         LOG.debug("request broken off: from={}", remote, problem);
-        breakOff(HttpServletResponse.SC_BAD_REQUEST, "broken off");
+        abort(HttpServletResponse.SC_BAD_REQUEST, "broken off");
         if (out != null) {
-            later.complete();
+            async.complete();
         }
     }
 
     @Override
     public void onTimeout(AsyncEvent event) {
-        breakOff(HttpServletResponse.SC_REQUEST_TIMEOUT, "not complete in time");
+        abort(HttpServletResponse.SC_REQUEST_TIMEOUT, "not complete in time");
     }
 
     @Override
     public void onError(AsyncEvent event) {
-        breakOff(HttpServletResponse.SC_BAD_REQUEST, "broken off");
+        abort(HttpServletResponse.SC_BAD_REQUEST, "broken off");
     }
 
     @Override
@@ -242,13 +242,13 @@ final class Exchange implements ReadListener, WriteListener, AsyncListener {
     }
 
     /** Rejects an incomplete request, on a container thread. */
-    private void breakOff(int status, String cause) {
+    private void abort(int status, String cause) {
         if (!claim()) {
             return;
         }
-        giveUp.run();
+        closeConnection.run();
         try {
-            HttpServletResponse response = (HttpServletResponse) later.getResponse();
+            HttpServletResponse response = (HttpServletResponse) async.getResponse();
             response.setStatus(status);
             response.setContentType(DatumWire.TEXT);
             byte[] text = cause.getBytes(StandardCharsets.UTF_8);
@@ -257,6 +257,6 @@ final class Exchange implements ReadListener, WriteListener, AsyncListener {
         } catch (IOException e) {
             LOG.debug("answer not taken: from={}", remote, e);
         }
-        later.complete();
+        async.complete();
     }
 }

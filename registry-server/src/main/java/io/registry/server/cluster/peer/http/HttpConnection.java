@@ -44,7 +44,7 @@ final class HttpConnection {
     private final HttpTarget target;
     private @Nullable Channel connecting;
     private @Nullable Channel channel;
-    private @Nullable Asking current;
+    private @Nullable PendingCall current;
     private boolean closed;
     private int repeats;
 
@@ -66,7 +66,7 @@ final class HttpConnection {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Request(Map<String, String> headers, byte[] body, Duration within, boolean repeatable) {}
 
-    private static final class Asking {
+    private static final class PendingCall {
 
         final Request request;
         final Reply reply;
@@ -75,7 +75,7 @@ final class HttpConnection {
         @Nullable
         Future<?> deadline;
 
-        Asking(Request request, Reply reply) {
+        PendingCall(Request request, Reply reply) {
             this.request = request;
             this.reply = reply;
         }
@@ -90,23 +90,23 @@ final class HttpConnection {
         if (current != null) {
             throw new IllegalStateException("a request is under way (expected: none)");
         }
-        Asking asking = new Asking(request, reply);
-        current = asking;
-        asking.deadline = target.thread()
+        PendingCall pending = new PendingCall(request, reply);
+        current = pending;
+        pending.deadline = target.thread()
                 .after(
                         request.within(),
                         () -> fail(
-                                asking, "no answer within " + request.within().toMillis() + " ms"));
-        say(asking);
+                                pending, "no answer within " + request.within().toMillis() + " ms"));
+        attempt(pending);
     }
 
     /** Closes the connection without notifying the request in flight. */
     void close() {
         closed = true;
-        Asking asking = current;
+        PendingCall pending = current;
         current = null;
-        if (asking != null && asking.deadline != null) {
-            asking.deadline.cancel(false);
+        if (pending != null && pending.deadline != null) {
+            pending.deadline.cancel(false);
         }
         closeSockets();
     }
@@ -122,21 +122,21 @@ final class HttpConnection {
         }
     }
 
-    private void say(Asking asking) {
-        asking.tries++;
-        if (asking.tries > 1) {
+    private void attempt(PendingCall pending) {
+        pending.tries++;
+        if (pending.tries > 1) {
             repeats++;
         }
         if (channel != null && channel.isActive()) {
-            write(channel, asking.request);
+            write(channel, pending.request);
         } else {
             // Otherwise the old channel's pending close event would be attributed to this request.
             channel = null;
-            connect(asking);
+            connect(pending);
         }
     }
 
-    private void connect(Asking asking) {
+    private void connect(PendingCall pending) {
         ChannelFuture future = new Bootstrap()
                 .group(target.thread().group())
                 .channel(target.socket())
@@ -153,20 +153,20 @@ final class HttpConnection {
                 })
                 .connect(target.address());
         connecting = future.channel();
-        future.addListener(done -> target.thread().run(() -> connected(asking, future)));
+        future.addListener(done -> target.thread().run(() -> connected(pending, future)));
     }
 
-    private void connected(Asking asking, ChannelFuture future) {
-        if (closed || current != asking) {
+    private void connected(PendingCall pending, ChannelFuture future) {
+        if (closed || current != pending) {
             future.channel().close();
             return;
         }
         connecting = null;
         if (future.isSuccess()) {
             channel = future.channel();
-            write(channel, asking.request);
+            write(channel, pending.request);
         } else {
-            fail(asking, text(future.cause()));
+            fail(pending, text(future.cause()));
         }
     }
 
@@ -191,8 +191,8 @@ final class HttpConnection {
     }
 
     private void answered(Channel from, FullHttpResponse response) {
-        Asking asking = current;
-        if (from != channel || asking == null) {
+        PendingCall pending = current;
+        if (from != channel || pending == null) {
             from.close();
             return;
         }
@@ -200,7 +200,7 @@ final class HttpConnection {
         if (!HttpUtil.isKeepAlive(response)) {
             closeSockets();
         }
-        end(asking).answered(answer);
+        end(pending).answered(answer);
     }
 
     private void lost(Channel which, String cause) {
@@ -208,36 +208,36 @@ final class HttpConnection {
             return;
         }
         channel = null;
-        Asking asking = current;
-        if (asking == null) {
+        PendingCall pending = current;
+        if (pending == null) {
             return;
         }
-        if (!asking.request.repeatable() || asking.tries >= TRIES_MAX) {
-            fail(asking, cause);
-        } else if (asking.tries == 1) {
-            say(asking);
+        if (!pending.request.repeatable() || pending.tries >= TRIES_MAX) {
+            fail(pending, cause);
+        } else if (pending.tries == 1) {
+            attempt(pending);
         } else {
-            var unused = target.thread().after(TRY_AFTER.multipliedBy(asking.tries - 1), () -> {
-                if (current == asking) {
-                    say(asking);
+            var unused = target.thread().after(TRY_AFTER.multipliedBy(pending.tries - 1), () -> {
+                if (current == pending) {
+                    attempt(pending);
                 }
             });
         }
     }
 
-    private void fail(Asking asking, String cause) {
-        if (current == asking) {
+    private void fail(PendingCall pending, String cause) {
+        if (current == pending) {
             closeSockets();
-            end(asking).failed(cause);
+            end(pending).failed(cause);
         }
     }
 
-    private Reply end(Asking asking) {
+    private Reply end(PendingCall pending) {
         current = null;
-        if (asking.deadline != null) {
-            asking.deadline.cancel(false);
+        if (pending.deadline != null) {
+            pending.deadline.cancel(false);
         }
-        return asking.reply;
+        return pending.reply;
     }
 
     private static String text(@Nullable Throwable problem) {

@@ -24,26 +24,26 @@ final class HttpIncomingLink implements IncomingLink {
     private final String remote;
     private final HttpPort port;
     private final Duration handshake;
-    private final InboundFrames heard = new InboundFrames();
-    private final FrameQueue saying = new FrameQueue();
+    private final InboundFrames inbound = new InboundFrames();
+    private final FrameQueue outbound = new FrameQueue();
     private PeerLink.@Nullable Listener listener;
     private volatile boolean admitted;
-    private boolean over;
-    private boolean lastHeard;
-    private boolean heldUp;
-    private int strangerBytes;
-    private int ticksSilent;
+    private boolean closed;
+    private boolean halfClosed;
+    private boolean blocked;
+    private int handshakeBytes;
+    private int idleTicks;
 
-    private long sayNumber;
-    private @Nullable Exchange say;
-    private long sayRepeats;
-    private int sayTicks;
+    private long sendNumber;
+    private @Nullable Exchange heldSend;
+    private long sendRetries;
+    private int sendTicks;
 
-    private long listenNumber;
-    private @Nullable Exchange listen;
-    private long listenRepeats;
-    private int listenTicks;
-    private byte[] listenAnswer = NOTHING;
+    private long pollNumber;
+    private @Nullable Exchange heldPoll;
+    private long pollRetries;
+    private int pollTicks;
+    private byte[] lastPollBody = NOTHING;
 
     HttpIncomingLink(String name, String remote, HttpPort port, Duration handshake) {
         this.name = name;
@@ -52,12 +52,12 @@ final class HttpIncomingLink implements IncomingLink {
         this.handshake = handshake;
     }
 
-    void start(PeerLink.Listener hearing, Exchange opening) {
-        listener = hearing;
+    void start(PeerLink.Listener newListener, Exchange opening) {
+        listener = newListener;
         var unused = port.thread().after(handshake, () -> {
-            if (!admitted && !over) {
+            if (!admitted && !closed) {
                 port.refused();
-                breakOff(End.REFUSED, "no handshake within " + handshake.toMillis() + " ms");
+                abort(End.REFUSED, "no handshake within " + handshake.toMillis() + " ms");
             }
         });
         tickLater();
@@ -70,83 +70,83 @@ final class HttpIncomingLink implements IncomingLink {
 
     void take(Exchange exchange) {
         DatumRequest asked = exchange.asked();
-        ticksSilent = 0;
-        if (over) {
+        idleTicks = 0;
+        if (closed) {
             exchange.refuse(HttpServletResponse.SC_GONE, "the stream has ended");
             return;
         }
         if (!admitted) {
-            strangerBytes += exchange.body().length;
-            if (strangerBytes > HttpPort.STRANGER_BYTES_MAX) {
+            handshakeBytes += exchange.body().length;
+            if (handshakeBytes > HttpPort.HANDSHAKE_BYTES_MAX) {
                 port.refused();
                 exchange.refuse(HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE, "handshake: too long");
-                breakOff(End.REFUSED, "handshake: more than " + HttpPort.STRANGER_BYTES_MAX + " bytes");
+                abort(End.REFUSED, "handshake: more than " + HttpPort.HANDSHAKE_BYTES_MAX + " bytes");
                 return;
             }
         }
-        if (asked.says()) {
-            said(exchange, asked);
+        if (asked.sends()) {
+            onSend(exchange, asked);
         } else {
-            listened(exchange, asked);
+            onPoll(exchange, asked);
         }
     }
 
-    private void said(Exchange exchange, DatumRequest asked) {
-        if (asked.number() == sayNumber) {
-            if (asked.repeats() < sayRepeats) {
-                comeAgain(exchange);
+    private void onSend(Exchange exchange, DatumRequest asked) {
+        if (asked.number() == sendNumber) {
+            if (asked.repeats() < sendRetries) {
+                rejectSuperseded(exchange);
                 return;
             }
-            comeAgain(say);
-        } else if (asked.number() == sayNumber + 1 && heard.areTaken()) {
+            rejectSuperseded(heldSend);
+        } else if (asked.number() == sendNumber + 1 && inbound.isDrained()) {
             try {
-                heard.addAll(FrameQueue.read(exchange.body()));
+                inbound.addAll(FrameQueue.read(exchange.body()));
             } catch (FrameQueue.MalformedBodyException e) {
                 exchange.refuse(HttpServletResponse.SC_BAD_REQUEST, String.valueOf(e.getMessage()));
                 port.refused();
-                breakOff(End.REFUSED, String.valueOf(e.getMessage()));
+                abort(End.REFUSED, String.valueOf(e.getMessage()));
                 return;
             }
-            sayNumber = asked.number();
-            lastHeard = asked.last();
+            sendNumber = asked.number();
+            halfClosed = asked.last();
         } else {
-            outOfOrder(exchange, DatumWire.SAY, sayNumber);
+            outOfOrder(exchange, DatumWire.SEND, sendNumber);
             return;
         }
-        say = exchange;
-        sayRepeats = asked.repeats();
-        sayTicks = 0;
+        heldSend = exchange;
+        sendRetries = asked.repeats();
+        sendTicks = 0;
         deliver();
     }
 
-    private void listened(Exchange exchange, DatumRequest asked) {
+    private void onPoll(Exchange exchange, DatumRequest asked) {
         long number = asked.number();
-        if (number == listenNumber) {
-            if (asked.repeats() < listenRepeats) {
-                comeAgain(exchange);
+        if (number == pollNumber) {
+            if (asked.repeats() < pollRetries) {
+                rejectSuperseded(exchange);
                 return;
             }
-            listenRepeats = asked.repeats();
-            if (listen == null) {
-                exchange.answer(DatumWire.TAKEN, null, false, listenAnswer);
+            pollRetries = asked.repeats();
+            if (heldPoll == null) {
+                exchange.answer(DatumWire.PROCESSED, null, false, lastPollBody);
                 return;
             }
-            comeAgain(listen);
-        } else if (number == listenNumber + 1 && listen == null) {
-            listenNumber = number;
-            listenRepeats = asked.repeats();
-            listenAnswer = NOTHING;
+            rejectSuperseded(heldPoll);
+        } else if (number == pollNumber + 1 && heldPoll == null) {
+            pollNumber = number;
+            pollRetries = asked.repeats();
+            lastPollBody = NOTHING;
         } else {
-            outOfOrder(exchange, DatumWire.LISTEN, listenNumber);
+            outOfOrder(exchange, DatumWire.POLL, pollNumber);
             return;
         }
-        listen = exchange;
-        listenTicks = 0;
-        say();
+        heldPoll = exchange;
+        pollTicks = 0;
+        answerPoll();
     }
 
     /** Rejects a request that a retry has superseded. */
-    private static void comeAgain(@Nullable Exchange earlier) {
+    private static void rejectSuperseded(@Nullable Exchange earlier) {
         if (earlier != null) {
             earlier.refuse(HttpServletResponse.SC_CONFLICT, "the same request has come again");
         }
@@ -162,21 +162,21 @@ final class HttpIncomingLink implements IncomingLink {
     /** Delivers the requested frames, and answers the send request once all are processed. */
     private void deliver() {
         PeerLink.Listener to = listener;
-        if (to == null || !heard.deliver(to) || over || !heard.areTaken()) {
+        if (to == null || !inbound.deliver(to) || closed || !inbound.isDrained()) {
             return;
         }
-        if (say != null) {
-            say.answer(DatumWire.TAKEN, name, lastHeard, NOTHING);
-            say = null;
+        if (heldSend != null) {
+            heldSend.answer(DatumWire.PROCESSED, name, halfClosed, NOTHING);
+            heldSend = null;
         }
-        if (lastHeard) {
+        if (halfClosed) {
             finished(to);
         }
     }
 
     private void finished(PeerLink.Listener to) {
-        if (listen != null) {
-            listen.answer(DatumWire.TAKEN, null, true, saying.takeBody());
+        if (heldPoll != null) {
+            heldPoll.answer(DatumWire.PROCESSED, null, true, outbound.takeBody());
         }
         forget();
         to.ended("ended by the peer");
@@ -184,26 +184,26 @@ final class HttpIncomingLink implements IncomingLink {
 
     @Override
     public void send(byte[] frame) {
-        if (!over) {
-            saying.add(frame);
-            say();
+        if (!closed) {
+            outbound.add(frame);
+            answerPoll();
         }
     }
 
-    private void say() {
-        Exchange waiting = listen;
-        if (waiting == null || saying.isEmpty()) {
+    private void answerPoll() {
+        Exchange waiting = heldPoll;
+        if (waiting == null || outbound.isEmpty()) {
             return;
         }
-        listen = null;
-        listenAnswer = saying.takeBody();
-        waiting.answer(DatumWire.TAKEN, null, false, listenAnswer);
-        if (heldUp && saying.isReady() && listener != null) {
-            heldUp = false;
+        heldPoll = null;
+        lastPollBody = outbound.takeBody();
+        waiting.answer(DatumWire.PROCESSED, null, false, lastPollBody);
+        if (blocked && outbound.isReady() && listener != null) {
+            blocked = false;
             // Avoid calling the listener re-entrantly.
             PeerLink.Listener to = listener;
             port.thread().execute(() -> {
-                if (!over) {
+                if (!closed) {
                     to.ready();
                 }
             });
@@ -212,14 +212,14 @@ final class HttpIncomingLink implements IncomingLink {
 
     @Override
     public boolean isReady() {
-        heldUp = !saying.isReady();
-        return !over && !heldUp;
+        blocked = !outbound.isReady();
+        return !closed && !blocked;
     }
 
     @Override
     public void next() {
-        if (!over) {
-            heard.want();
+        if (!closed) {
+            inbound.request();
             deliver();
         }
     }
@@ -228,7 +228,7 @@ final class HttpIncomingLink implements IncomingLink {
     public void admitted() {
         if (!admitted) {
             admitted = true;
-            port.known();
+            port.releaseHandshakeSlot();
         }
     }
 
@@ -238,8 +238,8 @@ final class HttpIncomingLink implements IncomingLink {
     }
 
     /** Closes the link and notifies the listener. */
-    void breakOff(End end, String cause) {
-        if (!over) {
+    void abort(End end, String cause) {
+        if (!closed) {
             end(end, cause);
             if (listener != null) {
                 listener.ended(cause);
@@ -249,7 +249,7 @@ final class HttpIncomingLink implements IncomingLink {
 
     @Override
     public void end(End end, String cause) {
-        if (over) {
+        if (closed) {
             return;
         }
         int status = switch (end) {
@@ -257,25 +257,25 @@ final class HttpIncomingLink implements IncomingLink {
             case OVER -> HttpServletResponse.SC_GONE;
             case REFUSED -> HttpServletResponse.SC_FORBIDDEN;
         };
-        if (say != null) {
-            say.refuse(status, cause);
+        if (heldSend != null) {
+            heldSend.refuse(status, cause);
         }
-        if (listen != null) {
-            listen.refuse(status, cause);
+        if (heldPoll != null) {
+            heldPoll.refuse(status, cause);
         }
         forget();
     }
 
     private void forget() {
-        over = true;
-        say = null;
-        listen = null;
-        listenAnswer = NOTHING;
-        heard.clear();
-        saying.clear();
+        closed = true;
+        heldSend = null;
+        heldPoll = null;
+        lastPollBody = NOTHING;
+        inbound.clear();
+        outbound.clear();
         port.forget(name);
         if (!admitted) {
-            port.known();
+            port.releaseHandshakeSlot();
         }
     }
 
@@ -285,24 +285,24 @@ final class HttpIncomingLink implements IncomingLink {
 
     /** Answers requests that were held too long, and closes an idle link. */
     private void tick() {
-        if (over) {
+        if (closed) {
             return;
         }
         tickLater();
-        ticksSilent++;
-        if (ticksSilent > DatumWire.SILENCE.toSeconds()) {
-            breakOff(End.OVER, "no request within " + DatumWire.SILENCE.toMillis() + " ms");
+        idleTicks++;
+        if (idleTicks > DatumWire.IDLE_TIMEOUT.toSeconds()) {
+            abort(End.OVER, "no request within " + DatumWire.IDLE_TIMEOUT.toMillis() + " ms");
             return;
         }
-        sayTicks++;
-        if (say != null && sayTicks > DatumWire.HOLD.toSeconds()) {
-            say.answer(DatumWire.ARRIVED, name, false, NOTHING);
-            say = null;
+        sendTicks++;
+        if (heldSend != null && sendTicks > DatumWire.HOLD.toSeconds()) {
+            heldSend.answer(DatumWire.ARRIVED, name, false, NOTHING);
+            heldSend = null;
         }
-        listenTicks++;
-        if (listen != null && listenTicks > DatumWire.HOLD.toSeconds()) {
-            listen.answer(DatumWire.TAKEN, null, false, NOTHING);
-            listen = null;
+        pollTicks++;
+        if (heldPoll != null && pollTicks > DatumWire.HOLD.toSeconds()) {
+            heldPoll.answer(DatumWire.PROCESSED, null, false, NOTHING);
+            heldPoll = null;
         }
     }
 }

@@ -18,34 +18,34 @@ final class HttpOutgoingLink implements OutgoingLink {
 
     private final HttpTarget target;
     private final PeerLink.Listener listener;
-    private final HttpConnection says;
-    private final HttpConnection listens;
-    private final FrameQueue saying = new FrameQueue();
-    private final InboundFrames heard = new InboundFrames();
+    private final HttpConnection sender;
+    private final HttpConnection poller;
+    private final FrameQueue outbound = new FrameQueue();
+    private final InboundFrames inbound = new InboundFrames();
 
     /** The id that the peer assigned; null before its first response. */
     private @Nullable String stream;
 
-    private long sayNumber;
-    private long listenNumber;
-    private boolean underWay;
+    private long sendNumber;
+    private long pollNumber;
+    private boolean inFlight;
     private boolean flushing;
     private boolean finishing;
     private boolean finished;
-    private boolean listening;
-    private boolean over;
+    private boolean polling;
+    private boolean closed;
 
     HttpOutgoingLink(HttpTarget target, PeerLink.Listener listener) {
         this.target = target;
         this.listener = listener;
-        this.says = new HttpConnection(target);
-        this.listens = new HttpConnection(target);
+        this.sender = new HttpConnection(target);
+        this.poller = new HttpConnection(target);
     }
 
     @Override
     public void send(byte[] frame) {
-        if (!over) {
-            saying.add(frame);
+        if (!closed) {
+            outbound.add(frame);
             flushLater();
         }
     }
@@ -62,28 +62,30 @@ final class HttpOutgoingLink implements OutgoingLink {
     }
 
     private void flush() {
-        if (over || underWay || finished || saying.isEmpty() && !finishing) {
+        if (closed || inFlight || finished || outbound.isEmpty() && !finishing) {
             return;
         }
-        byte[] body = saying.takeBody();
-        finished = finishing && saying.isEmpty();
-        sayNumber++;
-        say(body);
+        byte[] body = outbound.takeBody();
+        finished = finishing && outbound.isEmpty();
+        sendNumber++;
+        sendBody(body);
     }
 
-    private void say(byte[] body) {
-        underWay = true;
-        Map<String, String> headers = headers(DatumWire.SAY, sayNumber);
+    private void sendBody(byte[] body) {
+        inFlight = true;
+        Map<String, String> headers = headers(DatumWire.SEND, sendNumber);
         if (finished) {
             headers.put(DatumWire.LAST, DatumWire.TRUE);
         }
         // Do not retry the opening request: it would open a second link.
-        says.ask(new HttpConnection.Request(headers, body, DatumWire.SAY_WITHIN, stream != null), new Ending() {
-            @Override
-            public void answered(HttpAnswer answer) {
-                said(answer);
-            }
-        });
+        sender.ask(
+                new HttpConnection.Request(headers, body, DatumWire.SEND_TIMEOUT, stream != null),
+                new CloseOnFailure() {
+                    @Override
+                    public void answered(HttpAnswer answer) {
+                        onSendResponse(answer);
+                    }
+                });
     }
 
     private Map<String, String> headers(String kind, long number) {
@@ -95,7 +97,7 @@ final class HttpOutgoingLink implements OutgoingLink {
         return headers;
     }
 
-    private void said(HttpAnswer answer) {
+    private void onSendResponse(HttpAnswer answer) {
         if (stream == null && answer.status() / 100 == 2) {
             String name = answer.stream();
             if (name == null || !DatumWire.isStream(name)) {
@@ -103,78 +105,77 @@ final class HttpOutgoingLink implements OutgoingLink {
                 return;
             }
             stream = name;
-            listen();
+            poll();
         }
         if (answer.status() == DatumWire.ARRIVED) {
-            say(NOTHING);
-        } else if (answer.status() != DatumWire.TAKEN) {
+            sendBody(NOTHING);
+        } else if (answer.status() != DatumWire.PROCESSED) {
             end(answer.cause());
         } else if (answer.last()) {
             end("ended by the peer");
         } else {
-            underWay = false;
+            inFlight = false;
             flush();
-            if (!over && saying.isReady()) {
+            if (!closed && outbound.isReady()) {
                 listener.ready();
             }
         }
     }
 
-    private void listen() {
-        listening = true;
-        listenNumber++;
-        listens.ask(
-                new HttpConnection.Request(
-                        headers(DatumWire.LISTEN, listenNumber), NOTHING, DatumWire.LISTEN_WITHIN, true),
-                new Ending() {
+    private void poll() {
+        polling = true;
+        pollNumber++;
+        poller.ask(
+                new HttpConnection.Request(headers(DatumWire.POLL, pollNumber), NOTHING, DatumWire.POLL_TIMEOUT, true),
+                new CloseOnFailure() {
                     @Override
                     public void answered(HttpAnswer answer) {
-                        listened(answer);
+                        onPollResponse(answer);
                     }
                 });
     }
 
-    private void listened(HttpAnswer answer) {
-        listening = false;
-        if (answer.status() != DatumWire.TAKEN) {
+    private void onPollResponse(HttpAnswer answer) {
+        polling = false;
+        if (answer.status() != DatumWire.PROCESSED) {
             end(answer.cause());
             return;
         }
         try {
-            heard.addAll(FrameQueue.read(answer.body()));
+            inbound.addAll(FrameQueue.read(answer.body()));
         } catch (FrameQueue.MalformedBodyException e) {
             end("answer of the peer: " + e.getMessage());
             return;
         }
         deliver();
-        if (!over && answer.last()) {
+        if (!closed && answer.last()) {
             end("ended by the peer");
         }
     }
 
     /** Delivers the requested frames, and polls again once all are processed. */
     private void deliver() {
-        if (heard.deliver(listener) && !over && !listening && stream != null && heard.areTaken()) {
-            listen();
+        if (inbound.deliver(listener) && !closed && !polling && stream != null && inbound.isDrained()) {
+            poll();
         }
     }
 
     @Override
     public boolean isReady() {
-        return !over && !finishing && saying.isReady();
+        return !closed && !finishing && outbound.isReady();
     }
 
     @Override
     public void next() {
-        if (!over) {
-            heard.want();
+        if (!closed) {
+            inbound.request();
             deliver();
         }
     }
 
     @Override
     public void finish() {
-        if (!over) {
+        if (!closed) {
             finishing = true;
             flushLater();
         }
@@ -182,22 +183,22 @@ final class HttpOutgoingLink implements OutgoingLink {
 
     @Override
     public void close() {
-        over = true;
-        says.close();
-        listens.close();
-        saying.clear();
-        heard.clear();
+        closed = true;
+        sender.close();
+        poller.close();
+        outbound.clear();
+        inbound.clear();
     }
 
     private void end(String cause) {
-        if (!over) {
+        if (!closed) {
             close();
             listener.ended(cause);
         }
     }
 
     /** Closes the link when a request fails. */
-    private abstract class Ending implements HttpConnection.Reply {
+    private abstract class CloseOnFailure implements HttpConnection.Reply {
         @Override
         public void failed(String cause) {
             end(cause);

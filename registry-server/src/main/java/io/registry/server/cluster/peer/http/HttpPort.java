@@ -33,12 +33,12 @@ final class HttpPort implements LinkPort {
     static final String CLOSED = "the node takes no streams: it is starting or stopping";
 
     /** The limit before authentication, per body and in total. A handshake needs a few hundred bytes. */
-    static final int STRANGER_BYTES_MAX = 4_096;
+    static final int HANDSHAKE_BYTES_MAX = 4_096;
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpPort.class);
 
     /** An authenticated request may carry a large body and then be held. */
-    private static final Duration MEMBER_WITHIN = DatumWire.SAY_WITHIN;
+    private static final Duration MEMBER_TIMEOUT = DatumWire.SEND_TIMEOUT;
 
     private final PeerConfig config;
     private final DatumServlet servlet;
@@ -46,10 +46,10 @@ final class HttpPort implements LinkPort {
     private final Runnable refused;
     private final EventLoops loops = new EventLoops();
     private final PeerThread thread = new PeerThread(loops.start(1, "registry-peer"));
-    private final ConcurrentMap<String, HttpIncomingLink> lines = new ConcurrentHashMap<>();
-    private final AtomicInteger strangers = new AtomicInteger();
-    private final BodyLimit ofStrangers = new BodyLimit(STRANGER_BYTES_MAX, null);
-    private final BodyLimit ofMembers;
+    private final ConcurrentMap<String, HttpIncomingLink> links = new ConcurrentHashMap<>();
+    private final AtomicInteger unauthenticated = new AtomicInteger();
+    private final BodyLimit handshakeLimit = new BodyLimit(HANDSHAKE_BYTES_MAX, null);
+    private final BodyLimit memberLimit;
     private volatile @Nullable Acceptor acceptor;
 
     /**
@@ -70,7 +70,7 @@ final class HttpPort implements LinkPort {
         this.path = path;
         this.refused = refused;
         int bodyMax = FrameQueue.bodyBytesMax(config.limits().frameBytesMax());
-        this.ofMembers = new BodyLimit(bodyMax, new AtomicLong(2L * bodyMax));
+        this.memberLimit = new BodyLimit(bodyMax, new AtomicLong(2L * bodyMax));
     }
 
     @Override
@@ -109,25 +109,25 @@ final class HttpPort implements LinkPort {
     /** Closes incoming links and rejects new ones. */
     void hangUp() {
         acceptor = null;
-        thread.execute(() -> List.copyOf(lines.values())
-                .forEach(line -> line.breakOff(IncomingLink.End.STOPPING, "the node is stopping")));
+        thread.execute(() -> List.copyOf(links.values())
+                .forEach(link -> link.abort(IncomingLink.End.STOPPING, "the node is stopping")));
     }
 
     Entry entry(DatumRequest asked) {
         String name = asked.stream();
-        HttpIncomingLink line = name == null ? null : lines.get(name);
-        Duration ofStranger = config.limits().handshake().plusSeconds(1);
-        if (line != null && line.isAdmitted()) {
-            return new Entry(ofMembers, MEMBER_WITHIN, 0, null);
+        HttpIncomingLink link = name == null ? null : links.get(name);
+        Duration handshakeTimeout = config.limits().handshake().plusSeconds(1);
+        if (link != null && link.isAdmitted()) {
+            return new Entry(memberLimit, MEMBER_TIMEOUT, 0, null);
         }
-        if (name != null && line == null) {
-            return new Entry(ofStrangers, ofStranger, HttpServletResponse.SC_NOT_FOUND, unknown());
+        if (name != null && link == null) {
+            return new Entry(handshakeLimit, handshakeTimeout, HttpServletResponse.SC_NOT_FOUND, unknown());
         }
-        if (name == null && strangers.get() >= config.limits().sockets()) {
+        if (name == null && unauthenticated.get() >= config.limits().sockets()) {
             refused();
-            return new Entry(ofStrangers, ofStranger, HttpServletResponse.SC_SERVICE_UNAVAILABLE, full());
+            return new Entry(handshakeLimit, handshakeTimeout, HttpServletResponse.SC_SERVICE_UNAVAILABLE, full());
         }
-        return new Entry(ofStrangers, ofStranger, 0, null);
+        return new Entry(handshakeLimit, handshakeTimeout, 0, null);
     }
 
     /** Counts a rejected caller. */
@@ -148,11 +148,11 @@ final class HttpPort implements LinkPort {
             open(exchange);
             return;
         }
-        HttpIncomingLink line = lines.get(name);
-        if (line == null) {
+        HttpIncomingLink link = links.get(name);
+        if (link == null) {
             exchange.refuse(HttpServletResponse.SC_NOT_FOUND, unknown());
         } else {
-            line.take(exchange);
+            link.take(exchange);
         }
     }
 
@@ -162,26 +162,26 @@ final class HttpPort implements LinkPort {
             exchange.refuse(HttpServletResponse.SC_SERVICE_UNAVAILABLE, CLOSED);
             return;
         }
-        if (strangers.get() >= config.limits().sockets()) {
+        if (unauthenticated.get() >= config.limits().sockets()) {
             refused();
             exchange.refuse(HttpServletResponse.SC_SERVICE_UNAVAILABLE, full());
             return;
         }
-        strangers.incrementAndGet();
+        unauthenticated.incrementAndGet();
         String name = HexFormat.of().formatHex(PeerSecret.nonce());
-        HttpIncomingLink line = new HttpIncomingLink(
+        HttpIncomingLink link = new HttpIncomingLink(
                 name, exchange.remote(), this, config.limits().handshake());
-        lines.put(name, line);
-        line.start(accepting.accept(line), exchange);
+        links.put(name, link);
+        link.start(accepting.accept(link), exchange);
     }
 
     /** Frees the slot of an unauthenticated link. */
-    void known() {
-        strangers.decrementAndGet();
+    void releaseHandshakeSlot() {
+        unauthenticated.decrementAndGet();
     }
 
     void forget(String name) {
-        lines.remove(name);
+        links.remove(name);
     }
 
     private static String unknown() {

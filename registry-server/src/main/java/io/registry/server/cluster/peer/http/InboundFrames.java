@@ -18,7 +18,7 @@ final class InboundFrames {
     }
 
     /** Requests one more frame. */
-    void want() {
+    void request() {
         wanted++;
     }
 
@@ -50,7 +50,7 @@ final class InboundFrames {
     }
 
     /** Returns whether the listener has received all frames and requested another. */
-    boolean areTaken() {
+    boolean isDrained() {
         return frames.isEmpty() && wanted > 0;
     }
 

@@ -34,7 +34,7 @@ class InboundFramesTest {
     void aFrameThatCannotBeTakenHoldsUpNoOther() {
         byte[] good = {1};
         heard.addAll(List.of(new byte[0], good));
-        heard.want();
+        heard.request();
 
         assertThatThrownBy(() -> heard.deliver(new Failing())).isInstanceOf(IllegalStateException.class);
 
