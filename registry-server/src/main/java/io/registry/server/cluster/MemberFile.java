@@ -63,7 +63,7 @@ public final class MemberFile implements MemberLookup {
             if (!why.equals(lastError)) {
                 lastError = why;
                 errors.increment();
-                LOG.warn("the list of members is not used, and the one before is kept: {} kept={}", why, lastGood);
+                LOG.warn("invalid member file, keeping the previous addresses: {} kept={}", why, lastGood);
             }
         }
         return lastGood;
@@ -72,15 +72,12 @@ public final class MemberFile implements MemberLookup {
     private void use(Listed listed) {
         if (!listed.addresses().equals(lastGood)) {
             lastGood = listed.addresses();
-            LOG.info("members are looked for at {}: file={}", lastGood, file);
+            LOG.info("discovered member addresses {}: file={}", lastGood, file);
         }
         if (!listed.duplicates().equals(duplicates)) {
             duplicates = listed.duplicates();
             if (!duplicates.isEmpty()) {
-                LOG.warn(
-                        "the list of members has addresses more than once, which count once: {} file={}",
-                        duplicates,
-                        file);
+                LOG.warn("ignoring duplicate addresses in the member file: {} file={}", duplicates, file);
             }
         }
     }

@@ -61,7 +61,7 @@ public final class MemberNames implements MemberLookup {
             List<String> found = isService(name) ? services() : hosts();
             if (!found.equals(lastGood)) {
                 lastGood = found;
-                LOG.info("members are looked for at {}: name={}", found, name);
+                LOG.info("discovered member addresses {}: name={}", found, name);
             }
             lastError = "";
         } catch (UnknownHostException | NamingException | IllegalArgumentException e) {
@@ -70,7 +70,7 @@ public final class MemberNames implements MemberLookup {
                 lastError = why;
                 errors.increment();
                 LOG.warn(
-                        "the name of the members is not resolved, what it led to before is kept: name={} cause={} kept={}",
+                        "cannot resolve members, keeping the previous addresses: name={} cause={} kept={}",
                         name,
                         why,
                         lastGood);

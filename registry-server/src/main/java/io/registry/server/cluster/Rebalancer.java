@@ -110,7 +110,7 @@ public final class Rebalancer {
                     if (count > 0 && !leaving) {
                         MigrationTargets targets =
                                 to == null ? MigrationTargets.of(membership.self(), known) : MigrationTargets.only(to);
-                        begin("an operator asks", count, distribution(known), targets);
+                        begin("requested by an operator", count, distribution(known), targets);
                     }
                     return loads.here();
                 }));
@@ -217,7 +217,7 @@ public final class Rebalancer {
             if (lastRound != null && migration.isRunning()) {
                 migration.cancel();
                 lastRound = null;
-                LOG.info("rebalancing stops: not all members are ready, or they are others");
+                LOG.info("rebalancing stops: a member is not ready or the membership changed");
             }
             return;
         }
@@ -247,8 +247,8 @@ public final class Rebalancer {
         if (2 * left < of.asked()) {
             notBeforeMillis = now + backoff.toMillis();
             LOG.warn(
-                    "most clients that were asked to go elsewhere have stayed or come back; do they know all members? "
-                            + "None is asked for {} minutes: asked={} fewer={}",
+                    "most clients did not migrate; check that they list all members. "
+                            + "Pausing for {} minutes: asked={} fewer={}",
                     backoff.toMinutes(),
                     of.asked(),
                     left);

@@ -116,8 +116,8 @@ public final class Replication implements DistroListener<ServiceKey, ClientData>
     @Override
     public void setAside(NodeId peer, ClientId client) {
         LOG.error(
-                "a member cannot take what a client publishes: it shows what it had, and is told again when that changes,"
-                        + " and now and then: member={} client={}",
+                "cannot replicate a record; the member keeps its old copy, retrying on change"
+                        + " and periodically: member={} client={}",
                 peer,
                 client);
     }

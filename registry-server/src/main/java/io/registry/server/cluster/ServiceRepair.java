@@ -125,7 +125,7 @@ public final class ServiceRepair {
             throw new RegistryException(
                     ErrorCode.ILLEGAL_STATE,
                     "members of the cluster: " + membership.members().size()
-                            + " (expected: at least two, this node among them; there is nobody to ask)");
+                            + " (expected: at least two, including this node)");
         }
         return verify(service).thenCompose(before -> {
             if (before.differing().isEmpty()) {

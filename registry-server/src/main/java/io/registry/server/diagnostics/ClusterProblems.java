@@ -80,8 +80,8 @@ public final class ClusterProblems {
                 older ? Problem.Kind.MEMBER_OLDER : Problem.Kind.MEMBER_DOWN,
                 older ? Problem.Severity.NOTICE : Problem.Severity.WARNING,
                 member.http(),
-                "Member " + member.http() + " could not be asked what is wrong there: " + why.getMessage() + ".",
-                older ? "Update it as the others." : "Look whether it runs, and at the network to it.",
+                "Member " + member.http() + " did not report its problems: " + why.getMessage() + ".",
+                older ? "Upgrade it to the version of the others." : "Check that it is running and reachable.",
                 clock.wallMillis());
     }
 

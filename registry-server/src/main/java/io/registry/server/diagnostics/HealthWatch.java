@@ -100,15 +100,15 @@ public final class HealthWatch implements Consumer<RegistryEvent>, ProblemSource
                 .toList();
         String names = String.join(", ", named) + (unhealthyCount > named.size() ? " and others" : "");
         String why = view.ephemeral()
-                ? "No heartbeats come, or its client says so."
-                : "Health checks fail, or somebody has set it so.";
+                ? "Heartbeats timed out, or the client registered it as unhealthy."
+                : "Health checks fail, or an operator marked it unhealthy.";
         found.accept(new Problem(
                 Kind.UNHEALTHY,
                 unhealthyCount >= all ? Severity.WARNING : Severity.NOTICE,
                 view.key().toString(),
                 share(unhealthyCount, all) + view.key() + (all == 1 ? " is" : " are") + " unhealthy: " + names + ". "
                         + why,
-                "Look whether they run, and whether the registry can reach them.",
+                "Check that they are running and that the registry can reach them.",
                 since.values().iterator().next()));
     }
 

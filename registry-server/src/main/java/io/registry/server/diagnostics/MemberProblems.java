@@ -44,7 +44,7 @@ public final class MemberProblems implements ProblemSource {
                     address(membership.self()),
                     "This member hears fewer than " + (members / 2 + 1) + " of the " + members
                             + " members, itself included. Persistent instances, settings and accounts cannot be changed.",
-                    "Start the members that are down, or mend the network between them.",
+                    "Start the members that are down, or repair the network between them.",
                     0));
         }
         if (status.driftMillis() > DRIFT_MAX.toMillis()) {
@@ -77,8 +77,7 @@ public final class MemberProblems implements ProblemSource {
                     Kind.MEMBERS_DIFFER,
                     Severity.WARNING,
                     address,
-                    "Of the ephemeral instances that member " + address
-                            + " has taken, another one shows something else.",
+                    "The ephemeral instances that member " + address + " owns differ on another member.",
                     "Find the service with cluster/distro/service?compare=true, and have it repaired.",
                     clock.wallMillis() - peer.differingMillis()));
         }
@@ -88,7 +87,7 @@ public final class MemberProblems implements ProblemSource {
                     Severity.WARNING,
                     address,
                     "Member " + address + " has not acknowledged the changes of " + peer.waiting() + " clients.",
-                    "Look at its load and its log, and at the network to it.",
+                    "Check its load, its log and the network.",
                     clock.wallMillis() - peer.lagMillis()));
         }
         if (peer.setAside() > 0) {
@@ -96,8 +95,8 @@ public final class MemberProblems implements ProblemSource {
                     Kind.RECORDS_SET_ASIDE,
                     Severity.WARNING,
                     address,
-                    "Member " + address + " cannot take what " + peer.setAside()
-                            + " clients publish, and shows what they had before.",
+                    "Member " + address + " cannot receive the records of " + peer.setAside()
+                            + " clients and serves their old instances.",
                     "Update it, if it is older than the others; its log names the clients.",
                     0));
         }

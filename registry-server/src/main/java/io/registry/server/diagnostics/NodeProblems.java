@@ -27,7 +27,7 @@ public final class NodeProblems implements ProblemSource {
         if (set != null && !set.equals("UP")) {
             off(
                     found,
-                    "Somebody has set the status of this member to " + set + ", so no client comes.",
+                    "An operator has set the status of this member to " + set + ", so it rejects clients.",
                     "entry=" + Switches.OVERRIDDEN_SERVER_STATUS + "&value=null");
         } else if (readiness.phase() == Readiness.Phase.OUTSIDE) {
             notServing(
@@ -37,19 +37,19 @@ public final class NodeProblems implements ProblemSource {
         } else if (readiness.isBehind()) {
             notServing(
                     found,
-                    "This member stood still for a while, and is asking the others what has happened.",
+                    "This member was paused and is catching up with the others.",
                     "Wait some seconds. If it comes again, look for pauses of the machine or of the garbage collector.");
         }
         if (!switches.pushEnabled()) {
             off(
                     found,
-                    "Somebody has switched off pushes: consumers hear of changes late.",
+                    "An operator has switched off pushes: consumers receive changes late.",
                     "entry=" + Switches.PUSH_ENABLED + "&value=true");
         }
         if (!switches.bool(Switches.CHECK, true)) {
             off(
                     found,
-                    "Somebody has switched off health checks: what dies stays healthy.",
+                    "An operator has switched off health checks: dead instances stay healthy.",
                     "entry=" + Switches.CHECK + "&value=true");
         }
     }

@@ -115,7 +115,7 @@ public final class ProblemWatch {
                 source.look(found::add);
             } catch (RuntimeException e) {
                 if (failing.add(source)) {
-                    LOG.error("cannot say what is wrong of one kind", e);
+                    LOG.error("problem source failed, continuing with the others", e);
                 }
             }
         }

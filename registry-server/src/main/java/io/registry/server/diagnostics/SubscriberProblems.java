@@ -49,7 +49,7 @@ public final class SubscriberProblems implements ProblemSource {
                             + behind.get(0).service()
                             + (behind.size() == 1 ? "" : " and " + (behind.size() - 1) + " more services")
                             + ". It may still call instances that have gone.",
-                    "Look whether the application hangs, or is short of memory or CPU.",
+                    "Check whether the application hangs, or is short of memory or CPU.",
                     behind.get(0).sinceMillis()));
         });
     }

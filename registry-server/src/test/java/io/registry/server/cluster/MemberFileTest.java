@@ -87,8 +87,8 @@ class MemberFileTest {
             assertThat(lookedAtTwice()).hasSize(2);
 
             assertThat(log.warnings())
-                    .containsExactly("the list of members has addresses more than once, which count once:"
-                            + " [10.0.0.1:8848] file=" + file);
+                    .containsExactly(
+                            "ignoring duplicate addresses in the member file:" + " [10.0.0.1:8848] file=" + file);
         }
         assertThat(lookup.errors()).isZero();
     }

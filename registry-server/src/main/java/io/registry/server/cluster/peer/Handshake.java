@@ -113,7 +113,7 @@ final class Handshake {
             throws RefusedException {
         NodeId known = peer;
         if (known == null) {
-            throw new RefusedException("proof: before a node has said who it is");
+            throw new RefusedException("proof: before the hello");
         }
         return new Session(
                 known,

@@ -134,7 +134,7 @@ final class IncomingStream implements PeerLink.Listener {
             known.counters.malformed.increment();
             if (port.log().open()) {
                 LOG.warn(
-                        "message of a peer not understood, it will send what is in it apart: peer={} cause={}",
+                        "cannot decode a message, the peer will resend its records separately: peer={} cause={}",
                         known.session.peer(),
                         Handshake.sanitize(String.valueOf(e.getMessage()), 400));
             }
@@ -155,7 +155,7 @@ final class IncomingStream implements PeerLink.Listener {
         }
         int max = port.config().limits().callsMax();
         if (callsInFlight >= max) {
-            reply(known, asked.id(), NOTHING, "calls under way: " + max + " (expected: fewer; try again later)");
+            reply(known, asked.id(), NOTHING, "calls in flight: " + max + " (expected: fewer; try again later)");
             return;
         }
         callsInFlight++;

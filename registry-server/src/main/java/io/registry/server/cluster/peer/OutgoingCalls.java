@@ -80,7 +80,7 @@ final class OutgoingCalls {
     CompletableFuture<byte[]> ask(byte[] command, Duration within, Runnable wake) {
         PendingCall pending = new PendingCall(command);
         if (inFlight.incrementAndGet() > max) {
-            pending.failed(Reason.UNREACHED, "calls under way: " + max + " (expected: fewer; try again later)");
+            pending.failed(Reason.UNREACHED, "calls in flight: " + max + " (expected: fewer; try again later)");
         } else if (!thread.tryExecute(() -> begin(pending, within, wake))) {
             pending.failed(Reason.UNREACHED, "this node is stopping");
         }
@@ -101,7 +101,7 @@ final class OutgoingCalls {
         if (sent.remove(pending.id) != null) {
             pending.failed(Reason.UNANSWERED, "no answer within " + within.toMillis() + " ms");
         } else if (queued.remove(pending)) {
-            pending.failed(Reason.UNREACHED, "it has taken nothing for " + within.toMillis() + " ms");
+            pending.failed(Reason.UNREACHED, "could not be sent within " + within.toMillis() + " ms");
         }
     }
 

@@ -206,12 +206,7 @@ final class OutgoingStream {
                     cause,
                     delay.toMillis());
         } else if (causes.size() < CAUSES_MAX && causes.add(cause)) {
-            LOG.warn(
-                    "no stream to peer, tried again until there is one: peer={} address={}:{} cause={}",
-                    peer,
-                    host,
-                    portNumber,
-                    cause);
+            LOG.warn("no stream to peer, retrying: peer={} address={}:{} cause={}", peer, host, portNumber, cause);
         }
         retryAfter(delay);
     }

@@ -162,7 +162,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
         now.thread().execute(() -> now.finish(flushed::countDown));
         try {
             if (!flushed.await(SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.debug("not every peer has taken the last words");
+                LOG.debug("graceful close of peer streams timed out");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -181,7 +181,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
         }
         now.context.links().close();
         if (!now.thread().close()) {
-            LOG.warn("the thread of the streams to members still runs after 3 s, left to the end of the process");
+            LOG.warn("peer thread did not stop within 3 s, continuing shutdown");
         }
     }
 
@@ -248,7 +248,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
                 try {
                     connectTo(member);
                 } catch (RuntimeException e) {
-                    LOG.error("cannot speak with a member; the others are spoken with: member={}", member, e);
+                    LOG.error("cannot connect to a member, continuing with the others: member={}", member, e);
                 }
             }
         }
@@ -256,7 +256,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
         private void connectTo(ClusterMember member) {
             String text = links.addressOf(member);
             if (text.isEmpty()) {
-                LOG.warn("member without an address for replication, nothing is said to it: member={}", member);
+                LOG.warn("skipping a member without a replication address: member={}", member);
                 return;
             }
             HostPort address = HostPort.of(text);
@@ -315,7 +315,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
             context.incarnations().see(session.peer(), session.incarnation());
             IncomingStream before = incoming.put(session.peer(), stream);
             if (before != null) {
-                closeStream(before, "another stream of this node has come");
+                closeStream(before, "replaced by a newer stream");
             }
             back.wake();
             return countersOf(session.peer());
@@ -354,8 +354,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
             refusals.increment();
             if (rejectionLog.open()) {
                 LOG.warn(
-                        "stream of another node refused, and so may be others that are not logged for a while:"
-                                + " from={} cause={}",
+                        "stream of another node refused (logged at most every 30 s):" + " from={} cause={}",
                         stream.remote(),
                         Handshake.sanitize(cause, 400));
             }

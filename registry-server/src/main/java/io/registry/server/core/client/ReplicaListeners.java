@@ -92,11 +92,11 @@ public final class ReplicaListeners implements DistroListener<ServiceKey, Client
     @Override
     public void failed(@Nullable ClientId client, RuntimeException failure) {
         failures.increment();
-        LOG.error("a change was not taken in by all, the others are told all the same: client={}", client, failure);
+        LOG.error("replica listener failed, continuing: client={}", client, failure);
     }
 
     private static RuntimeException tooDeep(StackOverflowError e) {
-        return new IllegalStateException("a listener goes too deep", e);
+        return new IllegalStateException("stack overflow in a listener", e);
     }
 
     /** Returns false if a listener threw. */

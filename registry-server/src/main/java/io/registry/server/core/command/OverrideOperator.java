@@ -209,7 +209,7 @@ public final class OverrideOperator {
                 throw new RegistryException(
                         ErrorCode.OVER_LIMIT,
                         "metadata set for " + place.target() + ", with these: " + length + " characters, and " + others
-                                + " more are under way (expected: at most " + limits.metadata()
+                                + " more are uncommitted (expected: at most " + limits.metadata()
                                 + " together, try again later)");
             }
         }
@@ -222,8 +222,8 @@ public final class OverrideOperator {
         if (stored == null && state.services().size() >= limits.services()) {
             throw new RegistryException(
                     ErrorCode.OVER_LIMIT,
-                    "services about which something is kept: "
-                            + state.services().size() + " (expected: fewer than " + limits.services() + " to add one)");
+                    "services with persistent state: " + state.services().size() + " (expected: fewer than "
+                            + limits.services() + " to add one)");
         }
         if (stored != null
                 && stored.overrides().size() >= OVERRIDES_MAX

@@ -92,8 +92,7 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
         HeartbeatOperator.Prepared prepared = heartbeats.prepare(command);
         return loop.call(() -> {
             if (distro.isBehind()) {
-                throw new RegistryException(
-                        ErrorCode.UNREACHABLE, "node " + self + " stood still, and asks first what the others know");
+                throw new RegistryException(ErrorCode.UNREACHABLE, "node " + self + " is catching up after a pause");
             }
             return here(prepared);
         });

@@ -142,7 +142,7 @@ public final class SubscriberWait implements DistroListener<ServiceKey, ClientDa
                     }
                     SubscriberAcks acks = reply.acks();
                     return acks == null
-                            ? SubscriberAcks.unknown("member " + member.http() + ": no answer to what was asked")
+                            ? SubscriberAcks.unknown("member " + member.http() + ": no acknowledgements in the reply")
                             : at(member, acks);
                 });
     }

@@ -181,8 +181,7 @@ class HttpStrangersTest {
         List<String> shown =
                 answers.stream().map(answer -> shown(answer.join())).toList();
 
-        assertThat(shown)
-                .contains("200 ", "503 streams under way to prove themselves: 16 (expected: fewer; try again later)");
+        assertThat(shown).contains("200 ", "503 unauthenticated streams: 16 (expected: fewer; try again later)");
         awaitHearing(two, one);
         TestNode three = fixture.start(fixture.config("three", 1));
         awaitHearing(three, one);

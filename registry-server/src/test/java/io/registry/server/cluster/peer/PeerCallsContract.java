@@ -151,7 +151,7 @@ abstract class PeerCallsContract {
         assertFailure(
                 ask("one more", PATIENCE),
                 Reason.UNREACHED,
-                "node two: calls under way: " + max + " (expected: fewer; try again later)");
+                "node two: calls in flight: " + max + " (expected: fewer; try again later)");
 
         Await.until("all questions", PATIENCE, () -> open.size() == max);
         open.forEach(answer -> answer.complete(new byte[] {1}));

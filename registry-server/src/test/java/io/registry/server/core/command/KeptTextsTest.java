@@ -130,7 +130,7 @@ class KeptTextsTest {
 
         CompletionStage<?> first = merge.apply("a");
         refused(
-                "metadata set for 10.0.0.1:80:DEFAULT, with these: 600 characters, and 600 more are under way (expected:"
+                "metadata set for 10.0.0.1:80:DEFAULT, with these: 600 characters, and 600 more are uncommitted (expected:"
                         + " at most 1024 together, try again later)",
                 () -> merge.apply("b"));
         log.commit(0);

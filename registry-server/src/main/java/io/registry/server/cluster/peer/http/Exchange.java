@@ -154,7 +154,7 @@ final class Exchange implements ReadListener, WriteListener, AsyncListener {
             out = response.getOutputStream();
             out.setWriteListener(this);
         } catch (IOException | IllegalStateException e) {
-            LOG.debug("nobody is there any more to be answered: from={}", remote, e);
+            LOG.debug("caller disconnected before the response: from={}", remote, e);
         }
     }
 
@@ -195,7 +195,7 @@ final class Exchange implements ReadListener, WriteListener, AsyncListener {
             return false;
         }
         if (!limit.take(size - length)) {
-            abort(HttpServletResponse.SC_SERVICE_UNAVAILABLE, "too many bodies are under way");
+            abort(HttpServletResponse.SC_SERVICE_UNAVAILABLE, "too many request bodies in flight");
             return false;
         }
         body = Arrays.copyOf(body, size);
@@ -255,7 +255,7 @@ final class Exchange implements ReadListener, WriteListener, AsyncListener {
             response.setContentLength(text.length);
             response.getOutputStream().write(text);
         } catch (IOException e) {
-            LOG.debug("answer not taken: from={}", remote, e);
+            LOG.debug("cannot write the response: from={}", remote, e);
         }
         async.complete();
     }

@@ -88,7 +88,7 @@ final class HttpConnection {
     /** Sends a request. The previous one must have completed. */
     void ask(Request request, Reply reply) {
         if (current != null) {
-            throw new IllegalStateException("a request is under way (expected: none)");
+            throw new IllegalStateException("a request is in flight (expected: none)");
         }
         PendingCall pending = new PendingCall(request, reply);
         current = pending;

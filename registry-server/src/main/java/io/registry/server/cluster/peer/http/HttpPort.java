@@ -82,7 +82,7 @@ final class HttpPort implements LinkPort {
     public void listen(Acceptor accepting) {
         acceptor = accepting;
         servlet.attach(this);
-        LOG.info("members are spoken with over the HTTP port: path={}", path);
+        LOG.info("peer transport is http: path={}", path);
     }
 
     @Override
@@ -189,7 +189,6 @@ final class HttpPort implements LinkPort {
     }
 
     private String full() {
-        return "streams under way to prove themselves: " + config.limits().sockets()
-                + " (expected: fewer; try again later)";
+        return "unauthenticated streams: " + config.limits().sockets() + " (expected: fewer; try again later)";
     }
 }
