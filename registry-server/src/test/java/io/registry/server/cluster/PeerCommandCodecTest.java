@@ -13,7 +13,9 @@ import io.registry.distro.model.Version;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.SchemaText;
 import io.registry.server.core.event.Origin;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -61,7 +63,9 @@ class PeerCommandCodecTest {
                 new PeerCommand.AskAgain(Buckets.ALL),
                 new PeerCommand.ListSubscriptions(SubscriptionFilter.of(ORDERS), null),
                 new PeerCommand.ListSubscriptions(SubscriptionFilter.containing(ORDERS), SUBSCRIPTION),
-                new PeerCommand.ListSubscriptions(SubscriptionFilter.ofClient("1_10.0.0.1_5"), null));
+                new PeerCommand.ListSubscriptions(SubscriptionFilter.ofClient("1_10.0.0.1_5"), null),
+                new PeerCommand.Problems(),
+                new PeerCommand.ReadsConfig());
     }
 
     static Stream<PeerReply> replies() {
@@ -76,7 +80,9 @@ class PeerCommandCodecTest {
                 PeerReply.of(new ServiceRecords(SUMS, 3, 1, true, List.of(ENTRY, ORPHAN))),
                 PeerReply.asked(2),
                 PeerReply.of(new Subscriptions(List.of(), false)),
-                PeerReply.of(new Subscriptions(List.of(SUBSCRIPTION), true)));
+                PeerReply.of(new Subscriptions(List.of(SUBSCRIPTION), true)),
+                PeerReply.of(List.of(new Problem(
+                        Problem.Kind.MEMBER_DOWN, Problem.Severity.WARNING, "n2", "Down.", "Start it.", 9))));
     }
 
     @ParameterizedTest
@@ -95,6 +101,26 @@ class PeerCommandCodecTest {
 
         assertThat(PeerCommandCodec.reply(bytes)).isEqualTo(reply);
         assertOfSchema("Reply", bytes);
+    }
+
+    @Test
+    void commandsHaveTheRecordedBytes() throws IOException {
+        assertThat(commands().map(PeerCommandCodec::encode).map(HexFormat.of()::formatHex))
+                .containsExactlyElementsOf(PeerBytes.recorded("command"));
+    }
+
+    @Test
+    void repliesHaveTheRecordedBytes() throws IOException {
+        assertThat(replies().map(PeerCommandCodec::encode).map(HexFormat.of()::formatHex))
+                .containsExactlyElementsOf(PeerBytes.recorded("reply"));
+    }
+
+    @Test
+    void everyKindOfCommandHasASample() {
+        assertThat(commands().<Class<?>>map(Object::getClass))
+                .containsAll(Stream.of(PeerCommand.class.getDeclaredClasses())
+                        .filter(Class::isRecord)
+                        .toList());
     }
 
     @Test

@@ -25,7 +25,7 @@ final class Handshake {
     private static final int NAME_MAX = 64;
 
     private final PeerConfig config;
-    private final byte[] nonce = PeerSecret.nonce();
+    private final byte[] nonce;
     private byte[] transcript = new byte[0];
     private byte[] otherNonce = new byte[0];
     private @Nullable NodeId peer;
@@ -33,7 +33,13 @@ final class Handshake {
     private int version;
 
     Handshake(PeerConfig config) {
+        this(config, PeerSecret.nonce());
+    }
+
+    /** For tests that need reproducible bytes. A real connection must never reuse a nonce. */
+    Handshake(PeerConfig config, byte[] nonce) {
         this.config = config;
+        this.nonce = nonce;
     }
 
     byte[] hello() {

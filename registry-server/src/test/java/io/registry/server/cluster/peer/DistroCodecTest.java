@@ -14,12 +14,17 @@ import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.model.Version;
+import io.registry.server.cluster.PeerBytes;
 import io.registry.server.codec.SchemaText;
+import io.registry.server.codec.Sha256;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.client.InstanceInterner;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -110,6 +115,20 @@ class DistroCodecTest {
                 Objects.requireNonNull(read.about(ORDERS)).instances().get(0);
         assertThat(kept.json()).isEqualTo(more);
         assertThat(kept.instance()).isEqualTo(instance);
+    }
+
+    @ParameterizedTest
+    @MethodSource("kinds")
+    void messagesHaveTheRecordedBytes(int kind) throws IOException {
+        RandomMessages messages = new RandomMessages(1, SENDER, INCARNATION);
+        MessageDigest hash = Sha256.begin();
+
+        for (int i = 0; i < 200; i++) {
+            hash.update(encode(messages.next(kind)));
+        }
+
+        assertThat(HexFormat.of().formatHex(hash.digest()))
+                .isEqualTo(PeerBytes.recorded("distro-sha256").get(kind));
     }
 
     @Test

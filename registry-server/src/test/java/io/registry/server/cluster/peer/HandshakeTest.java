@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.distro.model.NodeId;
+import io.registry.server.cluster.PeerBytes;
 import io.registry.server.cluster.peer.PeerConfig.Versions;
 import io.registry.server.codec.MessageWriter;
 import io.registry.server.net.PeerSecret;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +26,30 @@ class HandshakeTest {
 
     private final Handshake caller = new Handshake(config("one", 3, SECRET, Versions.CURRENT));
     private final Handshake called = new Handshake(config("two", 5, SECRET, Versions.CURRENT));
+
+    @Test
+    void handshakeAndFramesHaveTheRecordedBytes() throws RefusedException, IOException {
+        HexFormat hex = HexFormat.of();
+        Handshake one = new Handshake(config("one", 3, SECRET, Versions.CURRENT), hex.parseHex("03".repeat(16)));
+        Handshake two = new Handshake(config("two", 5, SECRET, Versions.CURRENT), hex.parseHex("05".repeat(16)));
+
+        byte[] hello = one.hello();
+        byte[] challenge = two.challenge(hello);
+        byte[] proof = one.prove(challenge, TWO);
+        Session incoming = two.accept(proof);
+        Session outgoing = one.confirm(two.proveCalled());
+        List<byte[]> frames = List.of(
+                hello,
+                challenge,
+                proof,
+                two.proveCalled(),
+                frame(outgoing, "text"),
+                outgoing.seal(Session.MESSAGE, new byte[Session.EXTRA_BYTES + 2]),
+                incoming.frame(Session.ANSWER, StreamCodecs.ANSWER, new StreamCodecs.Answer(1, new byte[] {7}, "")),
+                incoming.frame(Session.ANSWER, StreamCodecs.ANSWER, new StreamCodecs.Answer(2, new byte[0], "no")));
+
+        assertThat(frames.stream().map(hex::formatHex)).containsExactlyElementsOf(PeerBytes.recorded("frame"));
+    }
 
     @Test
     void bothLearnWhoTheOtherIs() throws RefusedException {
