@@ -274,7 +274,7 @@ public final class NamingServlet extends HttpServlet {
         return type == null
                 ? text
                 : text + " The body was not read, its type is " + MetadataText.shown(type)
-                        + " (expected: application/x-www-form-urlencoded, or all parameters in the URL)";
+                        + " (expected: application/x-www-form-urlencoded, or all of it in the address)";
     }
 
     private Answer handle(Route route, Handler handler, HttpCall call) {
