@@ -9,6 +9,7 @@ import io.registry.server.core.persistent.Account;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.LogCapture;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -187,6 +188,24 @@ class LoginsTest {
         assertThat(logins.account("nacos", RIGHT, "10.0.0.1")).isNotNull();
         store.apply(new PersistentCommand.PutUser("nacos", passwords.hash("nacos"), null));
         assertThat(logins.account("nacos", "nacos", "10.0.0.1")).isNotNull();
+    }
+
+    @Test
+    void aFailedLoginIsLoggedOncePerUserAndAddress() {
+        try (LogCapture log = LogCapture.of(Logins.class)) {
+            for (int i = 0; i < 20; i++) {
+                logins.account("nacos", "nacos", "10.0.0.1");
+                logins.account("nacos", "nacos", "10.0.0.2");
+                logins.account("former", "secret", "10.0.0.1");
+            }
+
+            String refused = "login refused, unknown user or wrong password: ";
+            assertThat(log.warnings())
+                    .containsExactly(
+                            refused + "user=nacos address=10.0.0.1",
+                            refused + "user=nacos address=10.0.0.2",
+                            refused + "user=former address=10.0.0.1");
+        }
     }
 
     @Test

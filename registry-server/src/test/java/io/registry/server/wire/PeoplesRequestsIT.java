@@ -9,9 +9,13 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
+import java.net.URLEncoder;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,7 +109,9 @@ class PeoplesRequestsIT {
     void clustersAreAllWhereNoneIsNamed() {
         done("POST /v1/ns/instance?serviceName={s}" + AT + "&clusterName=hz");
 
-        for (String path : new String[] {"/v3/client/ns/instance/list", "/v3/admin/ns/instance/list"}) {
+        for (String path : new String[] {
+            "/v3/client/ns/instance/list", "/v3/admin/ns/instance/list", "/v3/console/ns/instance/list"
+        }) {
             assertThat(done("GET " + path + "?serviceName={s}")).contains("127.0.0.9");
         }
         assertThat(done("GET /v1/ns/instance?serviceName={s}" + AT)).contains("\"clusterName\":\"hz\"");
@@ -129,6 +135,20 @@ class PeoplesRequestsIT {
             POST /v2/ns/service?serviceName={s}&protectThreshold=50                          | 400 | Parameter 'protectThreshold': 50
             GET /v3/auth/user/list?pageNo=1&pageSize=10                                      | 403 | This needs a login
             POST /v1/auth/users/login?username=nacos&password=nacos                          | 403 | No user of this registry has this name and password
+            GET /v1/ns/instance/list?serviceName={s}&healthyOnly=2                           | 400 | Parameter 'healthyOnly': 2
+            PUT /v2/ns/instance?serviceName=known&ip=127.0.0.9&port=81                       | 404 | no matched ip found!
+            PUT /v3/admin/ns/instance?serviceName=known&ip=127.0.0.99&port=80                | 404 | no matched ip found!
+            PUT /v2/ns/instance?serviceName=known&ip=127.0.0.9&port=80&ephemeral=0           | 400 | (expected: true, or nothing)
+            PUT /v3/admin/ns/instance?serviceName=known&ip=127.0.0.9&port=80&ephemeral=0     | 400 | (expected: true, or nothing)
+            POST /v3/admin/ns/service?serviceName={s}&protectThreshold=abc                   | 400 | Parameter 'protectThreshold': abc
+            POST /v1/ns/service?serviceName={s}&protectThreshold=NaN                         | 400 | Parameter 'protectThreshold': NaN
+            POST /v1/ns/service?serviceName={s}&protectThreshold=0,8                         | 400 | Parameter 'protectThreshold': 0,8
+            GET /v2/ns/service/list?pageNo=1.5                                               | 400 | Parameter 'pageNo': 1.5
+            GET /v3/admin/ns/service/list?pageSize=1e3                                       | 400 | Parameter 'pageSize': 1e3
+            GET /v2/ns/instance?serviceName={s}&ip=127.0.0.9&port=80                         | 404 | POST registers one
+            GET /v3/admin/ns/instance?serviceName={s}&ip=127.0.0.9&port=80                   | 404 | POST registers one
+            POST /v1/auth/login?username=unknown&password=secret                             | 403 | No user of this registry has this name and password
+            POST /v3/auth/user/login?username=Nacos&password=nacos                           | 403 | No user of this registry has this name and password
             """)
     void aRefusalSaysWhatAndWhy(String request, int status, String why) {
         done("POST /v1/ns/instance?serviceName=known" + AT);
@@ -182,9 +202,12 @@ class PeoplesRequestsIT {
         String id = Unique.name("found").replaceAll("\\W", "-");
         done("POST /v1/ns/instance?serviceName={s}&namespaceId=" + id + AT);
 
-        assertThat(done("GET /v3/admin/core/namespace/list"))
-                .contains("\"namespace\":\"" + id + "\",\"namespaceShowName\":\"" + id
-                        + "\",\"namespaceDesc\":\"not created, but has instances\"");
+        for (String path :
+                List.of("/v1/console/namespaces", "/v2/console/namespace/list", "/v3/admin/core/namespace/list")) {
+            assertThat(done("GET " + path))
+                    .contains("\"namespace\":\"" + id + "\",\"namespaceShowName\":\"" + id
+                            + "\",\"namespaceDesc\":\"not created, but has instances\"");
+        }
     }
 
     @Test
@@ -221,9 +244,153 @@ class PeoplesRequestsIT {
         done("POST /v1/ns/instance?serviceName={s}" + AT + "&ephemeral=false");
         done("PUT /v1/ns/health/instance?serviceName={s}" + AT + "&healthy=false");
         assertThat(list()).contains("\"healthy\":false");
+        for (String path : List.of("/v1/ns/catalog/services", "/v3/admin/ns/service/list")) {
+            assertThat(done("GET " + path + "?serviceNameParam={s}")).contains("\"triggerFlag\":\"false\"");
+        }
 
         done("PUT /v1/ns/service?serviceName={s}&protectThreshold=0");
         assertThat(list()).contains("\"healthy\":true", "\"reachProtectionThreshold\":true");
+    }
+
+    @Test
+    void operatorFlagsTakeOneAndZeroToo() {
+        assertThat(done("GET /v1/ns/operator/metrics?onlyStatus=1")).isEqualTo("{\"status\":\"UP\"}");
+        assertThat(done("GET /v1/ns/operator/metrics?onlyStatus=0")).contains("serviceCount");
+        assertThat(done("GET /v1/console/namespaces?checkNamespaceIdExist=1&customNamespaceId=absent"))
+                .isEqualTo("false");
+        assertThat(http.exchange("PUT", "/v1/ns/operator/switches", "entry", "unknown", "value", 1, "debug", "ja")
+                        .body())
+                .isEqualTo("Parameter 'debug': ja (expected: true or false)");
+        assertThat(http.exchange("POST", "/v3/auth/key", "keep", "ja").body())
+                .contains("Parameter 'keep': ja (expected: true or false)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"true", "True", "1"})
+    void stoppingABetaNeverDeletesTheEntry(String yes) {
+        String entry = " /v1/cs/configs?group=G&dataId={s}";
+        done("POST" + entry + "&content=kept");
+
+        assertThat(call("DELETE" + entry + "&beta=" + yes).statusCode()).isEqualTo(400);
+
+        assertThat(done("GET" + entry)).isEqualTo("kept");
+        done("DELETE" + entry);
+    }
+
+    @Test
+    void anOversizedMetadataBatchIsRejectedInsteadOfTruncated() {
+        done("POST /v1/ns/instance?serviceName={s}" + AT);
+        String instances =
+                Collections.nCopies(1_001, "{\"ip\":\"127.0.0.9\",\"port\":80}").toString();
+
+        HttpResponse<String> answer = http.form(
+                "PUT",
+                "/v1/ns/instance/metadata/batch",
+                "serviceName=" + service + "&metadata=zone=a&instances=" + encoded(instances));
+
+        assertThat(answer.body()).isEqualTo("Parameter 'instances': 1001 entries (expected: at most 1000 in one call)");
+        assertThat(list()).contains("\"metadata\":{}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1443, true", "8192, true", "8193, false"})
+    void metadataHaveTheSameLimitOnEveryPath(int length, boolean accepted) {
+        String value = "m".repeat(length - "methods".length());
+        String json = "{\"methods\":\"" + value + "\"}";
+        String metadata = "&metadata=" + encoded(json);
+        done("POST /v1/ns/instance?serviceName={s}" + AT);
+
+        for (String request : List.of(
+                "PUT /v1/ns/instance?serviceName={s}" + AT + metadata,
+                "POST /v2/ns/instance?serviceName={s}-registered" + AT + metadata,
+                "POST /v1/ns/service?serviceName={s}-created" + metadata,
+                "PUT /v1/ns/instance/beat?serviceName={s}-beat" + AT + "&beat="
+                        + encoded("{\"metadata\":" + json + "}"))) {
+            if (accepted) {
+                done(request);
+            } else {
+                assertThat(call(request).body()).contains("8193", "registry.limits.metadata");
+            }
+        }
+        assertThat(list().contains(json)).isEqualTo(accepted);
+        try (Naming client = Naming.on(server.port())) {
+            client.register(service, Naming.instance("127.0.0.9", 80, "metadata", Map.of("methods", value)));
+            assertThat(client.query(service).hosts()).hasSize(accepted ? 1 : 0);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void deregisteringOneOfABatchOfThreeLeavesTwo(int port) {
+        try (Naming client = Naming.on(server.port())) {
+            client.batch(
+                    service,
+                    List.of(
+                            Naming.instance("127.0.0.9", 1),
+                            Naming.instance("127.0.0.9", 2),
+                            Naming.instance("127.0.0.9", 3)));
+
+            client.deregister(service, "127.0.0.9", port);
+
+            assertThat(client.query(service).addresses()).hasSize(2).doesNotContain("127.0.0.9:" + port);
+        }
+    }
+
+    @Test
+    void queriesSubscriptionsAndPushesSpellAllIpsOneWay() {
+        try (Naming client = Naming.on(server.port())) {
+            var subscribed = client.subscribe(service);
+            client.register(service, "127.0.0.9", 80);
+
+            assertThat(List.of(subscribed, client.awaitNotify(service, "127.0.0.9:80"), client.query(service)))
+                    .allSatisfy(message -> assertThat(message.serviceInfo().propertyNames())
+                            .contains("allIPs")
+                            .doesNotContain("allIps"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/v1/ns/instance", "/v2/ns/instance", "/v3/admin/ns/instance"})
+    void disablingAnInstanceDoesNotFreezeItsMetadata(String path) {
+        String instance = path + "?serviceName={s}" + AT;
+        done("POST " + instance + "&metadata=version=1");
+        done("PUT " + instance + "&metadata=version=1&enabled=false");
+
+        done("POST " + instance + "&metadata=version=2");
+
+        assertThat(done("GET /v2/ns/instance?serviceName={s}" + AT))
+                .contains("{\"version\":\"2\"}", "\"enabled\":false,\"ephemeral\":true");
+    }
+
+    @Test
+    void theDetailOfAPersistentInstanceShowsItsKind() {
+        done("POST /v2/ns/instance?serviceName={s}" + AT + "&ephemeral=0&enabled=0");
+
+        assertThat(done("GET /v2/ns/instance?serviceName={s}" + AT)).contains("\"enabled\":false,\"ephemeral\":false");
+        done("DELETE /v2/ns/instance?serviceName={s}" + AT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"a\":{\"b\":\"c\"}}", "{\"a\":[1,2]}", "{\"z\":1,\"a\":[]}"})
+    void nestedMetadataAreRejectedWithTheirKey(String json) {
+        assertThat(call("POST /v2/ns/instance?serviceName={s}" + AT + "&metadata=" + encoded(json))
+                        .body())
+                .contains("a text as the value of a;", "in quotes");
+    }
+
+    @Test
+    void theLoaderAnswersOnItsV2Paths() {
+        assertThat(http.send("GET", "/v2/core/loader/current")).startsWith("{").doesNotContain("\"code\"");
+        assertThat(http.send("GET", "/v2/core/loader/reloadCurrent", "count", 100_000))
+                .isEqualTo("success");
+        assertThat(http.send("GET", "/v2/core/loader/smartReloadCluster")).isEqualTo("ignore");
+        assertThat(http.exchange("GET", "/v2/core/loader/reloadClient", "connectionId", "x")
+                        .body())
+                .contains("connectionId: x (expected: ");
+    }
+
+    private static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 
     private String status(String line) throws IOException {

@@ -166,10 +166,7 @@ public final class AccountRoutes {
 
     /** Previous keys stay valid for one token lifetime, unless {@code keep=false}. */
     private Answer rotate(HttpCall call) {
-        String keep = call.params().text("keep", "true");
-        if (!keep.equals("true") && !keep.equals("false")) {
-            throw new RegistryException(ErrorCode.INVALID_PARAMETER, "keep: " + keep + " (expected: true or false)");
-        }
+        boolean keep = new FormParams(call).bool("keep", true);
         if (tokens.hasConfiguredKeys()) {
             throw new RegistryException(
                     ErrorCode.ILLEGAL_STATE,
@@ -178,8 +175,7 @@ public final class AccountRoutes {
         }
         long now = wallMillis.getAsLong();
         SigningKey key = secrets.signingKey(now);
-        call.await(accounts.rotate(
-                key, keep.equals("true") ? now + tokens.acceptedFor().toMillis() : now));
+        call.await(accounts.rotate(key, keep ? now + tokens.acceptedFor().toMillis() : now));
         return ResultBody.success(new Utf8Json(32).value(key.id()));
     }
 

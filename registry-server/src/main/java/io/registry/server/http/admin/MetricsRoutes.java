@@ -107,7 +107,7 @@ public final class MetricsRoutes {
 
     /** Clients probe the status without a login. */
     private static boolean statusOnly(HttpCall call) {
-        return new FormParams(call).text("onlyStatus", "true").equalsIgnoreCase("true");
+        return new FormParams(call).bool("onlyStatus", true);
     }
 
     private static void system(Utf8Json body) {

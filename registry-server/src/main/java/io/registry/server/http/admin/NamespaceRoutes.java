@@ -81,7 +81,7 @@ public final class NamespaceRoutes {
 
     private Answer readV1(HttpCall call) {
         HttpParams params = call.params();
-        if ("true".equalsIgnoreCase(params.text("checkNamespaceIdExist"))) {
+        if (new FormParams(call).bool("checkNamespaceIdExist", false)) {
             return bareBoolean(namespaces.exists(params.text("customNamespaceId", "")));
         }
         if ("all".equals(params.text("show"))) {

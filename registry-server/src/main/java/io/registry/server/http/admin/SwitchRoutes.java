@@ -49,7 +49,7 @@ public final class SwitchRoutes {
 
     private Answer setV1(HttpCall call) {
         HttpParams params = call.params();
-        set(call, bound(params, "entry"), bound(params, "value"), "true".equalsIgnoreCase(params.text("debug")));
+        set(call, bound(params, "entry"), bound(params, "value"), new FormParams(call).bool("debug", false));
         return Answer.OK;
     }
 

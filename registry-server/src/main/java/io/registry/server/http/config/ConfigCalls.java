@@ -9,6 +9,7 @@ import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.http.Answer;
+import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.HttpParams;
 import io.registry.server.http.RejectedRequest;
@@ -107,7 +108,7 @@ final class ConfigCalls {
     private static void checkPlain(HttpCall call) {
         if (call.params().text("tag") != null
                 || call.params().text("betaIps") != null
-                || "true".equals(call.params().text("beta"))
+                || new FormParams(call).bool("beta", false)
                 || !call.header("betaIps").isBlank()) {
             throw new RegistryException(
                     ErrorCode.INVALID_PARAMETER,

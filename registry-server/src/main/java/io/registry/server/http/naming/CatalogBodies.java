@@ -32,7 +32,7 @@ final class CatalogBodies {
     }
 
     private static boolean isProtected(ServiceView view, long healthy, int all) {
-        return all > 0 && (float) healthy / all <= Math.max(0, threshold(view));
+        return all > 0 && (float) healthy / all <= threshold(view);
     }
 
     /** Returns the clusters that have instances. */

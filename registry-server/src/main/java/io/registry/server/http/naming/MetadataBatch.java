@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 /** Sets or removes metadata keys of several instances at once. */
 final class MetadataBatch {
 
-    /** Instances beyond this count are ignored. */
     private static final int INSTANCES_MAX = 1000;
 
     private final InstanceOperator instances;
@@ -54,11 +53,11 @@ final class MetadataBatch {
         if (!(JsonText.read(text) instanceof List<?> items)) {
             throw malformed(text);
         }
+        if (items.size() > INSTANCES_MAX) {
+            throw Values.refusal("instances", items.size() + " entries", "at most " + INSTANCES_MAX + " in one call");
+        }
         List<InstanceKey> keys = new ArrayList<>();
         for (Object item : items) {
-            if (keys.size() == INSTANCES_MAX) {
-                break;
-            }
             keys.add(key(text, item));
         }
         return keys;
