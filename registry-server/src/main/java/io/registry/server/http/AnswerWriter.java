@@ -8,6 +8,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.OutputStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +32,7 @@ final class AnswerWriter implements WriteListener {
     private final Answer answer;
     private final AnswerBudget budget;
     private final byte[][] parts;
+    private final @Nullable DirectConnection direct;
     private int part;
     private int offset;
     private boolean ended;
@@ -41,6 +43,8 @@ final class AnswerWriter implements WriteListener {
         this.answer = answer;
         this.budget = budget;
         this.parts = answer.parts();
+        this.direct =
+                async.getRequest().getServletConnection() instanceof DirectConnection connection ? connection : null;
     }
 
     /** Answers a request that is not yet asynchronous. A long response that exceeds the budget becomes an error. */
@@ -122,6 +126,18 @@ final class AnswerWriter implements WriteListener {
             if (part == parts.length) {
                 end();
                 return;
+            }
+            if (direct != null && parts[part].length - offset > SHORT_BYTES_MAX) {
+                out.flush();
+                if (!out.isReady()) {
+                    return;
+                }
+                int written = direct.write(parts[part], offset, parts[part].length - offset);
+                offset += written;
+                if (written > 0) {
+                    continue;
+                }
+                // The socket is full. Tomcat buffers the next step and calls back when it has sent it.
             }
             int count = Math.min(STEP_BYTES, parts[part].length - offset);
             out.write(parts[part], offset, count);

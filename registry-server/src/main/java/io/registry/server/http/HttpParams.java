@@ -39,7 +39,7 @@ public final class HttpParams {
     public static HttpParams parse(@Nullable String query, byte[] form) {
         List<String> pairs = new ArrayList<>(24);
         if (query != null && !query.isEmpty()) {
-            // The container refuses anything but ASCII in a request line.
+            // Tomcat maps each byte of the request line to one character.
             split(query.getBytes(StandardCharsets.ISO_8859_1), pairs);
         }
         if (form.length > 0) {
@@ -165,9 +165,6 @@ public final class HttpParams {
 
     /** Decodes percent escapes in one segment of a path, where {@code +} is itself. */
     static String decodeSegment(String segment) {
-        if (segment.indexOf('%') < 0) {
-            return segment;
-        }
         byte[] bytes = segment.replace("+", "%2B").getBytes(StandardCharsets.ISO_8859_1);
         return decode("path", bytes, 0, bytes.length);
     }

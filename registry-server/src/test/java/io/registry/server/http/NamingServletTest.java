@@ -12,19 +12,24 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.catalina.Context;
 import org.apache.catalina.LifecycleException;
 import org.apache.catalina.Wrapper;
+import org.apache.catalina.connector.Connector;
 import org.apache.catalina.startup.Tomcat;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -73,10 +78,22 @@ class NamingServletTest {
 
     private static final byte[] LONG = "x".repeat(2_000_000).getBytes(StandardCharsets.UTF_8);
 
+    /** Larger than a socket's buffers, and without repetition, so that a lost or reordered write shows. */
+    private static final String NUMBERS =
+            IntStream.range(0, 1_000_000).mapToObj(Integer::toString).collect(Collectors.joining(","));
+
     private static Routes routes() {
         Handler echo =
                 call -> Answer.text(200, call.method() + " " + call.params().text("a", "-"));
         return new Routes()
+                .add(
+                        "GET",
+                        "/v1/ns/numbers",
+                        Access.OPEN,
+                        Dialect.NAMING_V1,
+                        call -> Answer.json(
+                                new byte[] {'['}, NUMBERS.getBytes(StandardCharsets.UTF_8), new byte[] {']'}))
+                .add("GET", "/v2/segment/{}", Access.OPEN, Dialect.ENVELOPE, call -> Answer.text(200, call.segment(2)))
                 .add("GET", "/v1/ns/echo", Access.OPEN, Dialect.NAMING_V1, echo)
                 .add("PATCH", "/v1/ns/echo", Access.OPEN, Dialect.NAMING_V1, echo)
                 .add("GET", "/v2/ns/echo", Access.OPEN, Dialect.ENVELOPE, echo)
@@ -93,11 +110,13 @@ class NamingServletTest {
     @BeforeAll
     static void start() throws LifecycleException {
         TOMCAT.setBaseDir(directory.toString());
-        TOMCAT.setPort(0);
+        TOMCAT.setConnector(new Connector(new TomcatProtocol()));
+        TOMCAT.getConnector().setPort(0);
         TOMCAT.getConnector().setProperty("address", "127.0.0.1");
         TOMCAT.getConnector().setProperty("minSpareThreads", "2");
         TOMCAT.getConnector().setProperty("maxThreads", "2");
         TOMCAT.getEngine().getPipeline().addValve(new UnreadBodies());
+        TOMCAT.getEngine().getPipeline().addValve(new MalformedRequests());
         Context context = TOMCAT.addContext("/nacos", null);
         Gate gate = (method, uri, path) -> path.equals("/v1/ns/closed") ? Answer.bare(503, "closed") : null;
         Wrapper servlet = Tomcat.addServlet(
@@ -313,6 +332,69 @@ class NamingServletTest {
         }
         assertThat(raw("PATCH", "/v1/ns/echo", FORM, "Content-Length: 1800002", "", most))
                 .startsWith("HTTP/1.1 200");
+    }
+
+    @Test
+    void longResponsesKeepTheirOrderOnASlowConnection() throws IOException {
+        String request = "GET /nacos/v1/ns/numbers HTTP/1.1\r\nHost: x\r\n";
+        try (Socket socket = new Socket()) {
+            socket.setReceiveBufferSize(4_096);
+            socket.setSoTimeout(10_000);
+            socket.connect(new InetSocketAddress(
+                    InetAddress.getLoopbackAddress(), TOMCAT.getConnector().getLocalPort()));
+            socket.getOutputStream()
+                    .write((request + "\r\n" + request + "Connection: close\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+
+            String bodies = readAll(socket).replaceAll("(?s)HTTP/1.1 200.*?\r\n\r\n", "|");
+
+            assertThat(bodies.replace(NUMBERS, "numbers")).isEqualTo("|[numbers]|[numbers]");
+        }
+    }
+
+    @Test
+    void aReaderThatDisconnectsReleasesItsBudget() throws IOException {
+        try (Socket socket = open("GET /nacos/v1/ns/numbers", "", "")) {
+            assertThat(socket.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
+        }
+
+        Await.until("room for another response", Duration.ofSeconds(20), () -> {
+            try {
+                return raw("GET", "/v1/ns/numbers", "", "").startsWith("HTTP/1.1 200");
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
+    @Test
+    void unencodedUtf8InAUrlIsAccepted() throws IOException {
+        for (String text : List.of("杭州", "größe", "🚀")) {
+            String sent = unencoded(text, StandardCharsets.UTF_8);
+
+            assertThat(raw("GET", "/v1/ns/echo?a=" + sent + "%21", "", "")).endsWith("GET " + text + "!");
+            assertThat(raw("GET", "/v2/segment/" + sent, "", "")).endsWith("\r\n" + text);
+        }
+    }
+
+    @Test
+    void anotherEncodingInAUrlIsRejectedWithTheParameter() throws IOException {
+        assertThat(raw("GET", "/v1/ns/echo?a=" + unencoded("杭州", Charset.forName("GBK")), "", ""))
+                .startsWith("HTTP/1.1 400")
+                .contains("Parameter 'a'", "expected: text in UTF-8");
+    }
+
+    @Test
+    void anUnparsableUrlIsAnsweredWithWhatToEncode() throws IOException {
+        for (String rest : List.of("?a=b c", "?a=#fff", "/80%", "?a=" + "x".repeat(8_200))) {
+            assertThat(raw("GET", "/v1/ns/echo" + rest, "", ""))
+                    .startsWith("HTTP/1.1 400")
+                    .contains("text/plain", "%20 for a space")
+                    .doesNotContain("<html");
+        }
+    }
+
+    private static String unencoded(String text, Charset charset) {
+        return new String(text.getBytes(charset), StandardCharsets.ISO_8859_1);
     }
 
     /** Sends a body but for its last byte. */
