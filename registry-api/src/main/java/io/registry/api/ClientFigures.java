@@ -3,17 +3,16 @@ package io.registry.api;
 import java.time.Duration;
 
 /**
- * What a client has done since it was made, counted. Clients of a process that share a connection share these figures.
+ * A client's metrics since its creation. Clients that share a connection share them.
  *
- * @param connections how many connections to a server have been in use, one after the other; 0 over HTTP
- * @param pushes how many times a server has shown a service by itself; 0 over HTTP
- * @param repetitions how many requests repeated one that had been made before, because a connection was new, an answer had
- *     not come, or the server had forgotten
- * @param refusals how many registrations, subscriptions and watches a server has refused for good reason
- * @param answered how many requests have been answered, with whatever result
- * @param unanswered how many have not, in time or at all
- * @param answerTime how long those that were answered have taken in all
- * @param services how many services are known at the moment
+ * @param connections the number of connections established; 0 over HTTP
+ * @param pushes the number of pushes received; 0 over HTTP
+ * @param repetitions the number of requests resent after a reconnect, a failure or lost server state
+ * @param refusals the number of rejected registrations, subscriptions and watches
+ * @param answered the number of requests that got a response, successful or not
+ * @param unanswered the number of requests that got no response in time
+ * @param answerTime the total latency of the answered requests
+ * @param services the current number of cached services
  */
 public record ClientFigures(
         long connections,

@@ -4,17 +4,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How a client stands with its server: what the application wants, against what the server has acknowledged on the
- * connection that is in use.
+ * Compares the application's desired state with the state acknowledged on the current connection.
  *
- * @param state where the connection is
- * @param server {@code host:port} of the server in use, its HTTP port; empty where none is
- * @param registrations how many services this client registers ephemeral instances of
- * @param registered for how many of them the server has acknowledged just what is wanted
- * @param subscriptions how many services this client follows
- * @param subscribed for how many of them the server has acknowledged that
- * @param refused what the server has refused, by what it was about; not tried again before a new connection, or before
- *     the application asks for something else
+ * @param state the connection state
+ * @param server the connected server as {@code host:port}, with its HTTP port; empty if there is none
+ * @param registrations the number of services in which this client registers ephemeral instances
+ * @param registered how many of those the server has acknowledged in their current state
+ * @param subscriptions the number of subscribed services
+ * @param subscribed how many of those the server has acknowledged
+ * @param refused the server's error message for each rejected registration, subscription or watch. The client retries
+ *     them with backoff; a malformed gRPC request only after a reconnect, a login or a change
  */
 public record ClientStatus(
         State state,
@@ -25,29 +24,28 @@ public record ClientStatus(
         int subscribed,
         Map<String, String> refused) {
 
-    /** Where a connection is. */
+    /** The connection state. */
     public enum State {
         /** No server has been reached yet. */
         STARTING,
-        /** All is well. */
+        /** A server is connected. */
         CONNECTED,
-        /** A server was reached before, and is being looked for again. */
+        /** The client is reconnecting. */
         SWITCHING,
         /** The client was closed. */
         CLOSED
     }
 
-    /** Keeps the refusals as they are now. */
     public ClientStatus {
         refused = Map.copyOf(refused);
     }
 
-    /** Returns whether a server is connected and has everything that is wanted. */
+    /** Returns whether a server is connected and has acknowledged all registrations and subscriptions. */
     public boolean healthy() {
         return state == State.CONNECTED && registered == registrations && subscribed == subscriptions;
     }
 
-    /** Returns what is wrong, one line each; none where {@link #healthy()}. */
+    /** Returns diagnostic lines; none if {@link #healthy()}. */
     public List<String> problems() {
         return healthy()
                 ? List.of()

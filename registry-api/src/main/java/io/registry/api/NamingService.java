@@ -14,26 +14,26 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A client's view of one namespace of a registry.
+ * A client for one namespace of a registry.
  *
- * <p><b>Names</b>: a service is named by its bare name and its group; a name of the form {@code group@@name} brings its
- * group with it. Clusters are lists of names; an empty list stands for all.
+ * <p><b>Names</b>: a service has a name and a group. A name of the form {@code group@@name} overrides the group
+ * argument. An empty list of clusters means all clusters.
  *
- * <p><b>What is wanted stays wanted</b>: registrations of ephemeral instances, subscriptions and watches are kept by the
- * client and made good on every new connection, until they are taken back. A call that fails because no server answered
- * in time ({@link io.registry.api.error.ErrorCode#UNREACHABLE}) has still said what is wanted. A call that the server
- * refuses has not.
+ * <p><b>Retries</b>: the client remembers ephemeral registrations, subscriptions and watches, and resends them on every
+ * new connection until the application removes them. A call that times out ({@link
+ * io.registry.api.error.ErrorCode#UNREACHABLE}) is still retried in the background. A call that the server rejects is
+ * not.
  *
- * <p><b>Several instances of one service</b>: registering another address of the same service adds it, and deregistering
- * takes away the named address only. The instances of one service that a process registers travel together, so
- * hundreds of them should be registered as a batch. A batch replaces what this object registered for the service.
+ * <p><b>Several instances of one service</b>: registering another address adds it, and deregistering removes only the
+ * given address. Each change sends all of the process's instances of that service, so register hundreds of them as a
+ * batch. A batch replaces this object's instances of the service.
  *
- * <p><b>Errors</b>: {@link io.registry.api.error.RegistryException}. Malformed arguments are refused before anything is
- * sent, with a text that names field, value and rule.
+ * <p><b>Errors</b>: calls throw {@link io.registry.api.error.RegistryException}. Malformed arguments are rejected
+ * before anything is sent; the message names the field, the value and the rule.
  *
- * <p><b>Threading</b>: safe for use by any thread. Calls block, each for the request time-out of the client at most;
- * what is answered from the client's own memory does not. A call whose thread is interrupted ends with {@code
- * UNREACHABLE} at once, whatever the server makes of it, and leaves the thread interrupted.
+ * <p><b>Threading</b>: thread-safe. Calls block until the server responds or the request times out; reads from the
+ * cache do not block. An interrupted call fails at once with {@code UNREACHABLE} and keeps the interrupt flag. The
+ * server may still apply it.
  */
 public interface NamingService extends AutoCloseable {
 
@@ -68,26 +68,26 @@ public interface NamingService extends AutoCloseable {
                 Instance.builder(ip, port).cluster(clusterName).build());
     }
 
-    /** Registers exactly these ephemeral instances of a service, in the place of whatever this object registered for it. */
+    /** Replaces all ephemeral instances that this object registered for a service. */
     void batchRegisterInstance(String serviceName, String groupName, List<Instance> instances);
 
-    /** Deregisters these ephemeral instances of a service; those that were not registered do not matter. */
+    /** Deregisters ephemeral instances of a service, ignoring those that are not registered. */
     void batchDeregisterInstance(String serviceName, String groupName, List<Instance> instances);
 
-    /** Deregisters an instance by its address and cluster; no effect where it is not registered. */
+    /** Deregisters an instance by its address and cluster; no effect if it is not registered. */
     void deregisterInstance(String serviceName, String groupName, Instance instance);
 
     /**
-     * Deregisters an instance and waits until every client that follows the service over a connection to the same server
-     * has acknowledged a list without it: after that no call of theirs begins that goes there. Where the server cannot
-     * tell, the whole time is waited; where none is connected, less than a second.
+     * Deregisters an instance and waits until all connected subscribers have acknowledged a list without it, so that
+     * they no longer select it. If the server does not support this, waits for the full timeout; if no server is
+     * connected, for less than a second.
      *
-     * @param timeout how long to wait for the others after the server has taken the instance out; at most 60 s
-     * @return who has not acknowledged in time, if anybody
+     * @param timeout how long to wait after the deregistration; at most 60 s
+     * @return the result, including any subscribers that did not acknowledge in time
      */
     Departure deregisterAndAwait(String serviceName, String groupName, Instance instance, Duration timeout);
 
-    /** Deregisters an instance of the default group and waits until those who follow the service know. */
+    /** Deregisters an instance of the default group and waits for the subscribers' acknowledgements. */
     default Departure deregisterAndAwait(String serviceName, Instance instance, Duration timeout) {
         return deregisterAndAwait(serviceName, ServiceKey.DEFAULT_GROUP, instance, timeout);
     }
@@ -123,17 +123,16 @@ public interface NamingService extends AutoCloseable {
     /**
      * Returns the enabled instances of a service, healthy or not.
      *
-     * @param subscribe true to follow the service from now on and to answer from what is known about it; false to ask
-     *     the server
+     * @param subscribe true to subscribe to the service and read from the cache; false to query the server
      */
     List<Instance> getAllInstances(String serviceName, String groupName, List<String> clusters, boolean subscribe);
 
-    /** Returns the enabled instances of a service of the default group, and follows it. */
+    /** Returns the enabled instances of a service of the default group, and subscribes. */
     default List<Instance> getAllInstances(String serviceName) {
         return getAllInstances(serviceName, ServiceKey.DEFAULT_GROUP, List.of(), true);
     }
 
-    /** Returns the enabled instances of a service, and follows it. */
+    /** Returns the enabled instances of a service, and subscribes. */
     default List<Instance> getAllInstances(String serviceName, String groupName) {
         return getAllInstances(serviceName, groupName, List.of(), true);
     }
@@ -148,12 +147,12 @@ public interface NamingService extends AutoCloseable {
         return getAllInstances(serviceName, groupName, List.of(), subscribe);
     }
 
-    /** Returns the enabled instances in clusters of a service of the default group, and follows it. */
+    /** Returns the enabled instances in clusters of a service of the default group, and subscribes. */
     default List<Instance> getAllInstances(String serviceName, List<String> clusters) {
         return getAllInstances(serviceName, ServiceKey.DEFAULT_GROUP, clusters, true);
     }
 
-    /** Returns the enabled instances in clusters of a service, and follows it. */
+    /** Returns the enabled instances in clusters of a service, and subscribes. */
     default List<Instance> getAllInstances(String serviceName, String groupName, List<String> clusters) {
         return getAllInstances(serviceName, groupName, clusters, true);
     }
@@ -164,20 +163,19 @@ public interface NamingService extends AutoCloseable {
     }
 
     /**
-     * Returns those enabled instances that have a weight above 0 and are healthy, or are not.
+     * Returns the enabled instances with a positive weight and the given health.
      *
-     * @param healthy which of the two
      * @param subscribe as in {@link #getAllInstances(String, String, List, boolean)}
      */
     List<Instance> selectInstances(
             String serviceName, String groupName, List<String> clusters, boolean healthy, boolean subscribe);
 
-    /** Returns the usable or the unhealthy instances of a service of the default group, and follows it. */
+    /** Returns the usable or the unhealthy instances of a service of the default group, and subscribes. */
     default List<Instance> selectInstances(String serviceName, boolean healthy) {
         return selectInstances(serviceName, ServiceKey.DEFAULT_GROUP, List.of(), healthy, true);
     }
 
-    /** Returns the usable or the unhealthy instances of a service, and follows it. */
+    /** Returns the usable or the unhealthy instances of a service, and subscribes. */
     default List<Instance> selectInstances(String serviceName, String groupName, boolean healthy) {
         return selectInstances(serviceName, groupName, List.of(), healthy, true);
     }
@@ -192,12 +190,12 @@ public interface NamingService extends AutoCloseable {
         return selectInstances(serviceName, groupName, List.of(), healthy, subscribe);
     }
 
-    /** Returns the usable or the unhealthy instances in clusters of a service of the default group, and follows it. */
+    /** Returns the usable or the unhealthy instances in clusters of a service of the default group, and subscribes. */
     default List<Instance> selectInstances(String serviceName, List<String> clusters, boolean healthy) {
         return selectInstances(serviceName, ServiceKey.DEFAULT_GROUP, clusters, healthy, true);
     }
 
-    /** Returns the usable or the unhealthy instances in clusters of a service, and follows it. */
+    /** Returns the usable or the unhealthy instances in clusters of a service, and subscribes. */
     default List<Instance> selectInstances(
             String serviceName, String groupName, List<String> clusters, boolean healthy) {
         return selectInstances(serviceName, groupName, clusters, healthy, true);
@@ -213,16 +211,16 @@ public interface NamingService extends AutoCloseable {
      * Returns a usable instance, chosen at random in proportion to the weights.
      *
      * @param subscribe as in {@link #getAllInstances(String, String, List, boolean)}
-     * @throws io.registry.api.error.RegistryException with {@code INSTANCE_NOT_FOUND} where there is none
+     * @throws io.registry.api.error.RegistryException with {@code INSTANCE_NOT_FOUND} if there is none
      */
     Instance selectOneHealthyInstance(String serviceName, String groupName, List<String> clusters, boolean subscribe);
 
-    /** Chooses a usable instance of a service of the default group, and follows it. */
+    /** Chooses a usable instance of a service of the default group, and subscribes. */
     default Instance selectOneHealthyInstance(String serviceName) {
         return selectOneHealthyInstance(serviceName, ServiceKey.DEFAULT_GROUP, List.of(), true);
     }
 
-    /** Chooses a usable instance of a service, and follows it. */
+    /** Chooses a usable instance of a service, and subscribes. */
     default Instance selectOneHealthyInstance(String serviceName, String groupName) {
         return selectOneHealthyInstance(serviceName, groupName, List.of(), true);
     }
@@ -237,12 +235,12 @@ public interface NamingService extends AutoCloseable {
         return selectOneHealthyInstance(serviceName, groupName, List.of(), subscribe);
     }
 
-    /** Chooses a usable instance in clusters of a service of the default group, and follows it. */
+    /** Chooses a usable instance in clusters of a service of the default group, and subscribes. */
     default Instance selectOneHealthyInstance(String serviceName, List<String> clusters) {
         return selectOneHealthyInstance(serviceName, ServiceKey.DEFAULT_GROUP, clusters, true);
     }
 
-    /** Chooses a usable instance in clusters of a service, and follows it. */
+    /** Chooses a usable instance in clusters of a service, and subscribes. */
     default Instance selectOneHealthyInstance(String serviceName, String groupName, List<String> clusters) {
         return selectOneHealthyInstance(serviceName, groupName, clusters, true);
     }
@@ -253,32 +251,32 @@ public interface NamingService extends AutoCloseable {
     }
 
     /**
-     * Has a listener told what becomes of those instances of a service that a selector lets through. Subscribing the
-     * same listener with an equal selector again has no effect.
+     * Subscribes a listener to the instances that match a selector. Subscribing the same listener with an equal
+     * selector again has no effect.
      */
     void subscribe(String serviceName, String groupName, InstanceSelector selector, ServiceListener listener);
 
-    /** Has a listener told what becomes of a service of the default group. */
+    /** Subscribes a listener to a service of the default group. */
     default void subscribe(String serviceName, ServiceListener listener) {
         subscribe(serviceName, ServiceKey.DEFAULT_GROUP, InstanceSelector.all(), listener);
     }
 
-    /** Has a listener told what becomes of a service. */
+    /** Subscribes a listener to a service. */
     default void subscribe(String serviceName, String groupName, ServiceListener listener) {
         subscribe(serviceName, groupName, InstanceSelector.all(), listener);
     }
 
-    /** Has a listener told what becomes of clusters of a service of the default group. */
+    /** Subscribes a listener to clusters of a service of the default group. */
     default void subscribe(String serviceName, List<String> clusters, ServiceListener listener) {
         subscribe(serviceName, ServiceKey.DEFAULT_GROUP, InstanceSelector.clusters(clusters), listener);
     }
 
-    /** Has a listener told what becomes of clusters of a service. */
+    /** Subscribes a listener to clusters of a service. */
     default void subscribe(String serviceName, String groupName, List<String> clusters, ServiceListener listener) {
         subscribe(serviceName, groupName, InstanceSelector.clusters(clusters), listener);
     }
 
-    /** Ends a subscription; no effect where there is none. When no listener is left, the service is followed no longer. */
+    /** Removes a listener, if present. Removing the last listener unsubscribes from the service. */
     void unsubscribe(String serviceName, String groupName, InstanceSelector selector, ServiceListener listener);
 
     /** Ends a subscription to a service of the default group. */
@@ -302,20 +300,19 @@ public interface NamingService extends AutoCloseable {
     }
 
     /**
-     * Has a watcher told which services come and go whose names match. In a pattern a {@code *} at the start, at the end,
-     * or alone stands for anything.
+     * Notifies a watcher when matching services appear or disappear. In a pattern, {@code *} is a wildcard at the
+     * start, at the end, or alone.
      *
-     * @return completed with the services that match when the server has told them all; exceptionally where the server
-     *     cannot do this
+     * @return completes with the matching services after the initial sync; fails if the server rejects the watch
      */
     CompletableFuture<Set<ServiceKey>> fuzzyWatch(String servicePattern, String groupPattern, FuzzyWatcher watcher);
 
-    /** Has a watcher told which services of the groups that match come and go. */
+    /** Watches all services of the matching groups. */
     default CompletableFuture<Set<ServiceKey>> fuzzyWatch(String groupPattern, FuzzyWatcher watcher) {
         return fuzzyWatch("*", groupPattern, watcher);
     }
 
-    /** Ends a watch; no effect where there is none. */
+    /** Ends a watch; no effect if there is none. */
     void cancelFuzzyWatch(String servicePattern, String groupPattern, FuzzyWatcher watcher);
 
     /** Ends a watch of all services of the groups that match. */
@@ -336,16 +333,16 @@ public interface NamingService extends AutoCloseable {
         return getServicesOfServer(pageNo, pageSize, ServiceKey.DEFAULT_GROUP);
     }
 
-    /** Returns what is known about the services that this object's listeners follow; does not ask the server. */
+    /** Returns the cached state of the services that this object's listeners subscribe to. */
     List<ServiceInfo> getSubscribeServices();
 
-    /** Returns {@code UP} where a server answers, else {@code DOWN}. */
+    /** Returns {@code UP} if a server answers, else {@code DOWN}. */
     String getServerStatus();
 
-    /** Returns how this client stands with its server; does not ask the server. */
+    /** Returns this client's status without contacting the server. */
     ClientStatus status();
 
-    /** Returns what this client has done so far. Does not block, and does not fail after {@link #close}. */
+    /** Returns this client's metrics. Does not block, and works after {@link #close}. */
     ClientFigures figures();
 
     /** As {@link #close()}. */
@@ -354,9 +351,9 @@ public interface NamingService extends AutoCloseable {
     }
 
     /**
-     * Deregisters this object's ephemeral instances, ends its subscriptions and watches, and gives back its share of
-     * connection and threads, which end with the last of those that share them. Takes less than a second, also where no
-     * server answers. Repeating it has no effect; every other call fails afterwards.
+     * Deregisters this object's ephemeral instances and ends its subscriptions and watches. The shared connection and
+     * threads close with their last user. Takes less than a second, even if no server responds. Idempotent; other calls
+     * fail afterwards.
      */
     @Override
     void close();

@@ -1,4 +1,4 @@
-/** The naming service as an application calls it. Holds no code that does anything: clients implement it. */
+/** The naming API that applications call and clients implement. */
 @NullMarked
 package io.registry.api;
 

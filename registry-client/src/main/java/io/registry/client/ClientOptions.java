@@ -11,25 +11,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a client is set up. Clients of a process with equal options share one connection.
+ * A client's configuration; {@link RegistryClient} documents the options. Clients in one process with equal options
+ * share a connection.
  *
- * @param servers the servers; empty where an endpoint gives them
- * @param endpoint the address of a list of servers; empty where the servers are given
- * @param namespace the namespace id
- * @param username who logs in; empty for nobody
- * @param password the password of that user
- * @param contextPath what stands before every HTTP path, with its slash; may be empty
- * @param transport how to talk to the servers
- * @param grpcPortOffset what is added to a server's HTTP port
- * @param requestTimeout how long a request may take, at least 100 ms
- * @param redoInterval how often is made good what went wrong, at least 100 ms
- * @param singleServerAttempts how often an HTTP call is tried where there is one server only, at least 1
- * @param loadCacheAtStart whether to begin with what the last run knew
- * @param pushEmptyProtection whether lists without a usable instance are not believed
- * @param cacheDirectory where files are kept; each namespace has a directory of its own in it
- * @param appName what the server is told about the application
- * @param clientIp what the server is told is the address of this client
- * @param tls what is encrypted with; null for no encryption but that of addresses with {@code https}
+ * @param servers empty if an endpoint supplies them
+ * @param endpoint the URL of a server list; empty if the servers are configured
+ * @param username empty to skip login
+ * @param contextPath the HTTP path prefix with its leading slash, or empty
+ * @param cacheDirectory contains one subdirectory per namespace
+ * @param tls null disables TLS, except for HTTP calls to {@code https} addresses
  */
 record ClientOptions(
         List<ServerAddress> servers,

@@ -16,10 +16,10 @@ final class ClientProperties {
 
     private static final Logger log = LoggerFactory.getLogger(ClientProperties.class);
 
-    /** Begins the names of properties that are this client's own. */
+    /** The prefix of this client's own properties. */
     private static final String OWN = "registry.";
 
-    /** Begins the names of the TLS settings of the protocol's client. */
+    /** The prefix of nacos-client's TLS properties. */
     private static final String THEIR_TLS = "nacos.remote.client.rpc.tls.";
 
     private static final Map<String, BiConsumer<RegistryClient, Entry>> READERS = Map.ofEntries(
@@ -54,7 +54,7 @@ final class ClientProperties {
             Map.entry("registry.tls", (client, entry) -> client.tls(entry.bool())),
             Map.entry("registry.grpc-port-offset", (client, entry) -> client.grpcPortOffset(entry.whole())));
 
-    /** Read together with others, below. */
+    /** Properties that are read in combination with others. */
     private static final Set<String> READ_ELSEWHERE = Set.of(
             "username",
             "password",
@@ -71,7 +71,7 @@ final class ClientProperties {
             "registry.tls-certificate",
             "registry.tls-key");
 
-    /** What users of the protocol's client set as properties of the whole process. */
+    /** Properties that nacos-client users set as system properties. */
     private static final Set<String> OF_THE_PROCESS = Set.of(
             "nacos.server.grpc.port.offset",
             "nacos.remote.client.grpc.timeout",
@@ -151,7 +151,7 @@ final class ClientProperties {
         }
     }
 
-    /** Better no connection than one that anybody may be at the other end of. */
+    /** Rejects trustAll, which would accept any server's certificate. */
     private static void refuseAnybody(RegistryClient client, Entry entry) {
         if (entry.bool()) {
             throw ClientOptions.invalid(
@@ -159,7 +159,7 @@ final class ClientProperties {
         }
     }
 
-    /** What is named for the protocol's client counts where its TLS is switched on, as it does there. */
+    /** As in nacos-client, its certificate properties apply only if its TLS property is enabled. */
     private static void certificates(RegistryClient client, UnaryOperator<String> property) {
         boolean theirs = property.apply(THEIR_TLS + "enable").equalsIgnoreCase("true");
         boolean shown = theirs && property.apply(THEIR_TLS + "mutualAuth").equalsIgnoreCase("true");

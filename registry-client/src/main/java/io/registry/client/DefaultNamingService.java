@@ -31,8 +31,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The service that applications have: checks at the door, hands on to the loop, and waits. Reads of what is followed are
- * answered from the cache, on the calling thread.
+ * Validates each call, runs it on the loop and waits for the result. Reads of subscribed services come from the cache,
+ * on the calling thread.
  *
  * <p><b>Threading</b>: any thread.
  */
@@ -46,7 +46,7 @@ final class DefaultNamingService implements NamingService {
     private final NamingCore core;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** What this service follows: read by whoever asks for instances, written where following begins and ends. */
+    /** The subscribed services. Concurrent because application threads read it. */
     private final Set<ServiceKey> followed = ConcurrentHashMap.newKeySet();
 
     DefaultNamingService(ClientOptions options, SharedCores cores) {
@@ -169,7 +169,7 @@ final class DefaultNamingService implements NamingService {
         boolean begins = followed.add(service);
         CompletableFuture<Void> done = core.follow(this, service);
         Outcome.of(done, (nothing, failure) -> {
-            // Where it was followed before, others live by it.
+            // Keep an earlier subscription: other callers depend on it.
             if (begins && Failures.isRefusal(failure)) {
                 unfollow(service);
             }
@@ -180,7 +180,7 @@ final class DefaultNamingService implements NamingService {
     private void unfollow(ServiceKey service) {
         followed.remove(service);
         Outcome.of(core.unfollow(this, service), (nothing, failure) -> {
-            // The server is told later, or forgets it with the connection.
+            // A failure is retried, or the subscription ends with the connection.
         });
     }
 
@@ -222,7 +222,7 @@ final class DefaultNamingService implements NamingService {
             return CompletableFuture.failedFuture(
                     new RegistryException(ErrorCode.UNSUPPORTED, "fuzzy watches need the transport grpc"));
         }
-        // What an application does with the result must not run on the loop, and a listener may wait for it.
+        // Application callbacks must not run on the loop, nor on the listener thread, which may wait for this result.
         return core.loop()
                 .call(() -> core.watches().watch(this, servicePattern, groupPattern, watcher))
                 .thenApplyAsync(Function.identity(), core.apart());
@@ -288,7 +288,7 @@ final class DefaultNamingService implements NamingService {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            // The server forgets what this connection published when it ends.
+            // The server removes the registrations when the connection closes.
         }
         followed.clear();
         cores.release(options);
@@ -324,7 +324,7 @@ final class DefaultNamingService implements NamingService {
                             + core.trouble());
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RegistryException known) {
-                // Made on the loop, and perhaps for several callers: each is to see where it called.
+                // Rethrow with the caller's stack trace: the original was created on the loop and may be shared.
                 throw new RegistryException(known.code(), known.getMessage());
             }
             throw new RegistryException(ErrorCode.INTERNAL, String.valueOf(e.getCause()));

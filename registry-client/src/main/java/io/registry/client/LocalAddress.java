@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The address of this machine, as others reach it and as people like to see it. */
+/** Finds the address at which other hosts can reach this machine. */
 public final class LocalAddress {
 
     private static final String LOOPBACK = "127.0.0.1";
@@ -23,21 +23,19 @@ public final class LocalAddress {
     private LocalAddress() {}
 
     /**
-     * Returns the first IPv4 address of a network that is up and no loopback; the first such IPv6 address where there is no
-     * IPv4; 127.0.0.1 where there is neither.
+     * Returns the first IPv4 address of an active non-loopback interface, else the first such IPv6 address, else
+     * 127.0.0.1.
      */
     public static String find() {
         return first(ofNetworks());
     }
 
     /**
-     * Returns the address from which this machine reaches the registry, as others reach this machine. Where the registry is
-     * on this very machine, that is what {@link #find} returns. May wait for names to be looked up; sends nothing to the
-     * servers.
+     * Returns the source address of the route to the registry, or {@link #find} if the registry is local. May block on
+     * DNS; sends nothing to the servers.
      *
-     * @param servers the registry's servers, as clients are configured; empty where they are not known
-     * @return null where this machine has no address but its loopback, and the registry is elsewhere: nobody else could
-     *     call what is registered
+     * @param servers the registry's addresses as configured for a client; empty if unknown
+     * @return null if the registry is remote and this machine has only a loopback address
      */
     public static @Nullable String towards(String servers) {
         return towards(servers, LocalAddress::source, ofNetworks());
@@ -65,13 +63,13 @@ public final class LocalAddress {
                 .orElse(LOOPBACK);
     }
 
-    /** Connecting a socket for datagrams sends none: it has the system choose the network. */
+    /** Connecting a datagram socket selects a route without sending anything. */
     private static @Nullable InetAddress source(ServerAddress server) {
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(new InetSocketAddress(server.host(), server.port()));
             return socket.getLocalAddress();
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
-            // Its name is not known, or there is no way to it.
+            // Unknown host, or no route.
             return null;
         }
     }
@@ -87,7 +85,7 @@ public final class LocalAddress {
                 }
             }
         } catch (SocketException e) {
-            // Then they are not known.
+            // Use the addresses found so far.
         }
         return found;
     }
@@ -96,7 +94,7 @@ public final class LocalAddress {
         return !address.isLoopbackAddress() && !address.isLinkLocalAddress() && !address.isAnyLocalAddress();
     }
 
-    /** Without the network that Java adds to an IPv6 address, which means nothing to others. */
+    /** Strips the IPv6 scope id, which has no meaning on other hosts. */
     private static String text(InetAddress address) {
         return address.getHostAddress().replaceFirst("%.*", "");
     }

@@ -50,19 +50,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What stands behind the services with equal options: the parts of the SDK, put together.
+ * Wires the SDK's components. Naming services with equal options share one core.
  *
- * <p><b>Threading</b>: made and started by any thread; everything else on the client loop, but for what the parts
- * themselves let any thread read.
+ * <p><b>Threading</b>: created and started on any thread. Everything else runs on the client loop unless a component
+ * documents otherwise.
  */
 final class NamingCore {
 
     private static final Logger log = LoggerFactory.getLogger(NamingCore.class);
 
-    /** How often the files of the cache are marked as true. */
+    /** How often the cache files are marked as current. */
     private static final Duration CONFIRM = Duration.ofMinutes(1);
 
-    /** How often a new connection is asked for a sign of life until it is believed. */
+    /** The number of health checks spread over a new connection's probation. */
     private static final int QUESTIONS = 3;
 
     private static final Duration IDLE_MAX = Duration.ofSeconds(5);
@@ -138,7 +138,7 @@ final class NamingCore {
         return loop;
     }
 
-    /** Returns where code of applications may wait. */
+    /** Returns an executor on which application code may block. */
     Executor apart() {
         return runtime.calls();
     }
@@ -163,20 +163,20 @@ final class NamingCore {
         return proxy;
     }
 
-    /** Returns how long a call may take in all, with everything that is tried. */
+    /** Returns the timeout of a whole call, including retries. */
     Duration callMax() {
         int attempts = Math.max(options.singleServerAttempts(), servers.all().size());
         Duration single = options.requestTimeout().plusMillis(500);
         return overGrpc() ? single : single.plusSeconds(1).multipliedBy(attempts);
     }
 
-    /** Returns why there is no connection, as the end of a sentence; empty where nothing is known of that. */
+    /** Returns the last connection error as a message suffix, or an empty string. */
     String trouble() {
         String cause = grpc.trouble();
         return cause.isEmpty() ? "" : ", last attempt to connect: " + cause;
     }
 
-    /** Begins: reads the cache where that is wanted, and looks for a server. */
+    /** Loads the disk cache if configured, and starts connecting. */
     void start() {
         if (options.loadCacheAtStart()) {
             disk.load().forEach(cache::restore);
@@ -188,7 +188,7 @@ final class NamingCore {
             }
             failover.start();
             loop.after(CONFIRM, this::confirm);
-            // With the token, so that the first requests are not refused for the lack of it.
+            // Log in first, so that the first requests carry a token.
             Outcome.of(tokens.start(), (nothing, failure) -> {
                 if (overGrpc() && !closed) {
                     redo.start();
@@ -198,7 +198,7 @@ final class NamingCore {
         });
     }
 
-    /** Ends everything at once, and waits for that; what is to be deregistered has been. */
+    /** Stops all components and waits briefly. The caller has already deregistered. */
     void close() {
         CompletableFuture<Void> done = loop.call(() -> {
             closed = true;
@@ -222,13 +222,13 @@ final class NamingCore {
         }
     }
 
-    /** Follows a service on an owner's behalf. */
+    /** Subscribes to a service for an owner. */
     CompletableFuture<Void> follow(Object owner, ServiceKey service) {
         followers.computeIfAbsent(service, key -> new LinkedHashSet<>()).add(owner);
         return proxy.subscribe(service);
     }
 
-    /** Follows a service no longer on an owner's behalf. */
+    /** Removes an owner's subscription. The last owner to leave unsubscribes from the server. */
     CompletableFuture<Void> unfollow(Object owner, ServiceKey service) {
         Set<Object> of = followers.get(service);
         if (of == null || !of.remove(owner) || !of.isEmpty()) {
@@ -240,16 +240,14 @@ final class NamingCore {
         return proxy.unsubscribe(service);
     }
 
-    /** Follows nothing any more on an owner's behalf. */
     void unfollowAll(Object owner) {
         for (ServiceKey service : List.copyOf(followers.keySet())) {
             Outcome.of(unfollow(owner, service), (nothing, failure) -> {
-                // The server forgets it with the connection, or is told again.
+                // A failure is retried, or the subscription ends with the connection.
             });
         }
     }
 
-    /** Returns how an owner stands. */
     ClientStatus status(Object owner) {
         NamingClientProxy.Standing standing = proxy.standing(owner);
         ServerAddress server = grpc.server();
@@ -269,12 +267,14 @@ final class NamingCore {
                 standing.refused());
     }
 
-    /** Returns what has been done so far. Any thread. */
+    /** Returns the counters. Thread-safe. */
     ClientFigures figures() {
         return counters.figures(cache.views().size());
     }
 
-    /** Believes a connection when it has lasted, and been heard: one that has gone, or stood still, proves nothing. */
+    /**
+     * Ends a connection's probation after it has answered health checks for long enough. Time alone is not sufficient.
+     */
     private void believeLater(GrpcConnection connection) {
         loop.after(loop.patience().newcomer().dividedBy(QUESTIONS), () -> {
             if (grpc.connection() == connection) {
@@ -322,7 +322,7 @@ final class NamingCore {
         }
     }
 
-    /** What the connection's life means. */
+    /** Handles connection events and pushes. */
     private final class Connections implements ConnectionListener {
 
         @Override

@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a {@link NamingService}, option by option.
+ * Builds a {@link NamingService}.
  *
  * <pre>{@code
  * try (NamingService naming = RegistryClient.builder().serverAddr("10.0.0.1:8848,10.0.0.2:8848").build()) {
@@ -46,15 +46,15 @@ public final class RegistryClient {
 
     private RegistryClient() {}
 
-    /** Begins with the defaults. */
+    /** Returns a builder with the default options. */
     public static RegistryClient builder() {
         return new RegistryClient();
     }
 
     /**
-     * Names the servers.
+     * Sets the servers.
      *
-     * @param addresses {@code host:port}, or {@code host} for port 8848, several with commas between them
+     * @param addresses comma-separated {@code host:port} addresses; the port defaults to 8848
      */
     public RegistryClient serverAddr(String addresses) {
         List<ServerAddress> parsed = new ArrayList<>();
@@ -71,7 +71,7 @@ public final class RegistryClient {
         return this;
     }
 
-    /** Names where the list of servers is to be had, as {@code http://host:port/path}. Used where no servers are named. */
+    /** Sets the URL of a server list, {@code http://host:port/path}. Used only if no servers are set. */
     public RegistryClient endpoint(String url) {
         endpoint = url;
         return this;
@@ -83,78 +83,75 @@ public final class RegistryClient {
         return this;
     }
 
-    /** Has the client log in. */
+    /** Sets the user name and password for login. */
     public RegistryClient credentials(String user, String secret) {
         username = user;
         password = secret;
         return this;
     }
 
-    /** Sets what stands before every HTTP path; {@code /nacos} by default. */
+    /** Sets the HTTP path prefix; {@code /nacos} by default. */
     public RegistryClient contextPath(String path) {
         String bare = path.strip().replaceAll("^/+|/+$", "");
         contextPath = bare.isEmpty() ? "" : "/" + bare;
         return this;
     }
 
-    /** Sets how to talk to the servers; {@link Transport#GRPC} by default. */
+    /** Sets the transport; {@link Transport#GRPC} by default. */
     public RegistryClient transport(Transport value) {
         transport = value;
         return this;
     }
 
-    /** Sets what is added to a server's HTTP port; 1000 by default. */
+    /** Sets the offset of the gRPC port from the HTTP port; 1000 by default. */
     public RegistryClient grpcPortOffset(int value) {
         grpcPortOffset = value;
         return this;
     }
 
-    /** Sets how long a request may take, at least 100 ms; 3 s by default. */
+    /** Sets the request timeout, at least 100 ms; 3 s by default. */
     public RegistryClient requestTimeout(Duration value) {
         requestTimeout = value;
         return this;
     }
 
-    /** Sets how often is made good what went wrong, at least 100 ms; every 3 s by default. */
+    /** Sets the retry interval for failed registrations and subscriptions, at least 100 ms; 3 s by default. */
     public RegistryClient redoInterval(Duration value) {
         redoInterval = value;
         return this;
     }
 
-    /** Sets how often an HTTP call is tried where there is one server only, at least 1; 3 by default. */
+    /** Sets the number of attempts per HTTP call when there is only one server, at least 1; 3 by default. */
     public RegistryClient singleServerAttempts(int value) {
         singleServerAttempts = value;
         return this;
     }
 
-    /** Says whether to begin with what the last run of the process knew; not by default. */
+    /** Sets whether to load the disk cache at start; false by default. */
     public RegistryClient loadCacheAtStart(boolean value) {
         loadCacheAtStart = value;
         return this;
     }
 
-    /** Says whether lists without a usable instance are not believed; they are by default. */
+    /** Sets whether to ignore lists without a usable instance; false by default. */
     public RegistryClient pushEmptyProtection(boolean value) {
         pushEmptyProtection = value;
         return this;
     }
 
-    /** Sets where files are kept; {@code registry/naming} in the user's home by default. */
+    /** Sets the cache directory; {@code registry/naming} in the user's home by default. */
     public RegistryClient cacheDirectory(Path value) {
         cacheDirectory = value;
         return this;
     }
 
-    /**
-     * Says whether connections over gRPC are encrypted; not by default. Calls over HTTP are where an address begins with
-     * {@code https://}.
-     */
+    /** Sets whether gRPC uses TLS; false by default. HTTP calls use TLS if the address starts with {@code https://}. */
     public RegistryClient tls(boolean value) {
         tls = value;
         return this;
     }
 
-    /** Sets whom servers have to be certified by, a file of PEM; whom the JVM trusts by default. Implies {@link #tls}. */
+    /** Sets the PEM file of trusted CA certificates; the JVM's trust store by default. Implies {@link #tls}. */
     public RegistryClient tlsTrust(Path certificates) {
         tls = true;
         tlsTrust = certificates;
@@ -162,10 +159,10 @@ public final class RegistryClient {
     }
 
     /**
-     * Sets what this client shows to servers that ask for a certificate; nothing by default. Implies {@link #tls}.
+     * Sets the client certificate for mutual TLS; none by default. Implies {@link #tls}.
      *
-     * @param certificate the certificate and those between it and who is trusted, a file of PEM
-     * @param key its private key, a file of PEM in PKCS #8, not encrypted
+     * @param certificate a PEM file with the certificate chain
+     * @param key a PEM file with the unencrypted PKCS #8 private key
      */
     public RegistryClient tlsCertificate(Path certificate, Path key) {
         tls = true;
@@ -174,22 +171,22 @@ public final class RegistryClient {
         return this;
     }
 
-    /** Sets what the server is told about the application. */
+    /** Sets the application name reported to the server. */
     public RegistryClient appName(String value) {
         appName = value.isBlank() ? "unknown" : value;
         return this;
     }
 
-    /** Sets what the server is told is the address of this client; found out by default. Only shown, never used. */
+    /** Sets the client address reported to the server, for display only; detected by default. */
     public RegistryClient clientIp(String value) {
         clientIp = value;
         return this;
     }
 
     /**
-     * Makes the service. Returns without waiting for a server: what is asked before one is connected waits for it.
+     * Creates the service without waiting for a connection. Calls made before it connects wait for one.
      *
-     * @throws io.registry.api.error.RegistryException with {@code INVALID_PARAMETER} where an option is out of its bounds
+     * @throws io.registry.api.error.RegistryException with {@code INVALID_PARAMETER} if an option is out of range
      */
     public NamingService build() {
         return new DefaultNamingService(options(), SharedCores.PROCESS);

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What an application may ask for at all. */
+/** Validates arguments before a request is sent. */
 final class RequestValidator {
 
     private RequestValidator() {}
@@ -49,7 +49,7 @@ final class RequestValidator {
         return instance.cluster().isBlank() ? instance.withCluster(Instance.DEFAULT_CLUSTER) : instance;
     }
 
-    /** Checks an instance that is to be registered, where its address has to be one. */
+    /** Validates an instance for registration, which also requires a well-formed address. */
     static Instance registrable(Instance instance) {
         Instance checked = instance(instance);
         Names.checkAddress(checked.ip());

@@ -9,18 +9,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the services of a process have in common: one set of threads, and one connection for those with equal options.
- * The last user of either ends it.
+ * Shares one set of threads per process, and one connection among services with equal options. Both are reference
+ * counted.
  *
- * <p>This is the one thing in the SDK that is known to the whole process. Services are made by independent parts of an
- * application, which have nothing to hand around; without a common place each would bring its own threads and its own
- * connection, and a process with fifty of them would be fifty clients to its server.
+ * <p>This is the SDK's only global state. Independent parts of an application create their own services, and each would
+ * otherwise need its own threads and connection.
  *
- * <p><b>Threading</b>: any thread. The lock covers the counts, not the ends.
+ * <p><b>Threading</b>: any thread. The lock guards the counts; closing happens outside it.
  */
 final class SharedCores {
 
-    /** The one of this process; empty until somebody makes a service. */
+    /** Holds no resources until the first service is created. */
     static final SharedCores PROCESS = new SharedCores(ClientThreads::new);
 
     private static final class Use {
@@ -37,12 +36,11 @@ final class SharedCores {
     private final Supplier<ClientRuntime> runtimes;
     private @Nullable ClientRuntime runtime;
 
-    /** Makes one without users, which starts a runtime for the first. */
     SharedCores(Supplier<ClientRuntime> runtimes) {
         this.runtimes = runtimes;
     }
 
-    /** Returns the core for options, made where there is none. */
+    /** Returns the core for the options, creating it if necessary. */
     NamingCore acquire(ClientOptions options) {
         lock.lock();
         try {
@@ -64,7 +62,7 @@ final class SharedCores {
         }
     }
 
-    /** Gives back a core. */
+    /** Releases a core, and closes it if this was the last reference. */
     void release(ClientOptions options) {
         NamingCore last = null;
         ClientRuntime end = null;

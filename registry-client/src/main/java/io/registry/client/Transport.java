@@ -2,8 +2,8 @@ package io.registry.client;
 
 /** How a client talks to its servers. */
 public enum Transport {
-    /** Over one connection, which the server pushes on; persistent instances over HTTP where the server wants it so. */
+    /** One gRPC connection with server push. Persistent instances use HTTP if the server requires it. */
     GRPC,
-    /** Over HTTP alone, with beats and polling: for servers of the 1.x generation, and networks without gRPC. */
+    /** HTTP only, with heartbeats and polling: for Nacos 1.x servers and networks that block gRPC. */
     HTTP
 }

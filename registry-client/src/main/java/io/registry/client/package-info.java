@@ -1,6 +1,6 @@
 /**
- * The Java SDK: how a {@link io.registry.api.NamingService} is made, its options, and what stands behind it. Puts the
- * parts below together; applications name this package and {@code io.registry.api} only.
+ * The Java SDK: creates and configures a {@link io.registry.api.NamingService}. Applications use only this package and
+ * {@code io.registry.api}.
  */
 @NullMarked
 package io.registry.client;

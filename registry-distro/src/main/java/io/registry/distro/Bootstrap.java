@@ -6,11 +6,11 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The way of a node from its start until it is settled: waits a moment to hear its peers, takes what it knew before from
- * disk where no peer knows better, and is ready when it has what its peers own. One that stood still goes that way again,
- * with what it has.
+ * Tracks a node from start until it is settled. The node waits briefly for its peers, restores saved records unless a
+ * peer is settled, and becomes ready once it has loaded the peers' records. After a process pause it loads again and
+ * keeps the records it has.
  *
- * <p><b>Threading:</b> runs on the loop, but for {@link #isBehind}.
+ * <p><b>Threading:</b> runs on the loop, except for {@link #isBehind}.
  */
 final class Bootstrap<D> {
 
@@ -27,7 +27,6 @@ final class Bootstrap<D> {
     private boolean fromSettled;
     private long startMillis;
 
-    /** Makes a node that has not started. */
     Bootstrap(DistroConfig config, DistroClock clock) {
         this.clock = clock;
         this.hearMillis = config.sync().memberDownAfter().toMillis();
@@ -35,7 +34,6 @@ final class Bootstrap<D> {
         this.settleMillis = config.ownerLease().toMillis();
     }
 
-    /** Takes what the node knew before it was restarted. */
     void keep(Collection<SavedRecord<D>> before) {
         kept = before;
     }
@@ -45,37 +43,37 @@ final class Bootstrap<D> {
         standstills = clock.standstill().number();
     }
 
-    /** Whether the process has stood still since the last {@link #start} or {@link #startAgain}. */
+    /** Whether the process has paused since the last {@link #start} or {@link #startAgain}. */
     boolean hasStoodStill() {
         return clock.standstill().number() != standstills;
     }
 
     /**
-     * Begins anew, since the process stood still.
+     * Starts over after a process pause.
      *
-     * @param toLoad whether there is anybody to ask; if not, the node goes on as it was
+     * @param toLoad whether any peer is up; if not, the state stays unchanged
      */
     void startAgain(long atMillis, boolean toLoad) {
         if (toLoad) {
             again |= state.isReady();
             gaveUp = false;
-            // Before the number: who finds that known, finds the node loading.
+            // Set before the pause count: a thread that sees the new count must also see LOADING.
             state = NodeState.LOADING;
         }
         start(toLoad ? atMillis : startMillis);
     }
 
-    /** Whether the node was ready before, and loads since it stood still. */
+    /** Whether the node had been ready and is reloading after a pause. */
     boolean isAgain() {
         return again && !state.isReady();
     }
 
-    /** Since when the node loads, or has loaded last. */
+    /** When the current or last load began. */
     long startMillis() {
         return startMillis;
     }
 
-    /** Whether the node stood still after it had been ready, and has not loaded since. From any thread. */
+    /** Whether the process paused and the node has not reloaded yet. Thread-safe. */
     boolean isBehind() {
         return hasStoodStill() || isAgain();
     }
@@ -84,7 +82,6 @@ final class Bootstrap<D> {
         return state.isReady();
     }
 
-    /** How far the node is. */
     NodeState state(long nowMillis) {
         if (state == NodeState.READY && (fromSettled || nowMillis - startMillis >= settleMillis)) {
             state = NodeState.SETTLED;
@@ -92,7 +89,7 @@ final class Bootstrap<D> {
         return state;
     }
 
-    /** What is to be restored now: all that was kept, once, where no settled peer is there to know better. */
+    /** Returns the saved records once, when it is time to restore them; none if a peer is settled. */
     Collection<SavedRecord<D>> restoreNow(long nowMillis, boolean allHeard, boolean settledPeer) {
         if (decided || !(settledPeer || allHeard || hasWaited(nowMillis))) {
             return List.of();
@@ -103,7 +100,7 @@ final class Bootstrap<D> {
         return all;
     }
 
-    /** Whether the node has become ready just now. */
+    /** Makes the node ready if possible; returns true only on that transition. */
     boolean readyNow(long nowMillis, boolean allHeard, boolean settledPeer, boolean loaded) {
         if (state.isReady()) {
             return false;
@@ -117,7 +114,7 @@ final class Bootstrap<D> {
         return true;
     }
 
-    /** Whether the node ceases just now to wait for those that it has not heard. */
+    /** Returns true once per load, when the wait for unresponsive peers times out. */
     boolean givesUpNow(long nowMillis) {
         boolean now = !gaveUp && !state.isReady() && hasWaited(nowMillis);
         gaveUp |= now;

@@ -12,11 +12,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the latest writes to this node's own large records changed, so that a change travels without the rest of the
- * record.
+ * Logs the keys changed by recent local writes to large records, so that peers can be sent deltas.
  *
- * <p><b>Bounds:</b> one log for each living record of many parts; of each, no more keys than half of its parts, since
- * beyond that all of it is hardly more.
+ * <p><b>Bounds:</b> one log per large live record, with at most half as many keys as the record has parts. A larger
+ * delta would save little.
  *
  * <p><b>Threading:</b> runs on the loop.
  */
@@ -37,11 +36,10 @@ final class ChangeLogs<K> {
     }
 
     /**
-     * Notes a write of this node to a record of its own.
+     * Logs a local write.
      *
-     * @param before the living record that was, of this node and incarnation
-     * @param keys what the write changed
-     * @param keysMax how many keys the log may hold; the oldest changes go
+     * @param before the previous live record, owned by this incarnation
+     * @param keysMax the log's capacity; the oldest changes are evicted
      */
     void written(DistroRecord<?> before, Version stamp, Collection<K> keys, int keysMax) {
         Log<K> log = logs.computeIfAbsent(before.client(), client -> new Log<>(before.version()));
@@ -54,12 +52,12 @@ final class ChangeLogs<K> {
         }
     }
 
-    /** Drops the log of a record: what is now did not come about by this node's writes alone. */
+    /** Drops a record's log once it no longer covers every change to the record. */
     void drop(ClientId client) {
         logs.remove(client);
     }
 
-    /** Returns which keys were changed after a write; null where the log does not reach back to it. */
+    /** Returns the keys changed after a version, or null if the log does not reach back that far. */
     @Nullable
     Collection<K> since(ClientId client, Version base) {
         Log<K> log = logs.get(client);

@@ -11,17 +11,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pieces of large records that have arrived while others are still under way: of each client those of one write and one
- * base, the newest.
+ * Reassembles large records from chunks. For each client it buffers only the newest version, with one base.
  *
- * <p><b>Bounds:</b> one record's pieces for each large client; dropped after {@value #KEPT_MILLIS} ms, and when their
- * sender restarts.
+ * <p><b>Bounds:</b> one incomplete record per client, dropped after {@value #KEPT_MILLIS} ms or when its sender
+ * restarts.
  *
  * <p><b>Threading:</b> runs on the loop.
  */
 final class ChunkAssembler<K, D> {
 
-    /** As long as a sender tries again in its longest interval. */
+    /** Covers a sender's retries at its longest backoff. */
     static final long KEPT_MILLIS = 30_000;
 
     private final Map<ClientId, Started<K, D>> started = new TreeMap<>();
@@ -38,16 +37,12 @@ final class ChunkAssembler<K, D> {
         }
     }
 
-    /**
-     * Makes an empty store.
-     *
-     * @param ofOneWrite whether pieces are told apart by their write; always, but for tests
-     */
+    /** Creates an assembler. Only ablation tests pass false, which mixes chunks of different writes. */
     ChunkAssembler(boolean ofOneWrite) {
         this.ofOneWrite = ofOneWrite;
     }
 
-    /** Takes a piece in, and returns all of its record where it was the last that was missing; null otherwise. */
+    /** Adds a chunk; returns all chunks of the record if it is now complete, otherwise null. */
     @Nullable
     Iterable<Chunk<K, D>> add(Chunk<K, D> piece, long nowMillis) {
         dropOld(nowMillis);
@@ -71,7 +66,6 @@ final class ChunkAssembler<K, D> {
         return record.byIndex.values();
     }
 
-    /** Drops the pieces of an owner's records. */
     void drop(NodeId owner) {
         started.values().removeIf(record -> record.first.owner().equals(owner));
     }

@@ -9,19 +9,17 @@ import io.registry.distro.port.Standstill;
 import java.time.Duration;
 
 /**
- * What follows when a client goes: how long what it published stays, where it is on the way to another node, and how long its
- * late beats do not count, where it was withdrawn.
+ * Rules for departing clients: the grace period of a client that moves to another node, and the time for which late
+ * heartbeats are ignored after a deregistration.
  *
  * <p><b>Threading:</b> runs on the loop.
  */
 final class Departures<K, D> {
 
-    /**
-     * How long after this process stood still a connection ends for that: SDKs have called in vain for 3 s, up to three times.
-     */
+    /** A disconnect this soon after a process pause is attributed to it: SDKs try up to three calls of 3 s each. */
     private static final Duration LEAVES_WITHIN = Duration.ofSeconds(10);
 
-    /** After how long a node that loads looks again whether it may forget somebody. */
+    /** How often a reloading node checks whether it may expire an orphan. */
     private static final Duration LOADS_SOON = Duration.ofMillis(100);
 
     private final LocalNode<K, D> node;
@@ -34,20 +32,20 @@ final class Departures<K, D> {
         this.peers = peers;
     }
 
-    /** Whether a connection that ends now has more likely ended for the silence of this process than for its client's. */
+    /** Whether a disconnect now was probably caused by a pause of this process. */
     boolean areForStandstill() {
         long agoMillis = node.nowMillis() - node.ports().clock().standstill().overMillis();
         return agoMillis <= LEAVES_WITHIN.toMillis() && node.keeps(Rule.STANDSTILL_GRACE);
     }
 
-    /** Keeps what a client published that this node has told to go; returns false where there is nothing to keep. */
+    /** Starts the grace period of a migrated connection; returns false if there is no record to retain. */
     boolean drained(ClientId client) {
         return keep(client, node.config().drainGrace());
     }
 
     /**
-     * Keeps what a client published that left a silent node: until the others are heard, no longer than they do. Returns false
-     * where there is nothing to keep.
+     * Starts the grace period of a client that left during a process pause. While this node reloads, the period is
+     * capped at the lease that remains on its peers. Returns false if there is no record to retain.
      */
     boolean unheard(ClientId client) {
         peers.lookWhetherStoodStill();
@@ -57,7 +55,7 @@ final class Departures<K, D> {
         return keep(client, peers.isReady() || left.compareTo(grace) > 0 ? grace : left);
     }
 
-    /** Gives an orphan more time that may not go now; returns false where it may. */
+    /** Extends an orphan's deadline if it must not expire yet; returns whether it did. */
     boolean postponed(Orphan orphan) {
         if (peers.isBehind()) {
             replica.orphaned(new Orphan(orphan.client(), node.nowMillis() + LOADS_SOON.toMillis(), orphan.why()));
@@ -71,7 +69,7 @@ final class Departures<K, D> {
         return false;
     }
 
-    /** Whether this node has learnt within a time that somebody withdrew a client, and of nothing since. */
+    /** Whether the client's latest record is a deregistration received within the given time. */
     boolean withdrawnWithin(ClientId client, Duration within) {
         DistroRecord<D> tombstone = replica.store().tombstones().find(client);
         Long sinceMillis = replica.store().tombstones().sinceMillis(client);

@@ -7,17 +7,15 @@ import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of one client's record.
+ * A change to one client's record.
  *
- * @param client whose record it is
- * @param before the living record that was; null where the client was not there
- * @param after what is now: the living record, or the tombstone; null where the client was forgotten without one
- * @param keys the parts of the data that differ, in a defined order; empty where only stamp or owner are new. Not to be
- *     changed by anybody
- * @param cause why: the cause of {@code after}, unless this node alone has a reason of its own ({@link Cause#RESTORED},
- *     {@link Cause#FORGOTTEN}, or {@link Cause#WITHDRAWN} of an orphan whose successor has withdrawn the same)
- * @param <K> names a part of the data
- * @param <D> what clients publish
+ * @param before the previous live record, or null
+ * @param after the new record or tombstone; null if the record was dropped without a tombstone
+ * @param keys the changed parts, in a defined order; empty if only version or owner changed. Must not be modified
+ * @param cause the cause of {@code after}, or a local one: {@link Cause#RESTORED}, {@link Cause#FORGOTTEN}, or {@link
+ *     Cause#WITHDRAWN} for an orphan whose successor deregistered the same instance
+ * @param <K> the key of a part of the data
+ * @param <D> the data that clients publish
  */
 public record DistroChange<K, D>(
         ClientId client,
@@ -26,7 +24,6 @@ public record DistroChange<K, D>(
         Collection<K> keys,
         Cause cause) {
 
-    /** Returns whether the client is gone. */
     public boolean isGone() {
         return after == null || after.isTombstone();
     }

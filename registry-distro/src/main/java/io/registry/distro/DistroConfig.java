@@ -3,29 +3,28 @@ package io.registry.distro;
 import java.time.Duration;
 
 /**
- * The times and limits of replication.
+ * Timeouts and limits of replication.
  *
- * @param ownerLease how long a record outlives the last sign of its owner, or a restart of this node. 60 s by default:
- *     long enough for every SDK to connect again, and to say again what it publishes
- * @param drainGrace how long the record of a connection stays that ended because we asked for it, or because its owner
- *     stopped or started anew. 30 s by default, as for a client that beats: SDKs close the old connection at once and
- *     register on the next one up to 3 s later, but many that move at once, to members that are busy or have just started,
- *     were away for 26 s. More than {@code ownerLease} counts as that: where the grace is longer, members that counted a
- *     restarted owner as down would forget its records sooner than those that did not, by the difference
- * @param tombstoneTtl how long a tombstone is remembered while all members are up. 60 s by default: longer than any
- *     message is under way
- * @param tombstoneTtlAway how long a tombstone is remembered while a member is down, which is told when it comes back.
- *     10 min by default: whoever is away for longer finds out by comparing, and shows a client that beats for an expiry
- *     more
- * @param tombstonesMax how many tombstones are remembered, the latest ones. 131,072 by default: more clients than one
- *     node serves may leave within the time of a tombstone; about 200 bytes each
- * @param withdrawalQuiet how long after a withdrawal a beat of the same instance has no effect. 5 s by default: a beat
- *     interval, since a beat that was under way must not bring the instance back
- * @param withdrawalRefusal how long after a withdrawal a beat does not create the instance anew, however complete. 15 s
- *     by default: three beats; the client is asked to register instead
- * @param driftAlarm how far the hybrid clock may be ahead of the wall clock before it is worth a warning. 60 s by
- *     default; the order of writes stays right whatever the drift
- * @param sync what nodes tell each other
+ * @param ownerLease how long a record survives its owner's last message, or a restart of this node. Default 60 s:
+ *     enough for every SDK to reconnect and register again
+ * @param drainGrace how long a connection's record survives a migration, or its owner's shutdown or restart. Default 30
+ *     s, as for heartbeat clients. SDKs close the old connection at once and register up to 3 s later, but a mass
+ *     migration to busy or newly started members took 26 s. Capped at {@code ownerLease}; otherwise members that marked
+ *     a restarted owner down would drop its records earlier than the others
+ * @param tombstoneTtl how long tombstones are retained while all members are up. Default 60 s: longer than any message
+ *     is in flight
+ * @param tombstoneTtlAway how long tombstones are retained while a member is down, to be sent when it returns. Default
+ *     10 min. After a longer absence anti-entropy repairs the member, which lists a removed heartbeat client for one
+ *     more expiry period
+ * @param tombstonesMax how many tombstones are retained, newest first, at about 200 bytes each. Default 131,072: more
+ *     clients than one node serves may leave within one TTL
+ * @param withdrawalQuiet how long heartbeats are ignored after a deregistration. Default 5 s, one heartbeat interval: a
+ *     heartbeat in flight must not restore the instance
+ * @param withdrawalRefusal how long after a deregistration even a full heartbeat cannot recreate the instance; the
+ *     client is asked to register instead. Default 15 s, three heartbeats
+ * @param driftAlarm how far the hybrid clock may lead the wall clock before a warning is logged. Default 60 s. Drift
+ *     does not affect the order of writes
+ * @param sync settings of the messages between nodes
  */
 public record DistroConfig(
         Duration ownerLease,
@@ -49,7 +48,7 @@ public record DistroConfig(
             Duration.ofSeconds(60),
             SyncConfig.defaults());
 
-    /** Refuses times of zero or less, and tombstones that are gone before a withdrawal has lost its effect. */
+    /** Rejects non-positive durations, and a tombstone TTL shorter than the periods that depend on tombstones. */
     public DistroConfig {
         requirePositive("ownerLease", ownerLease);
         requirePositive("drainGrace", drainGrace);
@@ -74,7 +73,6 @@ public record DistroConfig(
         }
     }
 
-    /** Returns the defaults. */
     public static DistroConfig defaults() {
         return DEFAULTS;
     }

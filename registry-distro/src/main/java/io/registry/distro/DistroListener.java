@@ -8,56 +8,46 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Is told of every change of what clients publish, whether it was written here, arrived from elsewhere, or came with
- * time. The only way out of the store.
+ * Receives every change to the store, whether from a local write, a peer or a timeout.
  *
- * <p><b>Threading:</b> called on the loop, after the store has changed, within the call or the timer that changed it.
- * May call the protocol; such a change is told at once, inside.
+ * <p><b>Threading:</b> called on the loop after the store has changed, inside the call or timer that changed it. A
+ * listener may call the protocol; the resulting change is delivered reentrantly.
  *
- * <p><b>Errors:</b> what a method throws harms neither the store nor what else was under way: it goes to {@link #failed},
- * and the record stands.
+ * <p><b>Errors:</b> exceptions go to {@link #failed}. The record stays stored and processing continues.
  *
- * @param <K> names a part of the data
- * @param <D> what clients publish
+ * @param <K> the key of a part of the data
+ * @param <D> the data that clients publish
  */
 @FunctionalInterface
 public interface DistroListener<K, D> {
 
-    /** Takes note of a change. */
     void changed(DistroChange<K, D> change);
 
-    /** Takes note that another member is up or down now, has restarted, or is further than it was. */
+    /** Called when another member goes up or down, restarts, or changes state. */
     default void memberChanged(Member member) {}
 
     /**
-     * Takes note that another node had registered other content for a client that beats, of which this node holds what is
-     * later: the client knows better, and is to be asked to register.
+     * Called when two nodes stored different content for a heartbeat client. Only the client knows which is right, so
+     * it should be asked to register again.
      */
     default void onConflict(ClientId client) {}
 
     /**
-     * Takes note of a tombstone of a client that was not there any more: nothing has changed, but whoever still has a use
-     * for what it published should know.
+     * Called for a tombstone of a client without a live record. No live data changes, but the listener may still retain
+     * that client's instances.
      */
     default void onTombstone(DistroRecord<D> tombstone) {}
 
-    /**
-     * Takes note that a peer cannot take what a client publishes: this node tells it no more of that until it changes. The
-     * peer shows what it had.
-     */
+    /** Called when a record is quarantined because a peer cannot accept it. The peer keeps its previous version. */
     default void setAside(NodeId peer, ClientId client) {}
 
-    /**
-     * Takes note that this node is ready: it has loaded what there was to load. Called once for its start, and once each time
-     * that it stood still.
-     */
+    /** Called when this node has finished loading: once after start, and once after each process pause. */
     default void ready() {}
 
     /**
-     * Takes note that something has been thrown where one client's record was taken in or told of, by this listener or by
-     * the data itself. What was under way goes on; by default there is a line in the log.
+     * Called when this listener or the data port throws. Processing continues; the default logs the failure.
      *
-     * @param client whose record it was; null where it was none's
+     * @param client the client whose record was being processed, if any
      */
     default void failed(@Nullable ClientId client, RuntimeException failure) {
         LoggerFactory.getLogger(DistroListener.class)

@@ -8,16 +8,10 @@ import io.registry.distro.port.Jitter;
 import io.registry.distro.port.Liveness;
 
 /**
- * All that replication sees of the world.
+ * The external dependencies of replication.
  *
- * @param data understands what is replicated
- * @param transport brings messages to other nodes
- * @param clock the time
- * @param timer runs things later, on the loop
- * @param jitter chance
- * @param evidence what this node heard of its clients
- * @param <K> names a part of the data
- * @param <D> what clients publish; immutable
+ * @param <K> the key of a part of the data
+ * @param <D> the data that clients publish; immutable
  */
 public record DistroPorts<K, D>(
         DataPort<K, D> data,

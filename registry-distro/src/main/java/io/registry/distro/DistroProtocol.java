@@ -22,26 +22,26 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated records of ephemeral clients, as one node knows them: what clients of this node say is written here,
- * what other nodes say is received here, and every change leaves through one listener.
+ * One node's replica of the ephemeral client records. It takes local writes and messages from peers, and reports every
+ * change to one listener.
  *
- * <p>Each write carries a {@link Version}, and of two records of a client the one with the greater stamp is kept. Three
- * kinds of writes differ in what they know: that somebody said <i>what is so</i> ({@link #publish}, {@link #withdraw}),
- * that somebody said <i>that it lives</i> ({@link #renew}, {@link #revive}, {@link #createdByBeat}), and that nobody
- * said anything ({@link #heartbeatTimedOut}, {@link #expire}). A greater certainty is never overruled by a lesser one.
+ * <p>Each write carries a {@link Version}, and the greater version wins. There are three kinds of write, from strongest
+ * to weakest: <i>content writes</i> ({@link #publish}, {@link #withdraw}), <i>renewals</i> ({@link #renew}, {@link
+ * #revive}, {@link #createdByBeat}) and <i>timeouts</i> ({@link #heartbeatTimedOut}, {@link #expire}). A weaker write
+ * never overrides a concurrent stronger one.
  *
- * <p>Only its owner writes a record. The record of a connection belongs to the node that holds the connection; that of a
- * client which beats belongs to whichever node heard it last. A record that nobody speaks for is an <i>orphan</i>: it
- * stays as it is, and goes after a time unless a newer record of the same client comes.
+ * <p>Only the owner writes a record. A connection's record belongs to the node that holds the connection; a heartbeat
+ * client's record belongs to the node that last received its heartbeat. A record without a live owner is an
+ * <i>orphan</i>: it expires after a grace period unless a newer record replaces it.
  *
  * <p><b>Threading:</b> everything runs on one loop, timers included.
  *
- * <p><b>Cost:</b> a local write costs O(log clients), whatever the size of the data: the caller says what changed.
+ * <p><b>Cost:</b> a local write is O(log clients) regardless of data size, because the caller names the changed keys.
  *
- * <p><b>Bounds:</b> tombstones are bounded in number and time; living records where clients are admitted.
+ * <p><b>Bounds:</b> tombstones are bounded in number and age. Client admission bounds the live records.
  *
- * @param <K> names a part of the data, such as one publication
- * @param <D> what clients publish; immutable
+ * @param <K> the key of a part of the data, such as one publication
+ * @param <D> the data that clients publish; immutable
  */
 public final class DistroProtocol<K, D> {
 
@@ -54,12 +54,7 @@ public final class DistroProtocol<K, D> {
     private final Bootstrap<D> loading;
     private final Departures<K, D> departures;
 
-    /**
-     * Makes a node that knows no client, and has not started.
-     *
-     * @param self this node
-     * @param incarnation greater than at any earlier start of this node
-     */
+    /** Creates an empty replica. The incarnation must be greater than at any earlier start of this node. */
     public DistroProtocol(
             NodeId self,
             long incarnation,
@@ -69,7 +64,7 @@ public final class DistroProtocol<K, D> {
         this(self, incarnation, config, ports, listener, EnumSet.allOf(Rule.class));
     }
 
-    /** Makes a node that keeps some of the rules only. */
+    /** For ablation tests: applies only the given rules. */
     DistroProtocol(
             NodeId self,
             long incarnation,
@@ -93,14 +88,13 @@ public final class DistroProtocol<K, D> {
     }
 
     /**
-     * Starts: says that it is there, and loads what the others know. A node that is alone is ready when this returns.
-     * Its own clients may be written from the beginning.
+     * Announces this node and starts loading from its peers. A single node is ready on return. Local writes are allowed
+     * at once.
      *
-     * @param members all configured members, this node included
-     * @param kept what this node knew before it was restarted. Taken in where no other node is there to know better, as
-     *     orphans: what is not replaced, published again or taken over is forgotten, on this node only and without a
-     *     tombstone, so that an owner that lives can restore it. A record older than what is known of its client is left
-     *     out, and so are tombstones
+     * @param members all configured members, including this node
+     * @param kept records saved before the restart, restored as orphans unless a peer is settled. If nothing replaces
+     *     them they expire locally without a tombstone, so a live owner can still resend them. Outdated records and
+     *     tombstones are skipped
      */
     public void start(Collection<NodeId> members, Collection<SavedRecord<D>> kept) {
         loading.keep(kept);
@@ -108,32 +102,32 @@ public final class DistroProtocol<K, D> {
     }
 
     /**
-     * Takes over who is configured: the majority is one of these, and nobody else is talked to.
+     * Sets the members that this node talks to and counts for a majority.
      *
-     * @param members all, this node included unless it was removed
+     * @param members all members, including this node unless it was removed
      */
     public void members(Collection<NodeId> members) {
         peers.configure(members);
     }
 
-    /** Says from now on that this node is about to stop: it takes no client that beats, and its end is no failure. */
+    /** Announces a graceful shutdown. This node takes no more heartbeat clients. */
     public void leave() {
         peers.leave();
     }
 
-    /** Says nothing any more, and listens to nobody. */
+    /** Stops sending and receiving messages. */
     public void stop() {
         peers.stop();
     }
 
-    /** Takes in what another node says, at whatever time and however often it arrives. */
+    /** Handles a peer's message, which may be late or duplicated. */
     public void onMessage(DistroMessage<K, D> message) {
         peers.onMessage(message);
     }
 
     /**
-     * A message to a peer cannot be sent, since there are no bytes for it, or too many: what it brings goes out in smaller
-     * ones, without what is to blame. No effect where it is out of date.
+     * Reports a message that is too large or cannot be encoded. Its records are resent in smaller messages, without the
+     * offending one. Ignored if the message is no longer in flight.
      */
     public void unsendable(NodeId peer, DistroMessage<K, D> message) {
         PeerSync<K, D> sync = outbox.to(peer);
@@ -143,52 +137,48 @@ public final class DistroProtocol<K, D> {
     }
 
     /**
-     * Asks every member that is up for all that it owns in some buckets, whether they seem to differ or not. What comes is
-     * taken in as any repair is, so this may be done at any time and as often as one likes.
+     * Requests buckets from every member that is up, even if their checksums match. Safe at any time.
      *
-     * @return who was asked
+     * @return the members that were asked
      */
     public List<NodeId> requestResync(Buckets buckets) {
         return peers.askAgain(buckets);
     }
 
-    /** Returns whether this node has loaded what the others know; before, it should answer no query. */
+    /** Whether this node has loaded its peers' records. It should answer no query before then. */
     public boolean isReady() {
         return peers.isReady();
     }
 
     /**
-     * Returns whether this process stood still, and has not heard since what the others know: it should answer no query and
-     * push nothing, until the listener is told that it is ready. From any thread.
+     * Whether the process paused and has not reloaded yet. The node should neither answer queries nor push until {@link
+     * DistroListener#ready} is called. Thread-safe.
      */
     public boolean isBehind() {
         return peers.isBehind();
     }
 
     /**
-     * Returns whether clients may be given up for silence: not where no majority is seen, or not for long enough to have heard
-     * what it knows, since they may be heard there.
+     * Whether clients may be expired. False until this node has seen a majority for long enough to catch up, because
+     * other nodes may be receiving their heartbeats.
      */
     public boolean mayForget() {
         return peers.mayForget();
     }
 
     /**
-     * Returns the node that should own the instance at an address which is kept alive by beats. Nodes may differ in
-     * their opinion for a while, so whoever is asked does what it is asked for.
-     *
-     * @param address {@code ip:port}
+     * Returns the node that should own the heartbeat client at {@code ip:port}. Nodes may briefly disagree, so the
+     * receiver of a forwarded request must handle it regardless.
      */
     public NodeId responsibleFor(String address) {
         return peers.responsibleFor(address);
     }
 
-    /** Returns whether this node hears a majority of the members, itself included; of two or fewer always. */
+    /** Whether a majority of members is up, counting this node. Always true with one or two members. */
     public boolean seesMajority() {
         return peers.seesMajority();
     }
 
-    /** Returns a picture of replication as it is now. */
     public DistroStatus status() {
         return new DistroStatus(
                 node.id(),
@@ -204,11 +194,10 @@ public final class DistroProtocol<K, D> {
     }
 
     /**
-     * Somebody told us what a client publishes, or that it publishes something else now.
+     * Writes a registration or an update.
      *
-     * @param data all that the client publishes
-     * @param changedKeys the parts that differ from what it published before
-     * @return false where the connection has ended, or is another node's: its id never comes back, and nothing changed
+     * @param data the client's complete data
+     * @return false, with no change, if the connection has ended or belongs to another node; its id is never reused
      */
     public boolean publish(ClientId client, ClientKind kind, D data, Collection<K> changedKeys) {
         DistroRecord<D> known = store.known(client);
@@ -222,10 +211,9 @@ public final class DistroProtocol<K, D> {
     }
 
     /**
-     * Somebody told us that a client lives, and nothing else. Takes the record over where another node owned it. A beat
-     * of a client that this node owns and shows as healthy needs no write.
+     * Renews a record and takes ownership of it. Not needed for a heartbeat of a healthy client that this node owns.
      *
-     * @return false where no living record is known, or it is a connection's that is not ours to speak for
+     * @return false if there is no live record, or it belongs to a connection that this node does not hold
      */
     public boolean renew(ClientId client) {
         DistroRecord<D> alive = store.find(client);
@@ -236,11 +224,10 @@ public final class DistroProtocol<K, D> {
     }
 
     /**
-     * Takes over the record of a client that beats from the node that owned it, or from an earlier life of this one; or
-     * again, where it is an orphan of this node. Its content is as old as it is: the client should be asked to register.
+     * Takes over a heartbeat client's record from another node or incarnation, or reclaims a local orphan. The content
+     * may be stale, so the client should be asked to register.
      *
-     * @return false where there is nothing to take over: no living record, this node speaks for it, or it is a
-     *     connection's
+     * @return false if there is no live record, this node is already its live owner, or it belongs to a connection
      */
     public boolean adopt(ClientId client) {
         DistroRecord<D> alive = store.find(client);
@@ -251,9 +238,9 @@ public final class DistroProtocol<K, D> {
     }
 
     /**
-     * Somebody told us that a client lives, and that changes what it publishes: it is healthy again.
+     * Renews a record whose instance has become healthy again.
      *
-     * @return false where no living record is known that this node may write
+     * @return false if there is no live record that this node may write
      */
     public boolean revive(ClientId client, D data, Collection<K> changedKeys) {
         DistroRecord<D> alive = store.find(client);
@@ -264,10 +251,10 @@ public final class DistroProtocol<K, D> {
     }
 
     /**
-     * A beat that carries an instance came for a client that is not there. What the beat says may be old, so any
-     * registration overrules it.
+     * Creates a record from a heartbeat that carries an instance. The content may be stale, so any registration
+     * overrides it.
      *
-     * @return false where the client is there already: nothing was changed
+     * @return false, with no change, if a live record exists
      */
     public boolean createdByBeat(ClientId client, D data, Collection<K> changedKeys) {
         if (store.find(client) != null) {
@@ -277,9 +264,9 @@ public final class DistroProtocol<K, D> {
     }
 
     /**
-     * Nobody told us anything of a client, and that changes what it publishes: it is unhealthy.
+     * Writes the data of a client that became unhealthy because no heartbeat arrived in time.
      *
-     * @return false where this node does not own a living record of it
+     * @return false if this node owns no live record of the client
      */
     public boolean heartbeatTimedOut(ClientId client, D data, Collection<K> changedKeys) {
         DistroRecord<D> alive = store.find(client);
@@ -290,21 +277,20 @@ public final class DistroProtocol<K, D> {
     }
 
     /**
-     * Somebody told us that a client is gone. Leaves a tombstone even where nothing is known of the client, which then
-     * counts as one that beats: its registration may still be under way from another node.
+     * Deregisters a client. An unknown client gets a tombstone too, as a heartbeat client, because its registration may
+     * be in flight from another node.
      *
-     * @return whether it was there
+     * @return whether a live record existed
      */
     public boolean withdraw(ClientId client) {
         return end(client, Cause.WITHDRAWN);
     }
 
     /**
-     * A connection ended, and its client had not said that what it publishes is gone. As {@link #withdraw}, but for the
-     * cause that all nodes are told. Where this process stood still just before, the client has more likely gone elsewhere
-     * for that, and what it published stays as if it were {@link #connectionMoved}.
+     * Like {@link #withdraw}, for a connection that ended without deregistering. Just after a process pause the client
+     * has probably moved to another node, so its record is retained as by {@link #connectionMoved}.
      *
-     * @return whether it was there
+     * @return whether a live record existed
      */
     public boolean disconnected(ClientId client) {
         return departures.areForStandstill() ? departures.unheard(client) : end(client, Cause.DISCONNECTED);
@@ -324,19 +310,19 @@ public final class DistroProtocol<K, D> {
     }
 
     /**
-     * A connection ended because we asked for it. What it published stays for {@link DistroConfig#drainGrace()}, and
-     * goes then with {@link Cause#SILENCE}.
+     * Retains a migrated connection's record for {@link DistroConfig#drainGrace()}, then removes it with {@link
+     * Cause#SILENCE}.
      *
-     * @return false where this node does not own a living record of it, or it is drained already
+     * @return false if this node owns no live record of the client, or the grace period has already begun
      */
     public boolean connectionMoved(ClientId client) {
         return node.keeps(Rule.DRAIN_GRACE) ? departures.drained(client) : withdraw(client);
     }
 
     /**
-     * Nobody told us anything of a client for so long that it counts as gone.
+     * Removes a client that has timed out.
      *
-     * @return false where this node does not own a living record of it
+     * @return false if this node owns no live record of the client
      */
     public boolean expire(ClientId client) {
         DistroRecord<D> alive = store.find(client);
@@ -347,12 +333,11 @@ public final class DistroProtocol<K, D> {
     }
 
     /**
-     * What an orphan still says, once a part of it that a newer client had taken over was withdrawn there: the orphan must
-     * not show it again. The orphan's time runs on.
+     * Removes instances from an orphan after its successor deregistered them, so that they do not reappear. The
+     * orphan's deadline is unchanged.
      *
-     * @param data what is left; null where nothing is, and the orphan goes
-     * @param changedKeys the parts that differ
-     * @return false where the client is no orphan: nothing was changed
+     * @param data the remaining data; null removes the orphan
+     * @return false, with no change, if the record is not an orphan
      */
     public boolean removeOrphanedInstance(ClientId client, @Nullable D data, Collection<K> changedKeys) {
         DistroRecord<D> alive = store.find(client);
@@ -370,17 +355,15 @@ public final class DistroProtocol<K, D> {
             replica.apply(trimmed, changedKeys, Cause.WITHDRAWN, orphan);
             outbox.written(alive, trimmed, changedKeys);
         } else {
-            // Not ours to write: only what this node shows of it changes.
+            // Another node owns the record, so change only the local copy.
             replica.amend(alive, data, changedKeys, Cause.WITHDRAWN);
         }
         return true;
     }
 
     /**
-     * Whoever published an orphan had come back, and is gone again: the orphan goes sooner than it would. No effect where
-     * the client is no orphan, or has less time left.
-     *
-     * @param left how long it stays from now
+     * Expires an orphan within {@code left}, because its client reconnected and left again. Never extends the deadline,
+     * and ignores other records.
      */
     public void shortenGracePeriod(ClientId client, Duration left) {
         Orphan orphan = replica.orphan(client);
@@ -390,7 +373,7 @@ public final class DistroProtocol<K, D> {
         }
     }
 
-    /** Returns how long a restored orphan may still stay; null where the client is not one. */
+    /** Returns the remaining lease of an orphan restored from disk, or null for any other client. */
     public @Nullable Duration restoredLeaseLeft(ClientId client) {
         Orphan orphan = replica.orphan(client);
         if (orphan == null || orphan.why() != Why.RESTORED) {
@@ -399,59 +382,52 @@ public final class DistroProtocol<K, D> {
         return Duration.ofMillis(Math.max(0, orphan.deadlineMillis() - node.nowMillis()));
     }
 
-    /** Returns whether a client's record lives and nobody speaks for it. */
+    /** Whether the client has a live record without a live owner. */
     public boolean isOrphan(ClientId client) {
         return replica.orphan(client) != null;
     }
 
-    /** Returns whether this incarnation of this node owns a living record of a client. An orphan may be owned. */
+    /** Whether this incarnation owns a live record of the client, even an orphaned one. */
     public boolean owns(ClientId client) {
         DistroRecord<D> alive = store.find(client);
         return alive != null && isOurs(alive);
     }
 
-    /**
-     * Returns whether a beat of a client that is not there has no effect, since the client was withdrawn so lately that
-     * the beat may have been under way.
-     */
+    /** Whether to ignore a heartbeat because it may have been in flight when the client deregistered. */
     public boolean ignoresBeat(ClientId client) {
         return departures.withdrawnWithin(client, node.config().withdrawalQuiet());
     }
 
-    /**
-     * Returns whether a beat of a client that is not there does not create it, however complete, since it was withdrawn
-     * lately: it is asked to register.
-     */
+    /** Whether the client deregistered so recently that a heartbeat must not recreate it. It must register instead. */
     public boolean refusesBeat(ClientId client) {
         return departures.withdrawnWithin(client, node.config().withdrawalRefusal());
     }
 
-    /** Returns the living record of a client; null where there is none. */
+    /** Returns the client's live record, or null. */
     public @Nullable DistroRecord<D> record(ClientId client) {
         return store.find(client);
     }
 
-    /** Returns what is known of a client, its tombstone included; null where nothing is. */
+    /** Returns the client's live record or tombstone, or null. */
     public @Nullable DistroRecord<D> known(ClientId client) {
         return store.known(client);
     }
 
-    /** Gives each living record, in a defined order. The store must not change meanwhile. */
+    /** Visits the live records in a defined order. The visitor must not modify the store. */
     public void forEachRecord(Consumer<DistroRecord<D>> each) {
         store.forEach(each);
     }
 
-    /** Returns how many living records nobody speaks for. */
     public int orphanCount() {
         return replica.orphanCount();
     }
 
-    /** Returns the hybrid clock in milliseconds since 1970: about now, never less than before. */
+    /** Returns the hybrid clock in epoch milliseconds. It never decreases. */
     public long hybridMillis() {
         return stamps.millis();
     }
 
-    /** Returns by how many milliseconds the hybrid clock is ahead of this node's wall clock; 0 when it is not. */
+    /** Returns the hybrid clock's lead over the wall clock, or 0. */
     public long driftMillis() {
         return stamps.driftMillis();
     }
@@ -460,7 +436,7 @@ public final class DistroProtocol<K, D> {
         return node.owns(record);
     }
 
-    /** Whether evidence that reaches this node may be written: of a client that beats always, whoever owned it. */
+    /** Any node may write a heartbeat client's record; only the connected node may write a connection's. */
     private boolean mayWrite(DistroRecord<D> alive) {
         return alive.kind() == ClientKind.BEAT || isConnected(alive);
     }

@@ -6,18 +6,13 @@ import io.registry.distro.model.NodeState;
 import java.util.List;
 
 /**
- * A picture of replication at one moment, for operators.
+ * A snapshot of replication state for operators.
  *
- * @param self this node
- * @param incarnation its incarnation
- * @param state how far it is
- * @param leaving whether it is about to stop
- * @param majority whether it sees a majority of the configured members, itself included
- * @param peers the other members, with what is on the way to and from each; ordered by id
- * @param records how many living records it holds
- * @param orphans how many of them nobody speaks for
- * @param tombstones how many it remembers
- * @param driftMillis by how much its hybrid clock is ahead of its wall clock; 0 when it is not
+ * @param leaving whether this node is shutting down
+ * @param majority whether a majority of members is up, counting this node
+ * @param peers the other members, ordered by id
+ * @param records the number of live records, including orphans
+ * @param driftMillis the hybrid clock's lead over the wall clock, or 0
  */
 public record DistroStatus(
         NodeId self,
@@ -32,15 +27,14 @@ public record DistroStatus(
         long driftMillis) {
 
     /**
-     * What is between this node and one other.
+     * Replication state between this node and one peer.
      *
-     * @param member how this node sees it
-     * @param waiting how many clients have changed here and not been acknowledged there
-     * @param lagMillis how long the oldest of these has waited; 0 where nothing waits
-     * @param differing how many buckets of what the other owns differ
-     * @param differingMillis how long the oldest of these has differed; 0 where none does
-     * @param loading how many buckets this node has yet to be given by it, to be ready
-     * @param setAside how many clients there are whose record the other cannot take
+     * @param waiting the number of changes that the peer has not acknowledged
+     * @param lagMillis the age of the oldest such change, or 0
+     * @param differing the number of buckets whose checksum differs from the peer's
+     * @param differingMillis the age of the oldest difference, or 0
+     * @param loading the number of buckets still to load from the peer
+     * @param setAside the number of records quarantined because the peer cannot accept them
      */
     public record Peer(
             Member member,

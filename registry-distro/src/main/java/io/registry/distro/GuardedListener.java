@@ -7,7 +7,7 @@ import io.registry.distro.model.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives what a listener throws to its {@link DistroListener#failed}, so that the protocol goes on with the next record.
+ * Passes a listener's exceptions to {@link DistroListener#failed}, so that the protocol continues with the next record.
  *
  * <p><b>Threading:</b> runs on the loop.
  */
@@ -48,7 +48,7 @@ record GuardedListener<K, D>(DistroListener<K, D> listener) implements DistroLis
         listener.failed(client, failure);
     }
 
-    /** Does something about a client's record; where that throws, the rest goes on. Returns whether it did not. */
+    /** Runs a task and reports any failure; returns whether it succeeded. */
     boolean guard(@Nullable ClientId client, Runnable task) {
         try {
             task.run();

@@ -6,37 +6,30 @@ import io.registry.distro.port.DataPort;
 import java.util.Set;
 
 /**
- * This node, as all of its parts know it.
+ * This node's identity, configuration and ports.
  *
- * @param id who it is
- * @param incarnation greater than at any earlier start of it
- * @param config its times and limits
- * @param ports what it sees of the world
- * @param rules those that it keeps; all, but in tests
+ * @param incarnation the node's generation, which increases at every start
+ * @param rules the enabled rules; all of them except in ablation tests
  */
 record LocalNode<K, D>(NodeId id, long incarnation, DistroConfig config, DistroPorts<K, D> ports, Set<Rule> rules) {
 
-    /** Whether this incarnation of this node owns a record. */
     boolean owns(DistroRecord<?> record) {
         return record.isOwnedBy(id, incarnation);
     }
 
-    /** Whether it keeps a rule. */
     boolean keeps(Rule rule) {
         return rules.contains(rule);
     }
 
-    /** What nodes tell each other. */
     SyncConfig sync() {
         return config.sync();
     }
 
-    /** What understands the data. */
     DataPort<K, D> data() {
         return ports.data();
     }
 
-    /** Now, by the monotonic clock. */
+    /** The monotonic time. */
     long nowMillis() {
         return ports.clock().monotonicMillis();
     }

@@ -9,8 +9,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records that nobody speaks for at the moment, each with the time at which it goes. At most one entry per living
- * record.
+ * The records without a live owner, and their deadlines. At most one entry per live record.
  *
  * <p><b>Threading:</b> runs on the loop.
  */
@@ -20,32 +19,27 @@ final class Orphans {
     private final TreeSet<Orphan> byDeadline =
             new TreeSet<>(Comparator.comparingLong(Orphan::deadlineMillis).thenComparing(Orphan::client));
 
-    /** Why nobody speaks for a record. */
+    /** Why a record is an orphan. */
     enum Why {
-        /** This node owns it, and ended its connection; it ends with a tombstone. */
+        /** This node owns the record and closed its connection. Expires with a tombstone. */
         DRAINED,
-        /** This node wrote it, had given it up, and was handed it back; it ends with a tombstone. */
+        /** This node wrote and dropped the record, and a peer sent it back. Expires with a tombstone. */
         GIVEN_BACK,
-        /** Its owner has not been heard for a while, or is no member any more. */
+        /** The owner is down or no longer a member. */
         OWNER_SILENT,
-        /** Its owner has started anew. */
         OWNER_RESTARTED,
-        /** Its owner does not list it; somebody else may have taken it over. */
+        /** The owner no longer lists the record; another node may have taken it over. */
         OMITTED,
-        /** It was read back after a restart of this node. */
+        /** The record was loaded from disk after a restart. */
         RESTORED,
-        /** While this node loaded, another one had it as an orphan. */
+        /** A peer reported the orphan while this node was loading. */
         HEARSAY
     }
 
-    /**
-     * A record without a voice.
-     *
-     * @param deadlineMillis when it goes, by the monotonic clock
-     */
+    /** Marks a record whose owner is unavailable. The deadline is in monotonic time. */
     record Orphan(ClientId client, long deadlineMillis, Why why) {
 
-        /** How it goes: {@link Cause#SILENCE} with a tombstone, {@link Cause#FORGOTTEN} without. */
+        /** The cause at expiry: {@link Cause#SILENCE} leaves a tombstone, {@link Cause#FORGOTTEN} does not. */
         Cause end() {
             return why == Why.DRAINED || why == Why.GIVEN_BACK ? Cause.SILENCE : Cause.FORGOTTEN;
         }
@@ -69,7 +63,7 @@ final class Orphans {
         return byClient.get(client);
     }
 
-    /** The one with the earliest deadline, if that has come. */
+    /** Returns the orphan with the earliest deadline if it is due, otherwise null. */
     @Nullable
     Orphan due(long nowMillis) {
         return earliestMillis() > nowMillis ? null : byDeadline.first();

@@ -25,13 +25,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What goes out to the peers: one {@link PeerSync} for each, with what they share.
+ * Outbound replication: one {@link PeerSync} per peer, and their shared state.
  *
  * <p><b>Threading:</b> runs on the loop.
  */
 final class Outbox<K, D> {
 
-    /** Two for each of the members, of which a cluster has a handful. */
+    /** Ample: each member needs two tasks. */
     private static final int TASKS_MAX = 4_096;
 
     private final LocalNode<K, D> node;
@@ -61,12 +61,12 @@ final class Outbox<K, D> {
         this.tasks = new DelayTaskEngine<>(node.ports().clock(), node.ports().timer(), TASKS_MAX);
     }
 
-    /** Starts to keep what is to be said to a peer, which has come up. */
+    /** Starts queueing for a peer that has come up. */
     PeerSync<K, D> open(NodeId peer) {
         return peers.computeIfAbsent(peer, id -> new PeerSync<>(id, this));
     }
 
-    /** Drops what was to be said to a peer, which is down. */
+    /** Discards the queue of a peer that is down. */
     void close(NodeId peer) {
         PeerSync<K, D> sync = peers.remove(peer);
         if (sync != null) {
@@ -74,21 +74,21 @@ final class Outbox<K, D> {
         }
     }
 
-    /** What goes out to a peer; null where it is down. */
+    /** Returns a peer's queue, or null if the peer is down. */
     @Nullable
     PeerSync<K, D> to(NodeId peer) {
         return peers.get(peer);
     }
 
     /**
-     * This node has written a record of its own.
+     * Queues a local write for all peers.
      *
-     * @param before the living record that was; null where there was none
-     * @param keys what was changed; null where that is not known
+     * @param before the previous live record, or null
+     * @param keys the changed keys, or null if unknown
      */
     void written(@Nullable DistroRecord<D> before, DistroRecord<D> after, @Nullable Collection<K> keys) {
         if (peers.isEmpty()) {
-            // Whoever comes up later is told everything; a log that starts with the first peer is soon of use.
+            // A peer that comes up later receives whole records, so no log is needed yet.
             logs.drop(after.client());
             return;
         }
@@ -109,8 +109,8 @@ final class Outbox<K, D> {
     }
 
     /**
-     * Tells a peer, which was not heard for a while, of the tombstones of clients that beat. One that was written in the place
-     * of an owner that is away is in nobody's sums, and the peer would not ask for it while it takes the record for an orphan.
+     * Resends the tombstones of heartbeat clients to a peer that has returned. No digest covers a tombstone written
+     * while the owner was down, and the peer does not request a record that it treats as an orphan.
      */
     void tellOfTombstones(NodeId peer) {
         PeerSync<K, D> sync = peers.get(peer);
@@ -121,16 +121,15 @@ final class Outbox<K, D> {
         }
     }
 
-    /** A record was replaced by another node's word, or has gone. */
+    /** Called when another node's write replaces a record, or the record is dropped. */
     void foreign(ClientId client) {
         logs.drop(client);
     }
 
     /**
-     * All records of this node in a bucket and all tombstones that it knows, in parts; none where there is nothing.
+     * Returns this node's records and all known tombstones of a bucket, split into parts; no parts if it is empty.
      *
-     * @param withOrphans whether those that nobody speaks for are to be listed, too
-     * @param quarantine which the peer cannot take: they are mentioned, so that it does not bury what it has of them
+     * @param quarantine records that the peer cannot accept; sent as references, so that it keeps its copies
      */
     List<BucketPart<K, D>> bucket(int bucket, long asOf, boolean withOrphans, Quarantine quarantine) {
         List<RecordUpdate<K, D>> all = new ArrayList<>();
@@ -166,7 +165,7 @@ final class Outbox<K, D> {
         return parts;
     }
 
-    /** Returns what stands for a record in its bucket; where its data cannot be put into a message, that it is there. */
+    /** Returns a record's bucket entry, or a reference if its data cannot be encoded. */
     private RecordUpdate<K, D> inBucket(DistroRecord<D> record) {
         List<RecordUpdate<K, D>> made = new ArrayList<>(1);
         listener.guard(record.client(), () -> made.add(updates.inBucket(record)));
@@ -174,9 +173,9 @@ final class Outbox<K, D> {
     }
 
     /**
-     * Returns the updates that bring a record to a peer; none where its data cannot be put into a message.
+     * Returns the updates that replicate a record; none if its data cannot be encoded.
      *
-     * @param held the write that the peer holds; null where that is not known
+     * @param held the peer's version, or null if unknown
      */
     List<RecordUpdate<K, D>> updatesOf(DistroRecord<D> record, @Nullable Version held) {
         List<RecordUpdate<K, D>> made = new ArrayList<>();
@@ -215,7 +214,7 @@ final class Outbox<K, D> {
         });
     }
 
-    /** Comes back to a message that may not have been acknowledged by then. */
+    /** Schedules the acknowledgement timeout of a message. */
     void remind(NodeId peer, long sequence, long factor) {
         Task task = new Task(peer, true);
         long waitMillis = node.sync().ackTimeout().toMillis() * factor;

@@ -14,19 +14,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who speaks for a record, and for how long one is shown that nobody speaks for.
+ * Decides whether a record has a live owner, and how long an orphan is retained.
  *
  * <p><b>Threading:</b> runs on the loop.
  */
 final class Ownership<K, D> {
 
-    /** An owner of which so many digests are missing has most likely gone, though it does not count as down yet. */
+    /** An owner that misses this many digests has probably failed, although it is not yet marked down. */
     private static final int DIGESTS_MISSING = 2;
 
-    /**
-     * For how many times as long as members wait for each other a node has to see a majority again before it forgets anybody:
-     * until it has heard what the others knew meanwhile.
-     */
+    /** After regaining a majority, a node catches up for this many member timeouts before it expires records. */
     private static final int MAJORITY_SEEN = 2;
 
     private final LocalNode<K, D> node;
@@ -34,8 +31,8 @@ final class Ownership<K, D> {
     private final MemberTable members;
 
     /**
-     * Until when others show orphans of which they have told this node. A record may come from several of them, and in
-     * pieces that take longer than that.
+     * Deadlines of orphans reported by peers. Several peers may send the same record, and its chunks may arrive after
+     * the deadline.
      */
     private final Map<ClientId, Long> heardOf = new TreeMap<>();
 
@@ -47,23 +44,23 @@ final class Ownership<K, D> {
         this.members = members;
     }
 
-    /** Whether a node that sends a record of an owner is that owner, in the same life. */
+    /** Whether the sender, in its current incarnation, is the record's owner. */
     boolean speaksFor(NodeId from, NodeId owner, long ownerIncarnation) {
         return from.equals(owner) && ownerIncarnation == members.incarnation(from);
     }
 
-    /** Whether an owner itself is heard in the life in which it wrote a record. */
+    /** Whether the owner is up in the given incarnation. */
     boolean isHeard(NodeId owner, long ownerIncarnation) {
         Member member = members.find(owner, node.nowMillis());
         return member != null && member.up() && member.incarnation() == ownerIncarnation;
     }
 
-    /** Another node, while this one loads, tells of an orphan whose record comes with that or soon after. */
+    /** Stores the deadline of an orphan that a peer reports during loading. The record follows. */
     void hearOf(Orphaned orphan) {
         heardOf.merge(orphan.client(), node.nowMillis() + orphan.leftMillis(), Math::max);
     }
 
-    /** Forgets of which orphans others have told whose time is long over: no more is coming of them. */
+    /** Drops reports that expired so long ago that their records will no longer arrive. */
     void forgetHearsay() {
         if (!heardOf.isEmpty()) {
             long longOverMillis = node.nowMillis() - node.sync().loadDeadline().toMillis();
@@ -71,29 +68,26 @@ final class Ownership<K, D> {
         }
     }
 
-    /**
-     * Whether the time of an orphan of which others have told was over before its record came: who had it has dropped it
-     * meanwhile, as this node would have.
-     */
+    /** Whether a reported orphan expired before its record arrived. The sender has dropped it too by now. */
     boolean isOver(Orphan mark) {
         return mark.why() == Why.HEARSAY && mark.deadlineMillis() < node.nowMillis() && mayForget();
     }
 
-    /** Whether records may be forgotten for silence. */
+    /** Whether records may be expired. */
     boolean mayForget() {
         lookForMajority();
         long waitMillis = MAJORITY_SEEN * node.sync().memberDownAfter().toMillis();
         return node.nowMillis() - minorityMillis >= waitMillis || !node.keeps(Rule.MAJORITY);
     }
 
-    /** Takes note of whether there is a majority now. */
+    /** Records the time if this node is in a minority. */
     void lookForMajority() {
         if (!members.seesMajority()) {
             minorityMillis = node.nowMillis();
         }
     }
 
-    /** A record of another node as one that loads is told of it; null where somebody speaks for it. */
+    /** Returns the orphan mark to send to a loading peer for another node's record; null if the owner is live. */
     @Nullable
     Orphan orphan(DistroRecord<D> record) {
         Orphan orphan = replica.orphan(record.client());
@@ -107,7 +101,7 @@ final class Ownership<K, D> {
         return missing ? silent(record, owner) : null;
     }
 
-    /** The mark that a record gets when it comes from a node; none where its owner lives and speaks for it. */
+    /** Returns the orphan mark for a received record; null if the owner is live. */
     @Nullable
     Orphan mark(NodeId from, DistroRecord<D> record) {
         Long untilMillis = heardOf.get(record.client());
@@ -118,7 +112,6 @@ final class Ownership<K, D> {
         return new Orphan(record.client(), untilMillis, Why.HEARSAY);
     }
 
-    /** The mark that a living record gets on its arrival: none where its owner lives and speaks for it. */
     private @Nullable Orphan mark(DistroRecord<D> record) {
         if (record.isTombstone()) {
             return null;
@@ -137,7 +130,7 @@ final class Ownership<K, D> {
         return record.ownerIncarnation() < member.incarnation() ? restarted(record) : null;
     }
 
-    /** The mark of a record that this node wrote and holds no longer: nobody here knows whether its client lives. */
+    /** Marks a record that this node wrote and dropped. The node no longer knows whether the client is alive. */
     private Orphan givenBack(DistroRecord<D> record) {
         long graceMillis = (record.kind() == ClientKind.BEAT
                         ? node.sync().beatExpiry()
@@ -146,7 +139,7 @@ final class Ownership<K, D> {
         return new Orphan(record.client(), node.nowMillis() + graceMillis, Why.GIVEN_BACK);
     }
 
-    /** What an owner wrote in an earlier life has lost it. */
+    /** Orphans the records of the owner's earlier incarnations. */
     void ownerRestarted(NodeId owner, long newIncarnation) {
         for (DistroRecord<D> record :
                 replica.living(each -> each.owner().equals(owner) && each.ownerIncarnation() < newIncarnation)) {
@@ -160,7 +153,7 @@ final class Ownership<K, D> {
         }
     }
 
-    /** Marks what an owner wrote that is not heard, or is no member any more, in which case the member is null. */
+    /** Orphans the records of an owner that is down or, if {@code member} is null, removed. */
     void ownerSilent(NodeId owner, @Nullable Member member) {
         for (DistroRecord<D> record : replica.living(each -> each.owner().equals(owner))) {
             if (replica.orphan(record.client()) == null) {
@@ -169,7 +162,6 @@ final class Ownership<K, D> {
         }
     }
 
-    /** The mark of a record whose owner has started anew. */
     Orphan restarted(DistroRecord<D> record) {
         long graceMillis = record.kind() == ClientKind.BEAT
                 ? node.sync().beatExpiry().toMillis()
@@ -177,7 +169,6 @@ final class Ownership<K, D> {
         return new Orphan(record.client(), node.nowMillis() + graceMillis, Why.OWNER_RESTARTED);
     }
 
-    /** The mark of a record whose owner is not heard. */
     Orphan silent(DistroRecord<D> record, @Nullable Member owner) {
         long heardMillis = node.nowMillis() - (owner == null ? 0 : owner.silentMillis());
         if (record.kind() == ClientKind.BEAT) {

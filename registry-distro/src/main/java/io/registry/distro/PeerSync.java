@@ -29,27 +29,26 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is on its way to one peer: which clients have changed since it was told, which buckets it asked for, and the one
- * message that it has not acknowledged. The first change leaves at once; what comes while a message is under way
- * travels in the next. A message that is not acknowledged is sent again as it is, and after some times divided: one record
- * that the peer cannot take must not hold up the others (see {@link Quarantine}).
+ * The send queue for one peer: changed clients, requested buckets, and one unacknowledged message. The first change is
+ * sent at once; changes made while a message is in flight go into the next one. An unacknowledged message is resent and
+ * eventually split, so that one bad record cannot block the others (see {@link Quarantine}).
  *
- * <p>Changes and buckets take turns, so that neither waits for the other to end.
+ * <p>Changes and buckets alternate, so neither starves.
  *
- * <p><b>Bounds:</b> one message under way; of what waits, the clients' ids only, no more than there are records and
- * tombstones. Nothing is kept for a peer that is down: its buckets are compared when it is back.
+ * <p><b>Bounds:</b> one message in flight. Changes are queued as client ids, at most one per record or tombstone.
+ * Nothing is queued for a peer that is down; anti-entropy repairs it when it returns.
  *
  * <p><b>Threading:</b> runs on the loop.
  */
 final class PeerSync<K, D> {
 
-    /** How many times as long as at first an acknowledgement is waited for at most. */
+    /** The largest multiplier of the acknowledgement timeout. */
     private static final int BACK_OFF_MAX = 10;
 
-    /** How often a message is sent before it counts as one that the peer cannot take: for 7 s at most, while it is heard. */
+    /** Sends before a message counts as undeliverable: about 7 s, while the peer is up. */
     private static final int SENT_MAX = 3;
 
-    /** For how many digests running a bucket may be left out for what is on its way; then it is compared all the same. */
+    /** A busy bucket is excluded from at most this many consecutive digests, then compared anyway. */
     private static final int BUSY_DIGESTS_MAX = 5;
 
     private final NodeId peer;
@@ -76,7 +75,6 @@ final class PeerSync<K, D> {
             int attempts,
             int sent) {
 
-        /** This, sent once more. */
         UnderWay<K, D> again(int attemptsNow) {
             return new UnderWay<>(message, sequence, updates, sinceMillis, attemptsNow, sent + 1);
         }
@@ -87,17 +85,13 @@ final class PeerSync<K, D> {
         this.outbox = outbox;
     }
 
-    /** A client has changed here, or the peer is to be told of it again. */
+    /** Queues a client's record for sending. */
     void changed(ClientId client) {
         dirty.putIfAbsent(client, outbox.nowMillis());
         schedule();
     }
 
-    /**
-     * The peer asks for buckets.
-     *
-     * @param orphans whether it wants to hear of orphans, too
-     */
+    /** Queues the buckets that the peer requested, optionally with their orphans. */
     void wants(Buckets buckets, boolean orphans) {
         wanted = wanted.and(buckets);
         withOrphans = orphans;
@@ -105,13 +99,12 @@ final class PeerSync<K, D> {
         if (sent != null
                 && outbox.nowMillis() - lastSentMillis
                         >= outbox.config().ackTimeout().toMillis()) {
-            // It hears us, so what it has not acknowledged is lost, and need not wait for its next turn.
+            // The peer is reachable, so the unacknowledged message was lost. Resend it without backoff.
             repeat(sent, 0);
         }
         schedule();
     }
 
-    /** The peer has taken a message in. */
     void acknowledged(SyncAck<K, D> ack) {
         UnderWay<K, D> sent = underWay;
         if (sent == null || sent.sequence() != ack.sequence()) {
@@ -137,7 +130,7 @@ final class PeerSync<K, D> {
         schedule();
     }
 
-    /** The peer is gone, or has forgotten everything: so is what was on its way to it. */
+    /** Discards all state because the peer is down or has restarted. */
     void reset() {
         dirty.clear();
         pieces.clear();
@@ -150,7 +143,7 @@ final class PeerSync<K, D> {
         outbox.cancel(peer);
     }
 
-    /** Nothing has come back for a while: sends the same again. */
+    /** Resends a message whose acknowledgement timed out. */
     void overdue(long sequence) {
         UnderWay<K, D> sent = underWay;
         if (sent != null && sent.sequence() == sequence) {
@@ -166,7 +159,6 @@ final class PeerSync<K, D> {
         }
     }
 
-    /** A message cannot be sent at all. */
     void unsendable(DistroMessage<K, D> message) {
         UnderWay<K, D> sent = underWay;
         if (sent != null && sent.message() == message) {
@@ -175,10 +167,10 @@ final class PeerSync<K, D> {
     }
 
     /**
-     * The peer has not taken a message: what it brought is sent in smaller ones. Buckets only mention their records from now
-     * on, so that the peer asks for those that it lacks.
+     * Resends a failed message's records in smaller messages. Buckets then carry only references, and the peer requests
+     * the records it lacks.
      *
-     * @param certain whether that is known, and not only that it has not been acknowledged
+     * @param certain true for a definite failure, false for a timeout
      */
     private void failed(UnderWay<K, D> sent, boolean certain) {
         underWay = null;
@@ -195,7 +187,6 @@ final class PeerSync<K, D> {
         schedule();
     }
 
-    /** See {@link Quarantine#failed}. */
     private void blame(List<ClientId> clients, @Nullable Version stamp) {
         ClientId blamed = quarantine.failed(clients, stamp, outbox.nowMillis());
         if (blamed != null) {
@@ -203,7 +194,9 @@ final class PeerSync<K, D> {
         }
     }
 
-    /** Has buckets sent again without the records of living clients; returns those that have gone, who cannot be mentioned. */
+    /**
+     * Requeues buckets with references for their live records; returns the tombstoned clients, which have no reference.
+     */
     private List<ClientId> mention(BucketSync<K, D> buckets) {
         List<ClientId> gone = new ArrayList<>();
         for (BucketPart<K, D> part : buckets.parts()) {
@@ -228,7 +221,7 @@ final class PeerSync<K, D> {
         return updates.map(RecordUpdate::client).distinct().toList();
     }
 
-    /** Sends what waits, unless a message is under way. */
+    /** Sends the next message unless one is in flight. */
     void flush() {
         scheduled = false;
         if (underWay != null) {
@@ -248,24 +241,24 @@ final class PeerSync<K, D> {
         } else if (changes) {
             bucketsNext = true;
             sendChanges(dirty.keySet().iterator(), quarantine::takesOver);
-            // Where all that had changed has been forgotten since, nothing was sent, and buckets may wait.
+            // If all changed records were dropped meanwhile, nothing was sent and buckets may still be queued.
             schedule();
         }
     }
 
-    /** How many clients have changed and are not known to be held by the peer. */
+    /** The number of changes that the peer has not acknowledged. */
     int waiting() {
         return dirty.size()
                 + quarantine.waiting().size()
                 + (underWay == null ? 0 : underWay.updates().size());
     }
 
-    /** How many clients' records the peer does not take. */
+    /** The number of quarantined records. */
     int setAside() {
         return quarantine.size();
     }
 
-    /** For how long the oldest of them has waited. */
+    /** The age of the oldest unacknowledged change. */
     long lagMillis() {
         long since = underWay == null ? Long.MAX_VALUE : underWay.sinceMillis();
         if (!dirty.isEmpty()) {
@@ -274,7 +267,7 @@ final class PeerSync<K, D> {
         return since == Long.MAX_VALUE ? 0 : outbox.nowMillis() - since;
     }
 
-    /** The buckets that the next digest to the peer leaves out, since something of them is on its way. */
+    /** Returns the buckets to exclude from the next digest because they have pending changes. */
     Buckets busyForDigest() {
         List<ClientId> onTheirWay = new ArrayList<>(dirty.keySet());
         onTheirWay.addAll(quarantine.waiting());
@@ -293,10 +286,10 @@ final class PeerSync<K, D> {
     }
 
     /**
-     * Sends pieces that wait, and what has become of clients.
+     * Sends queued chunks and changed records.
      *
-     * @param changed the clients; who needs nothing more is taken out
-     * @param elsewhere who is left out, since somebody else sends it
+     * @param changed the clients to send; handled ones are removed
+     * @param elsewhere selects clients to skip because they are sent separately
      */
     private void sendChanges(Iterator<ClientId> changed, Predicate<ClientId> elsewhere) {
         Batch batch = new Batch();
@@ -338,7 +331,7 @@ final class PeerSync<K, D> {
         Batch batch = new Batch();
         Buckets empty = Buckets.NONE;
         List<BucketPart<K, D>> sent = new ArrayList<>();
-        // The time is taken before the buckets are looked at, so that what comes later is later than it.
+        // Take the time before reading the buckets, so that every later write has a greater version.
         long asOf = outbox.freshTime();
         while (true) {
             if (parts.isEmpty()) {
@@ -380,7 +373,7 @@ final class PeerSync<K, D> {
         underWay = message;
         lastSentMillis = outbox.nowMillis();
         long factor = Math.min(1L << Math.min(message.attempts(), 10), BACK_OFF_MAX);
-        // First of all, so that a message that fails to leave is not under way for ever.
+        // Schedule the timeout first, so that a failed send is retried too.
         outbox.remind(peer, message.sequence(), factor);
         outbox.send(peer, message.message());
     }
@@ -409,7 +402,7 @@ final class PeerSync<K, D> {
         }
     }
 
-    /** What one message brings. */
+    /** The updates of one message. */
     private final class Batch {
         private final List<RecordUpdate<K, D>> updates = new ArrayList<>();
         private int bytes;
@@ -418,7 +411,7 @@ final class PeerSync<K, D> {
             return takes(List.of(update));
         }
 
-        /** Takes updates in, all or none; an empty message takes whatever it is. */
+        /** Adds all updates or none. An empty batch accepts any size. */
         boolean takes(List<RecordUpdate<K, D>> more) {
             int needed = more.stream().mapToInt(outbox.updates()::bytes).sum();
             if (!updates.isEmpty() && !outbox.updates().fits(updates.size() + more.size(), bytes + needed)) {

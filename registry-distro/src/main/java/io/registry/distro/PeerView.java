@@ -14,14 +14,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far this node knows what one peer owns: which buckets it has been given since it started, which differ, and what
- * it has asked for.
+ * Anti-entropy state for one peer's records: the buckets that are loaded, differing or requested.
  *
  * <p><b>Threading:</b> runs on the loop.
  */
 final class PeerView<K, D> {
 
-    /** A bucket is asked for when it has differed in so many digests running: one alone may be older than a change. */
+    /** A bucket is requested after this many consecutive mismatches. A single digest may predate a change. */
     private static final int DIFFERENCES = 2;
 
     private final long patienceMillis;
@@ -33,7 +32,7 @@ final class PeerView<K, D> {
     private Buckets asked = Buckets.NONE;
     private long askedMillis;
 
-    /** The parts of one bucket as of one time that have come so far. */
+    /** The parts received so far of one snapshot of a bucket. */
     private static final class Arriving {
         private final long asOf;
         private final Set<Integer> parts = new TreeSet<>();
@@ -45,17 +44,17 @@ final class PeerView<K, D> {
     }
 
     /**
-     * Makes a view of a peer of which nothing has been heard.
+     * Creates the state for a new peer.
      *
-     * @param patienceMillis how long nothing may come of what was asked for, before it is asked for again
-     * @param toLoad whether all that the peer owns is still to be loaded
+     * @param patienceMillis the time without progress after which a request is repeated
+     * @param toLoad whether all of the peer's buckets must be loaded
      */
     PeerView(long patienceMillis, boolean toLoad) {
         this.patienceMillis = patienceMillis;
         this.unloaded = toLoad ? Buckets.ALL : Buckets.NONE;
     }
 
-    /** Forgets what was under way: the peer has started anew, or was away. What was loaded, was. */
+    /** Discards pending requests after the peer restarted or was down. Loaded buckets stay loaded. */
     void reset() {
         Arrays.fill(differences, 0);
         Arrays.fill(differsSince, 0);
@@ -64,12 +63,7 @@ final class PeerView<K, D> {
         asked = Buckets.NONE;
     }
 
-    /**
-     * Compares what the peer says it has with what this node has of it.
-     *
-     * @param mine the sums of the peer's records here
-     * @return which buckets to ask for now
-     */
+    /** Compares the peer's digest with the local checksums of its records; returns the buckets to request. */
     Buckets compare(Digest<K, D> digest, BucketSums mine, long nowMillis) {
         Buckets ask = unloaded;
         for (int bucket = 0; bucket < Buckets.COUNT; bucket++) {
@@ -102,7 +96,7 @@ final class PeerView<K, D> {
         return ask;
     }
 
-    /** Takes note of a bucket in which there is nothing. */
+    /** Marks an empty bucket as received. */
     void empty(int bucket, long nowMillis) {
         askedMillis = nowMillis;
         arriving.remove(bucket);
@@ -110,9 +104,9 @@ final class PeerView<K, D> {
     }
 
     /**
-     * Takes note of a part of a bucket.
+     * Records a received part of a bucket.
      *
-     * @return all clients that the bucket lists, where it is complete now; null where parts are missing, or it is old
+     * @return the bucket's clients if it is now complete; null if parts are missing or this one is stale
      */
     @Nullable
     Set<ClientId> arrived(BucketPart<K, D> part, long nowMillis) {
@@ -136,7 +130,7 @@ final class PeerView<K, D> {
         return bucket.listed;
     }
 
-    /** Forgets that anything was loaded; returns what is to be asked for now. */
+    /** Restarts loading; returns the buckets to request. */
     Buckets loadAgain(long nowMillis) {
         unloaded = Buckets.ALL;
         asked = Buckets.ALL;
@@ -144,29 +138,27 @@ final class PeerView<K, D> {
         return asked;
     }
 
-    /** A large record was only mentioned: this node is not loaded before it has it. */
+    /** Delays the end of loading until a referenced record arrives. */
     void awaits(ClientId client) {
         if (!unloaded.isEmpty()) {
             awaited.add(client);
         }
     }
 
-    /** Whatever was to come of a client has come. */
     void came(ClientId client) {
         awaited.remove(client);
     }
 
-    /** Whether this node has been given all that the peer owns, once. */
+    /** Whether all of the peer's records have been received once. */
     boolean isLoaded() {
         return unloaded.isEmpty() && awaited.isEmpty();
     }
 
-    /** How many buckets are still to be loaded. */
     int toLoad() {
         return unloaded.size();
     }
 
-    /** How many buckets differed in the last digest that showed them. */
+    /** The number of buckets that differed when last compared. */
     int differing() {
         int count = 0;
         for (int each : differences) {
@@ -175,7 +167,7 @@ final class PeerView<K, D> {
         return count;
     }
 
-    /** For how long the oldest of them has differed. */
+    /** The age of the oldest difference. */
     long differingMillis(long nowMillis) {
         long longest = 0;
         for (long since : differsSince) {

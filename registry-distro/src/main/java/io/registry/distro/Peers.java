@@ -37,8 +37,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node among the others: says every second how it is and what it owns, listens to what they say, and draws the
- * conclusions when one falls silent, comes back or starts anew.
+ * Sends periodic digests, handles messages from peers, and reacts when a peer fails, returns or restarts.
  *
  * <p><b>Threading:</b> runs on the loop.
  */
@@ -60,7 +59,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
     private boolean leaving;
     private boolean running;
 
-    /** Whether there is anybody to speak to. */
+    /** Whether the digest timer runs. It stops when there are no peers. */
     private volatile boolean ticking;
 
     Peers(
@@ -104,7 +103,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         }
     }
 
-    /** Takes over who is configured. Who is no more, has no voice from now on. */
+    /** Sets the members, and orphans the records of removed ones. */
     void configure(Collection<NodeId> configured) {
         for (NodeId gone : members.configure(configured, now())) {
             outbox.close(gone);
@@ -126,22 +125,21 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         return loading.isReady();
     }
 
-    /** The node that is to own a client that beats. This node, where no other takes clients. */
+    /** Returns the node that should own a heartbeat client; this node if no other takes clients. */
     NodeId responsibleFor(String address) {
         return taking.size() == 1 ? taking.get(0) : Responsibility.among(taking, address);
     }
 
-    /** Whether records may be forgotten for silence. */
     boolean mayForget() {
         return voices.mayForget();
     }
 
-    /** Whether this node stood still after it had been ready, and has not loaded since. From any thread. */
+    /** Whether the process paused and the node has not reloaded yet. Thread-safe. */
     boolean isBehind() {
         return ticking && loading.isBehind();
     }
 
-    /** Takes note that this process stood still: what it knows may be old, so it asks the others as one that starts does. */
+    /** Reloads from the peers after a process pause, because the local records may be stale. */
     void lookWhetherStoodStill() {
         if (!running || !loading.hasStoodStill()) {
             return;
@@ -197,7 +195,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         message.to(this);
     }
 
-    /** Asks all that are up for buckets; returns who they are. */
+    /** Requests buckets from all members that are up, and returns those members. */
     List<NodeId> askAgain(Buckets buckets) {
         List<NodeId> asked = new ArrayList<>();
         for (Member member : members.pictures(now())) {
@@ -311,7 +309,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         return members.seesMajority();
     }
 
-    /** Takes an update in. One that throws costs neither the others nor the acknowledgement. */
+    /** Applies an update. A failure affects neither other updates nor the acknowledgement. */
     private void take(
             PeerView<K, D> view, NodeId from, RecordUpdate<K, D> update, boolean ofBucket, List<RecordRequest> wants) {
         listener.guard(update.client(), () -> takeIn(view, from, update, ofBucket, wants));
@@ -344,7 +342,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         }
     }
 
-    /** Whether this node wants to hear from others of a record that its owner does not speak for: where nobody else tells. */
+    /** Whether to accept an orphan from a peer: only during loading, and only if its owner may not send it. */
     private boolean isNews(RecordUpdate<K, D> update) {
         if (loading.isReady()) {
             return false;
@@ -372,15 +370,15 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         view(peer).reset();
         chooseTaking();
         tellMember(peer);
-        // At once, so that two that meet do not wait for each other's next second.
+        // Send at once, so that the two nodes need not wait for the next digest interval.
         sendDigest(peer);
     }
 
-    /** Every digest interval. */
+    /** Runs once per digest interval. */
     private void tick() {
         ticking = running && !members.others().isEmpty();
         if (ticking) {
-            // First of all, so that nothing that fails below is the end of it.
+            // Reschedule first, so that a failure below does not stop the timer.
             node.ports().timer().after(node.sync().digestInterval(), this::tick);
         }
         if (!running) {
@@ -417,7 +415,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
                                 leaving,
                                 stamps.now(),
                                 replica.sums(node.id(), node.incarnation()),
-                                // What ended while this node stood still, it would have the others show again.
+                                // Exclude all buckets after a pause, or peers would fetch records that ended during it.
                                 loading.isAgain() ? Buckets.ALL : outbox.busy(to)));
     }
 
@@ -444,14 +442,14 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         }
     }
 
-    /** Who was down already when this node stood still, is not waited for. */
+    /** A member that was down before the pause is not awaited. */
     private boolean isHeardSinceLoading(Member member) {
         return member.up() ? member.silentMillis() <= now() - loading.startMillis() : loading.isAgain();
     }
 
     /**
-     * What a member owned that is not heard is known to the others as orphans. Who was asked before they noticed has not told
-     * of them.
+     * Requests all buckets again after a member failed. Peers that answered before they noticed the failure did not
+     * include its records as orphans.
      */
     private void loadAgain() {
         if (loading.isReady() || !node.keeps(Rule.ORPHANS_TO_LOADING)) {

@@ -15,25 +15,25 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one peer does not take. The clients of a message that could not be sent, or not be read there, are sent again in ever
- * smaller groups, until one client is left that is to blame: it is set aside, and the others go on.
+ * Isolates records that one peer cannot accept. The records of a failed message are resent in ever smaller groups until
+ * the offending one is found and quarantined.
  *
- * <p>A peer of an older version says nothing of a message that it cannot read, and neither does a network that loses
- * everything. So whoever is blamed for silence has failed twice alone, while another message was acknowledged in between;
- * and is tried again after a while.
+ * <p>Older peers do not report unreadable messages, which looks the same as packet loss. So a timeout quarantines a
+ * record only after it failed twice on its own, with another message acknowledged in between. The record is retried
+ * later.
  *
- * <p><b>Bounds:</b> no more clients than there are records and tombstones.
+ * <p><b>Bounds:</b> at most one entry per record or tombstone.
  *
  * <p><b>Threading:</b> runs on the loop.
  */
 final class Quarantine {
 
-    /** Three steps for the largest message. */
+    /** Splits the largest message into single records in three steps. */
     private static final int PARTS = 8;
 
     /**
-     * How long a client is set aside: a mistake may have been that of a moment. Where the peer has only been silent, which
-     * holds up others each time, twice as long each time.
+     * The quarantine period; the failure may be transient. It doubles with each timeout, because timeouts delay other
+     * records.
      */
     private static final long ASIDE_MILLIS = 10_000;
 
@@ -47,15 +47,14 @@ final class Quarantine {
     private long acknowledged;
 
     /**
-     * A client that was set aside.
+     * A quarantined record.
      *
-     * @param stamp the write that the peer cannot take; null where it was only silent, so that any may be to blame
-     * @param untilMillis until when it is not tried again
-     * @param silences how often it was set aside for silence
+     * @param stamp the rejected version; null after a timeout, which blocks all versions
+     * @param silences how often a timeout has quarantined the record
      */
     private record Aside(@Nullable Version stamp, long untilMillis, int silences) {}
 
-    /** Whether a record is not to be sent now. */
+    /** Whether the record must not be sent now. */
     boolean holds(DistroRecord<?> record, long nowMillis) {
         Aside known = aside.get(record.client());
         if (known == null) {
@@ -65,17 +64,17 @@ final class Quarantine {
         return tried && nowMillis < known.untilMillis();
     }
 
-    /** Whether a bucket is to say of a client's record only that it is there: it was in one that failed, or was set aside. */
+    /** Whether buckets carry only a reference to the record, because it is quarantined or its bucket failed. */
     boolean isOnlyMentioned(ClientId client) {
         return mentioned.contains(client) || aside.containsKey(client);
     }
 
-    /** A bucket with the records of living clients has failed: the peer is to ask for those that it lacks. */
+    /** Marks the live records of a failed bucket to be sent as references. */
     void mention(Collection<ClientId> clients) {
         mentioned.addAll(clients);
     }
 
-    /** Whether a client is sent apart from others, since an earlier message of it has failed; sees to that. */
+    /** Whether the record must be sent separately after an earlier failure; if so, queues it. */
     boolean takesOver(ClientId client) {
         if (aside.containsKey(client) && !inGroups.contains(client)) {
             sendApart(List.of(client));
@@ -83,7 +82,7 @@ final class Quarantine {
         return inGroups.contains(client);
     }
 
-    /** Has clients sent in a message of their own, before others. */
+    /** Queues records for a separate message, ahead of the others. */
     void sendApart(List<ClientId> clients) {
         if (!clients.isEmpty()) {
             groups.addFirst(clients);
@@ -92,10 +91,10 @@ final class Quarantine {
     }
 
     /**
-     * The clients of the next message of their own; null where there are none, or where others are to go first, whose
-     * acknowledgement tells whether the peer hears anything.
+     * Returns the next group to send. Returns null if there is none, or if another message should first test whether
+     * the peer is reachable.
      *
-     * @param others whether anything else waits
+     * @param others whether other messages are queued
      */
     @Nullable
     List<ClientId> next(boolean others) {
@@ -111,17 +110,16 @@ final class Quarantine {
         return null;
     }
 
-    /** The clients that are to be sent apart. */
+    /** The clients queued for separate messages. */
     Collection<ClientId> waiting() {
         return Collections.unmodifiableSet(inGroups);
     }
 
-    /** How many clients are set aside. */
     int size() {
         return aside.size();
     }
 
-    /** The peer has taken a message with what these clients publish. */
+    /** Releases records that the peer has acknowledged. */
     void taken(Collection<ClientId> clients) {
         acknowledged++;
         for (ClientId client : clients) {
@@ -132,11 +130,11 @@ final class Quarantine {
     }
 
     /**
-     * The peer has not taken a message.
+     * Handles a failed message.
      *
-     * @param clients whose records it brought, at least one
-     * @param stamp the write of the only one of them; null where the peer has said nothing, or there are several
-     * @return the client that is set aside from now on; null where there is none, or it was before
+     * @param clients the clients in the message, at least one
+     * @param stamp the version of its only record; null after a timeout or for several records
+     * @return the newly quarantined client, or null
      */
     @Nullable
     ClientId failed(List<ClientId> clients, @Nullable Version stamp, long nowMillis) {
@@ -163,7 +161,7 @@ final class Quarantine {
         return before == null ? client : null;
     }
 
-    /** The peer is gone, or another process: what it takes is to be seen anew. */
+    /** Discards all state because the peer is down or has restarted. */
     void reset() {
         groups.clear();
         inGroups.clear();

@@ -20,9 +20,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes in what other nodes say of records. The greater stamp wins; the rest are the exceptions that are none: a client
- * that this node heard lately is written again instead of given up, what is older than what this node holds is answered
- * with that, and what an owner confirms is no orphan.
+ * Applies records received from peers. The greater version wins. In addition, this node refutes the expiry of a client
+ * whose heartbeats it receives, answers a stale heartbeat record with the newer one, and clears an orphan mark when the
+ * owner confirms the record.
  *
  * <p><b>Threading:</b> runs on the loop.
  */
@@ -52,11 +52,7 @@ final class Receiver<K, D> {
         this.pieces = new ChunkAssembler<>(node.keeps(Rule.PIECES_OF_ONE_WRITE));
     }
 
-    /**
-     * Takes an update in.
-     *
-     * @return what has to be asked for, since the update did not fit; null where nothing has
-     */
+    /** Applies an update; returns a request for the record if the update is insufficient, otherwise null. */
     @Nullable
     RecordRequest take(NodeId from, RecordUpdate<K, D> update, boolean ofBucket) {
         if (update instanceof Whole<K, D> whole) {
@@ -72,10 +68,10 @@ final class Receiver<K, D> {
     }
 
     /**
-     * Takes a record in.
+     * Applies a record.
      *
-     * @param changedKeys the parts that differ from what is known; null where they are to be found
-     * @param ofBucket whether it came in a bucket, among others that have not changed
+     * @param changedKeys the changed keys, or null to compute them
+     * @param ofBucket whether the record came in a bucket, which includes unchanged records
      */
     void receive(NodeId from, DistroRecord<D> record, @Nullable Collection<K> changedKeys, boolean ofBucket) {
         if (!stamps.believe(record)) {
@@ -111,7 +107,7 @@ final class Receiver<K, D> {
         }
     }
 
-    /** An owner's word of a write that this node holds: the owner speaks for it, and has the right content. */
+    /** Handles a version that is already stored. If the owner sent it, takes its content and clears the orphan mark. */
     private void confirm(NodeId from, DistroRecord<D> record, @Nullable DistroRecord<D> known) {
         D data = record.data();
         if (known == null
@@ -127,10 +123,10 @@ final class Receiver<K, D> {
     }
 
     /**
-     * Another node has sent something older than what this node holds.
+     * Handles a stale record.
      *
-     * @param different whether it was alive, with other content
-     * @param kept whether it is a tombstone that everybody keeps for a while, and need not hear of what came after
+     * @param different whether it is a live record with different content
+     * @param kept whether it is a tombstone in a bucket; all nodes retain those, so it needs no reply
      */
     private void answerOlder(NodeId from, DistroRecord<D> known, boolean different, boolean kept) {
         if (known.kind() != ClientKind.BEAT) {
@@ -206,7 +202,7 @@ final class Receiver<K, D> {
         return null;
     }
 
-    /** Whether a change may be applied to what is held: of the same owner's life, from its base on. */
+    /** Whether a delta applies: the stored record has the same owner and incarnation, and at least the base version. */
     private static boolean holdsBase(@Nullable DistroRecord<?> known, Chunk<?, ?> piece, Version base) {
         return known != null
                 && !known.isTombstone()
@@ -242,7 +238,6 @@ final class Receiver<K, D> {
                 : null;
     }
 
-    /** Drops the pieces of an owner whose life is over. */
     void forgetPieces(NodeId owner) {
         pieces.drop(owner);
     }
@@ -257,8 +252,8 @@ final class Receiver<K, D> {
     }
 
     /**
-     * Writes again what a client publishes that others gave up. Whoever gave it up may have known a later registration:
-     * then the content is in doubt, but not that the client lives.
+     * Rewrites the record of a live client that another node expired. That node may have seen a newer registration; in
+     * that case a conflict is reported.
      */
     private void defend(DistroRecord<D> known, DistroRecord<D> tombstone) {
         boolean laterContent =
@@ -279,8 +274,8 @@ final class Receiver<K, D> {
     }
 
     /**
-     * Whether the registration that came in and what it would replace may have come about without knowledge of each
-     * other: which of the two is later by the clocks says little then, and only the client can tell.
+     * Whether the received and the stored registration may be concurrent. Clocks cannot order them reliably, so the
+     * client must decide.
      */
     private boolean isContested(DistroRecord<D> known, DistroRecord<D> record) {
         return node.keeps(Rule.CONTENT_IN_DOUBT)
@@ -295,8 +290,8 @@ final class Receiver<K, D> {
     }
 
     /**
-     * Shows what is later by the clocks, but as this node's: so whichever node the client's next beat reaches, that node
-     * asks it to register.
+     * Takes the newer content but keeps ownership, so that any node that receives the next heartbeat asks the client to
+     * register.
      */
     private void contest(DistroRecord<D> known, DistroRecord<D> record) {
         DistroRecord<D> taken = new DistroRecord<>(
@@ -312,7 +307,7 @@ final class Receiver<K, D> {
         listener.onConflict(known.client());
     }
 
-    /** What an owner's complete bucket did not list is gone, or for another node to speak for. */
+    /** Handles a record missing from its owner's complete bucket: removes a connection, orphans a heartbeat client. */
     void omitted(DistroRecord<D> record, long asOf) {
         ClientId client = record.client();
         if (record.version().latest() > asOf) {

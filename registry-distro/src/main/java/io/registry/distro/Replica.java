@@ -20,17 +20,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store, what time does to it, and the listener that is told: everything that is the same for a write of this node,
- * of another, and of an earlier life. Does not know who may write what.
+ * Applies local, received and restored records to the store, expires orphans and tombstones, and notifies the listener.
+ * Does not check who may write.
  *
- * <p>Keeps the sums of what each owner has, as far as it speaks for it: what an owner says of others' orphans is not for
- * comparison, its own it still lists.
+ * <p>Maintains checksums per owner. They exclude orphans, except those that this node owns and therefore still lists.
  *
  * <p><b>Threading:</b> runs on the loop.
  */
 final class Replica<K, D> {
 
-    /** So that a mass of orphans that end together does not keep the loop from everything else; the rest follow. */
+    /** Keeps a mass expiry from blocking the loop. The remaining orphans expire in later turns. */
     private static final int ENDS_PER_TURN = 512;
 
     private final LocalNode<K, D> node;
@@ -43,10 +42,10 @@ final class Replica<K, D> {
     private final WakeUp wakeUp;
 
     /**
-     * Makes an empty replica.
+     * Creates an empty replica.
      *
-     * @param members who is up: a tombstone is kept for longer while somebody is not
-     * @param onOrphanEnd ends the record of an orphan whose time has come, or gives it another time
+     * @param members used to retain tombstones longer while a member is down
+     * @param onOrphanEnd removes a due orphan or extends its deadline
      */
     Replica(LocalNode<K, D> node, GuardedListener<K, D> listener, MemberTable members, Consumer<Orphan> onOrphanEnd) {
         this.node = node;
@@ -61,12 +60,10 @@ final class Replica<K, D> {
         return store;
     }
 
-    /** The sums of what this incarnation of an owner speaks for, as this node has it. */
     BucketSums sums(NodeId owner, long ownerIncarnation) {
         return sums.of(owner, ownerIncarnation);
     }
 
-    /** The mark of an orphan; null where the client is none. */
     @Nullable
     Orphan orphan(ClientId client) {
         return orphans.find(client);
@@ -76,7 +73,7 @@ final class Replica<K, D> {
         return orphans.size();
     }
 
-    /** Marks a living record, or changes its mark. */
+    /** Sets or replaces a live record's orphan mark. */
     void orphaned(Orphan orphan) {
         uncount(orphan.client());
         orphans.mark(orphan);
@@ -84,7 +81,6 @@ final class Replica<K, D> {
         arm();
     }
 
-    /** Takes the mark of a record away: somebody speaks for it. */
     void spokenFor(ClientId client) {
         if (orphans.find(client) != null) {
             uncount(client);
@@ -94,7 +90,7 @@ final class Replica<K, D> {
         }
     }
 
-    /** The clients whose living record is of a kind, in a defined order, so that they can be changed meanwhile. */
+    /** Returns a copy of the matching live records in a defined order, so the caller may modify the store. */
     List<DistroRecord<D>> living(Predicate<DistroRecord<D>> which) {
         List<DistroRecord<D>> found = new ArrayList<>();
         store.forEach(record -> {
@@ -106,12 +102,12 @@ final class Replica<K, D> {
     }
 
     /**
-     * Keeps a record if it is later than what is known, and tells.
+     * Stores a record if it is newer, and notifies the listener.
      *
-     * @param changedKeys null where they are to be found by comparison
-     * @param cause what the listener is told; for most, the record's
-     * @param orphan the mark that the record gets; null for a record that somebody speaks for
-     * @return false where it is not later: nothing was changed
+     * @param changedKeys the changed keys, or null to compute them
+     * @param cause the cause for the listener, usually the record's
+     * @param orphan the record's orphan mark, or null if its owner is live
+     * @return whether the record was stored
      */
     boolean apply(DistroRecord<D> record, @Nullable Collection<K> changedKeys, Cause cause, @Nullable Orphan orphan) {
         if (!store.isLater(record)) {
@@ -121,7 +117,7 @@ final class Replica<K, D> {
         return true;
     }
 
-    /** Keeps a record whatever is known, and tells. */
+    /** Stores a record regardless of its version, and notifies the listener. */
     void overwrite(DistroRecord<D> record, @Nullable Collection<K> changedKeys, Cause cause, @Nullable Orphan orphan) {
         ClientId client = record.client();
         DistroRecord<D> before = store.find(client);
@@ -142,7 +138,7 @@ final class Replica<K, D> {
         }
     }
 
-    /** Shows other data of a living record without writing it, and tells. */
+    /** Changes a record's local data without a new version, and notifies the listener. */
     void amend(DistroRecord<D> before, D data, Collection<K> changedKeys, Cause cause) {
         DistroRecord<D> after = before.withData(data);
         uncount(before.client());
@@ -151,7 +147,7 @@ final class Replica<K, D> {
         listener.changed(new DistroChange<>(before.client(), before, after, changedKeys, cause));
     }
 
-    /** Drops a living record and leaves no tombstone, and tells. */
+    /** Drops a live record without a tombstone, and notifies the listener. */
     void forget(ClientId client, Cause cause) {
         DistroRecord<D> before = store.find(client);
         if (before == null) {
@@ -200,7 +196,7 @@ final class Replica<K, D> {
                 }
                 if (!listener.guard(due.client(), () -> onOrphanEnd.accept(due))
                         && due.equals(orphans.find(due.client()))) {
-                    // It would be due again at once, and hold up the ends of others.
+                    // Otherwise it would be due again at once and block the other orphans.
                     long laterMillis = nowMillis + node.sync().memberDownAfter().toMillis();
                     orphaned(new Orphan(due.client(), laterMillis, due.why()));
                 }
@@ -210,7 +206,7 @@ final class Replica<K, D> {
         }
     }
 
-    /** How long tombstones are remembered now. Who was away is told of them when it is back, which takes a while, too. */
+    /** The longer TTL also applies for a while after a member returns, because resending tombstones takes time. */
     private Duration tombstoneTtl(long nowMillis) {
         Duration ttl = node.config().tombstoneTtl();
         return members.areUpFor(ttl.toMillis(), nowMillis) ? ttl : node.config().tombstoneTtlAway();
@@ -222,7 +218,7 @@ final class Replica<K, D> {
         if (oldestMillis != null) {
             long ttlMillis = node.config().tombstoneTtl().toMillis();
             long nowMillis = node.nowMillis();
-            // What is kept beyond its time, since a member is away, is looked at again after as long.
+            // A tombstone retained for an absent member is checked again after another TTL.
             tombstoneDueMillis =
                     oldestMillis + ttlMillis > nowMillis ? oldestMillis + ttlMillis : nowMillis + ttlMillis;
         }

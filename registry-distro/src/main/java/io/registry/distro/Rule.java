@@ -1,44 +1,44 @@
 package io.registry.distro;
 
 /**
- * The rules by which nodes come to agree. All are in force, always; tests take one away at a time, to see that their
- * checks notice.
+ * The rules that make replicas converge. Production enables all of them. Ablation tests disable one at a time to prove
+ * that the simulation detects it.
  */
 enum Rule {
-    /** Of two records the one with the greater stamp is kept. */
+    /** The record with the greater version wins. */
     GREATER_STAMP_WINS,
-    /** What is gone is remembered for a while. */
+    /** A removal leaves a tombstone for a while. */
     TOMBSTONES,
-    /** A write for want of evidence is no younger than the evidence was. */
+    /** A timeout does not advance the times of a version. */
     LAPSES_ARE_NO_EVIDENCE,
-    /** Whoever is sent an older record of a client that beats sends back the one it holds. */
+    /** A node answers a stale heartbeat record with its newer one. */
     HAND_BACK,
-    /** A client that was heard lately is defended against those who did not hear it. */
+    /** A node refutes the expiry of a client whose heartbeats it receives. */
     DEFENCE,
-    /** A client of which two nodes knew different content is asked which it is. */
+    /** A client is asked to register again if two nodes stored different content for it. */
     CONTENT_IN_DOUBT,
-    /** What a complete bucket omits is gone. */
+    /** A record missing from its owner's complete bucket is removed. */
     OMISSION,
-    /** A node without a majority forgets nobody for silence. */
+    /** A node without a majority expires no records. */
     MAJORITY,
-    /** A connection that ended at our request is not gone at once. */
+    /** A migrated connection's record gets a grace period. */
     DRAIN_GRACE,
-    /** What an owner's restart left behind goes, and not at once. */
+    /** A restarted owner's records get a grace period. */
     RESTART_GRACE,
-    /** What is on its way to a peer is not compared with it. */
+    /** Digests exclude buckets with pending changes. */
     BUSY_BUCKETS,
-    /** A change is applied only to a record that holds its base. */
+    /** A delta applies only to a record that has reached its base version. */
     DELTA_BASE,
-    /** The content of a changed record is checked against its sum. */
+    /** The result of a delta is verified against its checksum. */
     DELTA_SUM,
-    /** Pieces of one record are of one write. */
+    /** Only chunks of the same write are assembled. */
     PIECES_OF_ONE_WRITE,
-    /** A node is ready when it has all that its peers own. */
+    /** A node becomes ready only after loading its peers' records. */
     LOAD_BEFORE_READY,
-    /** A node that loads is told of orphans, too. */
+    /** A loading node receives orphans too. */
     ORPHANS_TO_LOADING,
-    /** Who stood still loads anew what the others know. */
+    /** A node reloads after a process pause. */
     LOAD_AFTER_STANDSTILL,
-    /** A connection that ended while its node stood still is not gone at once. */
+    /** A connection that ended during a process pause gets a grace period. */
     STANDSTILL_GRACE
 }

@@ -4,11 +4,10 @@ import io.registry.distro.model.DistroRecord;
 import java.time.Duration;
 
 /**
- * A record that this node knew before it was restarted.
+ * A live record saved before a restart.
  *
- * @param record a living one
- * @param lease how long it may stay without anybody who speaks for it; what had been held in this way before keeps what
- *     was left of its first lease, so that a node which keeps crashing does not keep the dead for ever
- * @param <D> what clients publish
+ * @param lease how long the record may remain an orphan. A record restored earlier keeps the rest of its first lease,
+ *     so a crash loop cannot retain dead clients forever
+ * @param <D> the data that clients publish
  */
 public record SavedRecord<D>(DistroRecord<D> record, Duration lease) {}

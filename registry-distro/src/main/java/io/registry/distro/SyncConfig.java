@@ -3,23 +3,21 @@ package io.registry.distro;
 import java.time.Duration;
 
 /**
- * The times and limits of what nodes tell each other.
+ * Timeouts and limits of the messages between nodes.
  *
- * @param digestInterval how often each node says that it lives and what it has. 1 s by default: some 2 KiB a second to
- *     each peer, whatever the number of clients
- * @param memberDownAfter after how long without a word a peer counts as down. 5 s by default: five digests
- * @param ackTimeout how long an acknowledgement is waited for before a message is sent again; doubles with each time, up
- *     to ten times as long. 1 s by default: a client that was sent elsewhere is back within 3 s and shown where it was for
- *     6 s, so that the word of it may be lost once
- * @param gather how long changes gather after a message before the next one; the first after a quiet time leaves at once.
- *     10 ms by default
- * @param batchMax how many records, or parts of records, one message brings at most. 512 by default
- * @param batchBytesMax how many bytes one message has at most, about; a record that has more travels in pieces. 1 MiB by default
- * @param beatExpiry how long the record of a client that beats outlives the last sign of its owner. 30 s by default, as
- *     for a client that does not beat
- * @param loadDeadline after how long a node counts as ready although it has not everything from every peer. 30 s by default
- * @param deltaFrom from how many parts on changes of a record travel without the rest of it. 8 by default: below, all of
- *     it is hardly more
+ * @param digestInterval how often a node sends its digest, which is also its heartbeat. Default 1 s: about 2 KiB/s per
+ *     peer, for any number of clients
+ * @param memberDownAfter the time without a message after which a peer is down. Default 5 s: five digests
+ * @param ackTimeout the wait before a message is resent; doubles per attempt, up to tenfold. Default 1 s, so that a
+ *     migrated client's new record can be lost and resent within the old record's grace period
+ * @param gather the batching window after a message; the first change after an idle period is sent at once. Default 10
+ *     ms
+ * @param batchMax the maximum number of records, or parts of records, per message. Default 512
+ * @param batchBytesMax the approximate maximum message size; larger records are sent in chunks. Default 1 MiB
+ * @param beatExpiry how long a heartbeat client's record survives its owner's last message. Default 30 s, as for a
+ *     client that stops sending heartbeats
+ * @param loadDeadline the time after which a node becomes ready even if loading is incomplete. Default 30 s
+ * @param deltaFrom the number of parts from which changes are sent as deltas. Default 8; smaller records gain little
  */
 public record SyncConfig(
         Duration digestInterval,
@@ -43,7 +41,7 @@ public record SyncConfig(
             Duration.ofSeconds(30),
             8);
 
-    /** Refuses times and numbers with which nothing would ever be sent, or everybody would be down. */
+    /** Rejects values that would block all messages or mark healthy members down. */
     public SyncConfig {
         DistroConfig.requirePositive("digestInterval", digestInterval);
         DistroConfig.requirePositive("ackTimeout", ackTimeout);
@@ -62,7 +60,6 @@ public record SyncConfig(
         }
     }
 
-    /** Returns the defaults. */
     public static SyncConfig defaults() {
         return DEFAULTS;
     }

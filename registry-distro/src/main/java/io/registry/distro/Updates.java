@@ -16,14 +16,13 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts records into the form in which they travel: whole where they are small, in pieces where they are large, and only
- * what has changed where the other side is known to hold what was before.
+ * Converts records to updates: whole if small, chunked if large, or a delta if the peer has an earlier version.
  *
- * <p><b>Threading:</b> runs on the loop; holds no state of its own.
+ * <p><b>Threading:</b> runs on the loop; has no state of its own.
  */
 final class Updates<K, D> {
 
-    /** What a record is beside its data: ids, stamp, and the frame of a message. An estimate. */
+    /** Estimated overhead per record: ids, version and framing. */
     private static final int FRAME_BYTES = 160;
 
     private final DataPort<K, D> port;
@@ -36,7 +35,7 @@ final class Updates<K, D> {
         this.config = config;
     }
 
-    /** Whether changes of a record travel without the rest of it: it has many parts, or more than a message holds. */
+    /** Whether a record qualifies for deltas: it has many parts or exceeds one message. */
     boolean isLarge(DistroRecord<D> record) {
         return record.data() != null
                 && (port.size(record.data()) >= config.deltaFrom()
@@ -44,9 +43,9 @@ final class Updates<K, D> {
     }
 
     /**
-     * Returns the updates that bring a record to a peer, at least one.
+     * Returns the updates that replicate a record, at least one.
      *
-     * @param held the write that the peer holds; null where that is not known
+     * @param held the peer's version, or null if unknown
      */
     List<RecordUpdate<K, D>> of(DistroRecord<D> record, @Nullable Version held) {
         D data = record.data();
@@ -65,14 +64,14 @@ final class Updates<K, D> {
                 : pieces(record, data, null, port.keys(data));
     }
 
-    /** Returns what stands for a record in its bucket: all of it, or where it is large, that it is there. */
+    /** Returns a record's bucket entry: the whole record, or a reference if it is large. */
     RecordUpdate<K, D> inBucket(DistroRecord<D> record) {
         return isLarge(record) && bytes(record, config.batchBytesMax() / 4) > config.batchBytesMax() / 4
                 ? mention(record, false)
                 : new Whole<>(record);
     }
 
-    /** Returns the word that a living record is there, and whether it is not to be had. */
+    /** Returns a reference to a live record. */
     RecordUpdate<K, D> mention(DistroRecord<D> record, boolean setAside) {
         return new Reference<>(
                 record.client(),
@@ -83,7 +82,7 @@ final class Updates<K, D> {
                 setAside);
     }
 
-    /** About how many bytes an update takes. */
+    /** Estimates an update's encoded size. */
     int bytes(RecordUpdate<K, D> update) {
         if (update instanceof Whole<K, D> whole) {
             return bytes(whole.record(), Integer.MAX_VALUE);
@@ -99,10 +98,10 @@ final class Updates<K, D> {
     }
 
     /**
-     * Divides what is to be sent among messages, in its order; what alone exceeds a message has one to itself.
+     * Splits items into messages, in order. An oversized item gets its own message.
      *
-     * @param bytes about how many bytes each takes
-     * @param frameBytes about how many bytes a message takes beside
+     * @param bytes estimates an item's size
+     * @param frameBytes the estimated overhead per message
      */
     <T> List<List<T>> messages(Collection<T> all, ToIntFunction<T> bytes, int frameBytes) {
         List<List<T>> messages = new ArrayList<>();
@@ -124,7 +123,6 @@ final class Updates<K, D> {
         return messages;
     }
 
-    /** Whether one message may bring so much. */
     boolean fits(int count, int bytes) {
         return count <= config.batchMax() && bytes <= config.batchBytesMax();
     }
@@ -144,7 +142,7 @@ final class Updates<K, D> {
 
     private List<RecordUpdate<K, D>> pieces(
             DistroRecord<D> record, D data, @Nullable Version base, Collection<K> keys) {
-        // A record whose stamp alone is new has one piece, with nothing in it.
+        // If only the version changed, send one empty chunk.
         List<List<K>> groups =
                 keys.isEmpty() ? List.of(List.of()) : messages(keys, key -> port.bytes(data, key), FRAME_BYTES);
         List<RecordUpdate<K, D>> pieces = new ArrayList<>();

@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The stamps that one incarnation of a node gives to its writes, by what it knows; and its opinion of others' stamps.
+ * Assigns versions to local writes and validates received ones.
  *
  * <p><b>Threading:</b> runs on the loop.
  */
@@ -18,7 +18,7 @@ final class Versioning {
 
     private static final Logger log = LoggerFactory.getLogger(Versioning.class);
 
-    /** Far more lapses than any client lives through; beyond it only nonsense, which must not reach the arithmetic. */
+    /** Far more timeouts than any client has. Larger counts are corrupt and could overflow. */
     private static final int LAPSES_BELIEVED = 1 << 30;
 
     private final NodeId self;
@@ -34,28 +34,26 @@ final class Versioning {
         this.driftAlarm = driftAlarm;
     }
 
-    /** Somebody told us what is so. */
+    /** A content write advances both times. */
     Version told(@Nullable DistroRecord<?> known) {
         long now = clock.next(floor(known));
         return new Version(now, now, 0, self, incarnation);
     }
 
-    /** Somebody told us that it lives: what is so was said when it was said, or never. */
+    /** A renewal keeps the content time. */
     Version heard(@Nullable DistroRecord<?> known) {
         long told = known == null ? 0 : known.version().contentTime();
         return new Version(told, clock.next(floor(known)), 0, self, incarnation);
     }
 
-    /** Nobody told us. */
+    /** A timeout keeps both times. */
     Version lapsed(DistroRecord<?> known) {
         Version stamp = known.version();
         return new Version(stamp.contentTime(), stamp.renewedTime(), stamp.timeouts() + 1, self, incarnation);
     }
 
     /**
-     * Takes note of a stamp from elsewhere, however far its clock is ahead; refuses only what no clock could show.
-     *
-     * @return false where the record is to be refused
+     * Advances the clock to a received version. Returns false, to reject the record, only for an impossible version.
      */
     boolean believe(DistroRecord<?> record) {
         Version stamp = record.version();
@@ -68,17 +66,17 @@ final class Versioning {
         return true;
     }
 
-    /** A time that is later than every write so far, and earlier than every later one. */
+    /** Returns a time after all earlier writes and before all later ones. */
     long fresh() {
         return clock.next(0);
     }
 
-    /** The hybrid clock, to be told to others; no write has it. */
+    /** Reads the hybrid clock for a digest, without allocating a time. */
     long now() {
         return clock.now();
     }
 
-    /** Takes note of another node's hybrid clock; of nonsense it does not. */
+    /** Advances the clock to a peer's hybrid time, unless that time is impossible. */
     void heardClock(NodeId node, long hybrid) {
         if (clock.believes(hybrid)) {
             clock.seen(hybrid);
@@ -86,12 +84,10 @@ final class Versioning {
         }
     }
 
-    /** The hybrid clock in milliseconds since 1970. */
     long millis() {
         return clock.millis();
     }
 
-    /** How far the hybrid clock is ahead of the wall clock, in milliseconds. */
     long driftMillis() {
         return clock.driftMillis();
     }

@@ -1,8 +1,8 @@
 /**
- * Eventually consistent replication of what ephemeral clients publish: one record per client, ordered by stamps.
+ * Eventually consistent replication of ephemeral clients' data, with one versioned record per client.
  *
- * <p>Knows nothing of services or instances, and has no thread, clock, socket or randomness of its own: the outside
- * world is the handful of interfaces in {@code port}. Everything here runs on the loop of whoever owns it.
+ * <p>This module knows nothing of services or instances. It has no threads, clocks, sockets or randomness; those come
+ * through the interfaces in {@code port}. All code runs on the caller's event loop.
  */
 @NullMarked
 package io.registry.distro;

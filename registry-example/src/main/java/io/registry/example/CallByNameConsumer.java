@@ -83,7 +83,7 @@ final class CallByNameConsumer implements Callable<Integer> {
         calls++;
         String target = "nobody";
         try {
-            // Answered from the client's memory, which the server keeps up to date; no question goes out for it.
+            // Served from the client's cache, which the server keeps current. No request is sent.
             Instance chosen = naming.selectOneHealthyInstance(service);
             target = chosen.address();
             HttpResponse<String> answer = http.send(

@@ -46,7 +46,7 @@ final class CallByNameProvider implements Callable<Integer> {
     @Option(names = "--seconds", description = "when to end without Ctrl-C (default: ${DEFAULT-VALUE})")
     private int seconds = 3600;
 
-    /** An HTTP server and what the registry is told about it. */
+    /** An HTTP server and its registered instance. */
     private record Serving(HttpServer http, Instance instance) {}
 
     @Override
@@ -73,7 +73,7 @@ final class CallByNameProvider implements Callable<Integer> {
             } catch (InterruptedException e) {
                 goAtCtrlC(naming, running);
             } catch (RegistryException e) {
-                // Ctrl-C ends a call to the registry like this, and leaves the thread marked.
+                // Ctrl-C fails a registry call with this exception and leaves the interrupt flag set.
                 if (!Thread.interrupted()) {
                     throw e;
                 }
@@ -84,7 +84,7 @@ final class CallByNameProvider implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /** Registers what can be called already: first the port is open, then others hear of it. */
+    /** Opens the port before registering, so that consumers never call a closed port. */
     private Serving come(NamingService naming) throws IOException {
         HttpServer http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         Instance instance = Instance.of("127.0.0.1", http.getAddress().getPort());
@@ -95,15 +95,15 @@ final class CallByNameProvider implements Callable<Integer> {
         return new Serving(http, instance);
     }
 
-    /** The other way round: first all consumers hear of it, then the port is closed. */
+    /** Deregisters and waits for all consumers before closing the port. */
     private void go(NamingService naming, Collection<Serving> leaving) throws InterruptedException {
         for (Serving each : leaving) {
             Departure departure = naming.deregisterAndAwait(service, each.instance(), TELL_MAX);
             System.out.println("  gone " + each.instance().address()
                     + (departure.complete() ? "" : ", unknown to " + departure.missing()));
         }
-        // Nobody chooses them any more; who chose before has this long for the call. The wait is not left to stop(),
-        // which would swallow an interruption.
+        // Let consumers that have already selected an instance finish their calls. stop(delay) would swallow an
+        // interrupt.
         TimeUnit.MILLISECONDS.sleep(LAST_CALLS.toMillis());
         leaving.forEach(each -> each.http().stop(0));
     }

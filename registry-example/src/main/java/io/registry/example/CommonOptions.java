@@ -13,7 +13,6 @@ final class CommonOptions {
             description = "where the registry is; several with commas between them (default: ${DEFAULT-VALUE})")
     private String server = "127.0.0.1:8848";
 
-    /** Returns the addresses of the registry, as they were given. */
     String server() {
         return server;
     }
@@ -23,18 +22,14 @@ final class CommonOptions {
         return NamingFactory.createNamingService(server);
     }
 
-    /**
-     * Checks a number that was given.
-     *
-     * @throws WrongOptionException where it is out of its bounds
-     */
+    /** Throws {@link WrongOptionException} if an option is out of range. */
     static void check(String option, long value, long min, long max) {
         if (value < min || value > max) {
             throw new WrongOptionException(option + ": " + value + " (expected: " + min + ".." + max + ")");
         }
     }
 
-    /** An option has a value that it may not have; the message says which. */
+    /** An option has an invalid value. */
     static final class WrongOptionException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

@@ -10,10 +10,10 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Runs the program that its first argument names.
+ * Runs the example named by the first argument.
  *
- * <p>The exit status is 0 where the program saw what it expected, 1 where it did not, and 2 where an argument is wrong.
- * Ctrl-C interrupts the program's thread, and the process waits until it has left the registry in its own order.
+ * <p>The exit status is 0 on success, 1 on an unexpected result, and 2 for invalid arguments. Ctrl-C interrupts the
+ * example, and the process waits for it to deregister.
  */
 @Command(
         name = "java -jar registry-example/target/registry-example.jar",
@@ -43,7 +43,6 @@ public final class Examples {
         System.exit(status);
     }
 
-    /** Returns the programs, ready to be given arguments. */
     static CommandLine commands() {
         CommandLine commands = new CommandLine(new Examples());
         addHelp(commands);
@@ -71,7 +70,7 @@ public final class Examples {
     }
 
     private static int failed(Exception e, CommandLine command) throws Exception {
-        // Ctrl-C also ends calls to the registry, which then say that nobody has answered.
+        // Ctrl-C also fails registry calls, with UNREACHABLE.
         if (e instanceof InterruptedException || Thread.interrupted()) {
             command.getOut().println("left before the end");
             return ExitCode.SOFTWARE;

@@ -20,7 +20,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Shows what a consumer knows while its server is away, from memory, from the files of the cache and from an operator. */
+/** Shows discovery during a server outage: from memory, from the disk cache and from failover files. */
 @Command(
         name = "FailoverDemo",
         description = "Shows what a consumer knows while the server is away. Says when to stop and start the server.")
@@ -95,7 +95,7 @@ final class FailoverDemo implements Callable<Integer> {
             System.out.println("  from the file, a consumer that starts now knows " + ports(restarted));
         }
 
-        // What an operator does who knows better than the last list: a file of the same form, and the switch.
+        // An operator overrides the list with a file in the cache's format, plus the switch file.
         Path failover = Files.createDirectories(namespace.resolve("failover"));
         Files.writeString(failover.resolve(kept.getFileName()), read(kept).replace("9102", "9199"));
         Files.writeString(failover.resolve(SWITCH), "1");
@@ -138,7 +138,7 @@ final class FailoverDemo implements Callable<Integer> {
         }
     }
 
-    /** What had to come has not. */
+    /** An expected event did not occur in time. */
     private static final class NotSeenException extends Exception {
         private static final long serialVersionUID = 1L;
 

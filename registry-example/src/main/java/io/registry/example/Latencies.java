@@ -8,19 +8,18 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * How long things took, in microseconds, since the last look and in total.
+ * Latency histograms in microseconds, per interval and in total.
  *
- * <p><b>Threading</b>: any thread records; one thread looks.
+ * <p><b>Threading</b>: any thread records; one thread reads.
  */
 final class Latencies {
 
-    /** What is timed. */
     enum Kind {
-        /** From when an instance should have been registered with new metadata until the server has acknowledged it. */
+        /** From a registration's scheduled start to its acknowledgement. */
         REGISTER("register"),
-        /** From when the server should have been asked for a service's instances until they are there. */
+        /** From a query's scheduled start to its response. */
         QUERY("query"),
-        /** From when a registration should have begun until a listener of another client is told of it. */
+        /** From a registration's scheduled start to the listener call in another client. */
         CHANGE("change to listener");
 
         private final String shown;
@@ -45,12 +44,11 @@ final class Latencies {
         }
     }
 
-    /** Records how long something took. */
     void record(Kind kind, long nanos) {
         of(kind).recorder.recordValue(Math.max(0, TimeUnit.NANOSECONDS.toMicros(nanos)));
     }
 
-    /** Returns a line about what was recorded since the last look. */
+    /** Returns a line with the p99 latencies since the last call. */
     String look() {
         StringBuilder line = new StringBuilder();
         for (Kind kind : Kind.values()) {

@@ -18,12 +18,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * The clients of a run and what they do.
+ * The clients and operations of a load run.
  *
- * <p>Operation n is due at its own moment, however late the ones before it are, and its latency counts from then: a
- * registry that stands still for a second is seen in every operation that fell into it.
+ * <p>Each operation has a scheduled start, and its latency counts from then even if it starts late. This avoids
+ * coordinated omission: a server pause shows in every operation that it delays.
  *
- * <p><b>Threading</b>: {@link #work} by any number of threads; the listeners' thread records what it is told.
+ * <p><b>Threading</b>: any number of threads run {@link #work}; the listener thread records push latencies.
  */
 final class Load implements AutoCloseable {
 
@@ -65,7 +65,7 @@ final class Load implements AutoCloseable {
         }
     }
 
-    /** Does what is due, one operation after the other, until the end or {@link #stop}. */
+    /** Runs scheduled operations until the time is up or {@link #stop} is called. */
     void work(long startNanos) throws InterruptedException {
         long end = startNanos + TimeUnit.SECONDS.toNanos(options.seconds);
         while (!stopped && System.nanoTime() - end < 0) {
@@ -84,7 +84,7 @@ final class Load implements AutoCloseable {
         }
     }
 
-    /** Has all workers end after the operation that each is at. */
+    /** Stops the workers after their current operations. */
     void stop() {
         stopped = true;
     }
@@ -122,7 +122,7 @@ final class Load implements AutoCloseable {
         }
     }
 
-    /** Changes of one instance that a listener is told as one count once, from the last of them. */
+    /** Coalesced changes to one instance count once, measured from the last. */
     private void told(ServiceChange change) {
         long now = System.nanoTime();
         for (List<Instance> each : List.of(change.added(), change.modified())) {

@@ -19,13 +19,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 
-/** Puts an even load on a registry, shows every second how it does, and sums up the latencies. */
+/** Applies a steady load, reports progress every second, and prints a latency summary. */
 @Command(
         name = "LoadGenerator",
         description = "Registers, queries and subscribes at a steady rate, and tells the latencies.")
 final class LoadGenerator implements Callable<Integer> {
 
-    /** How long changes that the server still gathers may take to reach the listeners. */
+    /** The time allowed for the last batched pushes to arrive. */
     private static final int LAST_CHANGES_SECONDS = 1;
 
     @Mixin

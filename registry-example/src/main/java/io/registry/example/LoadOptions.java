@@ -5,7 +5,7 @@ import java.net.URI;
 import java.net.UnknownHostException;
 import picocli.CommandLine.Option;
 
-/** How much load, and where it may go. */
+/** The options of the load generator. */
 final class LoadOptions {
 
     @Option(names = "--clients", description = "clients that register, each a connection (default: ${DEFAULT-VALUE})")
@@ -39,11 +39,7 @@ final class LoadOptions {
     @Option(names = "--allow-remote", description = "load a registry that is not on this machine, too")
     private boolean allowRemote;
 
-    /**
-     * Checks what was given.
-     *
-     * @throws CommonOptions.WrongOptionException where a number is out of its bounds or a server is not to be loaded
-     */
+    /** Rejects values that are out of range, and remote servers unless {@code --allow-remote} is set. */
     void check(String servers) {
         CommonOptions.check("--clients", clients, 1, 1000);
         CommonOptions.check("--instances", instances, 1, 1000);

@@ -12,7 +12,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Registers a persistent and an ephemeral instance, leaves, and looks from another client which of them is still there. */
+/** Registers a persistent and an ephemeral instance, disconnects, and checks from another client which one remains. */
 @Command(
         name = "PersistentService",
         description =
@@ -54,7 +54,7 @@ final class PersistentService implements Callable<Integer> {
         }
     }
 
-    /** Asks the server what it has, without following the service, until that is as expected or took too long. */
+    /** Polls the server, without subscribing, until the list is as expected or the wait times out. */
     private static boolean await(NamingService naming, String name, Predicate<List<Instance>> expected)
             throws InterruptedException {
         boolean seen = Waiting.until(CHANGE_MAX, () -> expected.test(list(naming, name)));

@@ -15,7 +15,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Registers two instances of a service, changes one, takes both away, and prints what a listener is told meanwhile. */
+/** Registers two instances, updates one, deregisters both, and prints the listener's events. */
 @Command(
         name = "RegisterAndSubscribe",
         description = "Registers two instances, changes one, deregisters both; a listener prints every change.")
@@ -44,7 +44,7 @@ final class RegisterAndSubscribe implements Callable<Integer> {
                 .metadata("version", "2")
                 .build();
 
-        // Whoever is told of changes should not wait in the listener: all listeners of a process share a thread.
+        // Do not block in a listener: all listeners in a process share one thread.
         ServiceListener listener = changes::add;
         try (NamingService naming = common.connect()) {
             System.out.println("subscribing to " + service + " at " + common.server());
@@ -76,7 +76,7 @@ final class RegisterAndSubscribe implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /** Prints what the listener was told, until the list is as expected. */
+    /** Prints the listener's events until the list is as expected. */
     private void awaitChange(Predicate<List<Instance>> expected) throws InterruptedException, NotSeenException {
         ServiceChange change;
         do {
@@ -99,7 +99,7 @@ final class RegisterAndSubscribe implements Callable<Integer> {
         return list.stream().anyMatch(each -> each.key().equals(wanted.key()));
     }
 
-    /** The listener was told nothing for too long. */
+    /** No event arrived in time. */
     private static final class NotSeenException extends Exception {
         private static final long serialVersionUID = 1L;
 

@@ -11,16 +11,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The addresses of instances, each once, in the order of the instances.
+ * The distinct addresses of instances, in list order.
  *
- * @param groups one group for each address
- * @param unusable what cannot be called, with the reason
+ * @param groups one group per address
+ * @param unusable the skipped instances, each with the reason
  */
 record Addresses(List<EquivalentAddressGroup> groups, List<String> unusable) {
 
     private static final int PORT_MAX = 65_535;
 
-    /** Looks at instances. May wait, where one has a host name for its address. */
+    /** Converts instances to addresses. May block on DNS. */
     static Addresses of(List<Instance> instances) {
         Map<SocketAddress, EquivalentAddressGroup> groups = new LinkedHashMap<>();
         List<String> unusable = new ArrayList<>();
@@ -49,7 +49,7 @@ record Addresses(List<EquivalentAddressGroup> groups, List<String> unusable) {
         return new Addresses(List.copyOf(groups.values()), List.copyOf(unusable));
     }
 
-    /** Returns the port of gRPC; 0 or below where what the instance says of it is none. */
+    /** Returns the gRPC port, or a non-positive number if it is invalid. */
     private static int port(Instance instance) {
         String text = instance.metadata().get(RegistryNameResolverProvider.PORT);
         try {

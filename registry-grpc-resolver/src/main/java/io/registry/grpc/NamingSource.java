@@ -5,7 +5,7 @@ import io.registry.client.RegistryClient;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a resolver has its client from: the application's, or one of its own that lives as long as the resolver does.
+ * Supplies a resolver's client: either the application's, or one that closes with the resolver.
  *
  * <p><b>Threading</b>: one thread at a time.
  */
@@ -27,7 +27,7 @@ final class NamingSource {
         return new NamingSource(builder, null);
     }
 
-    /** Returns the client, made where it is the first time. */
+    /** Returns the client, creating it on first use. */
     NamingService open() {
         NamingService open = naming;
         if (open == null) {
@@ -40,13 +40,13 @@ final class NamingSource {
         return open;
     }
 
-    /** Returns the client that has been used; null where none has. */
+    /** Returns the client, or null if it has not been created. */
     @Nullable
     NamingService used() {
         return naming;
     }
 
-    /** Ends the client, if it is not the application's. */
+    /** Closes the client unless the application owns it. */
     void close() {
         NamingService open = naming;
         if (builder != null && open != null) {

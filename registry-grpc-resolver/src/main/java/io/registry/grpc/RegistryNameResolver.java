@@ -21,14 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows one service for one channel.
+ * Resolves one service for one channel.
  *
- * <p>Each list has a number, given before it is looked at, so that one which took longer to look at does not replace a
- * newer one.
+ * <p>Lists are numbered before their addresses are resolved, so that a slow lookup cannot replace a newer list.
  *
- * <p><b>Threading</b>: gRPC calls it in the synchronization context of its channel, and is told there. What waits for the
- * registry or for names of hosts is done on the channel's executor for such work: following and leaving one after the
- * other, lists as they come.
+ * <p><b>Threading</b>: gRPC's calls and the results run in the channel's synchronization context. Blocking work runs on
+ * the offload executor: subscribing and unsubscribing in order, address lookups concurrently.
  */
 final class RegistryNameResolver extends NameResolver {
 
@@ -80,7 +78,7 @@ final class RegistryNameResolver extends NameResolver {
         inOrder(this::follow);
     }
 
-    /** Asks again where there is nobody to call; else every change is told anyway. */
+    /** Retries only if there are no addresses; otherwise changes are pushed. */
     @Override
     public void refresh() {
         if (!resolved && !over) {
@@ -94,13 +92,13 @@ final class RegistryNameResolver extends NameResolver {
         inOrder(this::leave);
     }
 
-    /** Whatever becomes of a step, even if the executor does not take it, those after it have their turn. */
+    /** Runs a task after the previous one, even if that one failed or the executor rejected it. */
     private void inOrder(Runnable task) {
         work = work.handleAsync(
                 (nothing, failureBefore) -> {
                     try {
                         task.run();
-                    } catch (Throwable e) { // what a client throws must not end the steps after it
+                    } catch (Throwable e) { // a failure must not block later tasks
                         log.warn("the registry was not asked: service={}", target.shown(), e);
                         failed(Status.UNAVAILABLE
                                 .withDescription(target.shown() + ": the registry was not asked: " + e)
@@ -118,7 +116,7 @@ final class RegistryNameResolver extends NameResolver {
         NamingService naming = source.open();
         try {
             naming.subscribe(target.service(), target.group(), selector, following);
-            // A list without anybody is not told to a listener.
+            // Read the list too, because a listener receives no event for an initially empty service.
             long number = lists.incrementAndGet();
             show(number, naming.selectInstances(target.service(), target.group(), target.clusters(), true, true));
         } catch (RegistryException e) {
@@ -175,7 +173,7 @@ final class RegistryNameResolver extends NameResolver {
         unusable = now;
     }
 
-    /** Tells why nothing is known; what is known stays. */
+    /** Reports an error unless the channel already has addresses. */
     private void failed(Status status) {
         context.execute(() -> {
             if (!resolved) {

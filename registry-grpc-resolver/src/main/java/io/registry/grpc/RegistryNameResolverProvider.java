@@ -31,14 +31,14 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Ports</b>: the one of the instance, or the one that its metadata give as {@value #PORT}. An instance with a
  * malformed one is left out.
  *
- * <p><b>Nobody there</b>: calls fail with {@code UNAVAILABLE} and a text that names the service, or wait where they are
- * to wait until ready.
+ * <p><b>No instances</b>: calls fail with {@code UNAVAILABLE} and a message that names the service. Wait-for-ready
+ * calls wait instead.
  *
  * <p><b>Threading</b>: any thread.
  */
 public final class RegistryNameResolverProvider extends NameResolverProvider {
 
-    /** The name in an instance's metadata of the port of gRPC, 1..65535. */
+    /** The metadata key for an instance's gRPC port, 1..65535. */
     public static final String PORT = "grpc.port";
 
     /** The instance of an address, for load balancers: its metadata, weight and cluster. */
@@ -46,22 +46,22 @@ public final class RegistryNameResolverProvider extends NameResolverProvider {
     public static final Attributes.Key<Instance> INSTANCE = Attributes.Key.create("registry-instance");
 
     /**
-     * A provider that was given a client goes before one that was not. Both go after that of DNS, which has 5: targets without a
-     * scheme belong to the provider that goes first.
+     * A provider with a client outranks one without. Both rank below DNS (5), because the top provider handles targets
+     * without a scheme.
      */
     private static final int PRIORITY_WITHOUT = 3;
 
     private final @Nullable NamingService naming;
 
-    /** Makes a provider for targets that name their servers. */
+    /** Creates a provider for targets that name their servers. */
     public RegistryNameResolverProvider() {
         this.naming = null;
     }
 
     /**
-     * Makes a provider for all targets.
+     * Creates a provider for all targets.
      *
-     * @param naming answers for targets that name no servers; stays the application's to close, after its channels
+     * @param naming resolves targets that name no server. The application closes it, after its channels
      */
     public RegistryNameResolverProvider(NamingService naming) {
         this.naming = naming;
@@ -83,7 +83,7 @@ public final class RegistryNameResolverProvider extends NameResolverProvider {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // null is gRPC's own way to say that a target is for another provider
+    @SuppressWarnings("NullAway") // gRPC expects null for another provider's target
     public NameResolver newNameResolver(URI uri, NameResolver.Args args) {
         if (!Target.SCHEME.equals(uri.getScheme())) {
             return null;

@@ -13,29 +13,23 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a channel is to: {@code registry:///service?group=G&clusters=a,b}, or {@code
+ * A parsed channel target: {@code registry:///service?group=G&clusters=a,b}, or {@code
  * registry://host:port/service?servers=host:port&namespace=N} with the same parameters.
  *
- * @param servers addresses of the registry, as the client takes them; empty for a client that the application has
- * @param service the bare name of the service
- * @param group its group
- * @param clusters those of its clusters that count; empty for all
- * @param namespace its namespace; empty for the default one, or the one of the application's client
+ * @param servers the registry's addresses; empty to use the application's client
+ * @param service the name without the group
+ * @param clusters empty for all
+ * @param namespace empty for the default, or for that of the application's client
  */
 record Target(String servers, String service, String group, List<String> clusters, String namespace) {
 
-    /** What targets begin with. */
     static final String SCHEME = "registry";
 
     private static final String FORM =
             "registry:///service or registry://host:port/service, with ?group=, clusters=, servers= and namespace=";
     private static final Set<String> PARAMETERS = Set.of("group", "clusters", "servers", "namespace");
 
-    /**
-     * Reads a target.
-     *
-     * @throws IllegalArgumentException where it is not of the form
-     */
+    /** Parses a target; throws {@link IllegalArgumentException} if it is malformed. */
     static Target parse(URI uri) {
         String path = uri.getRawPath();
         if (path == null || path.length() < 2 || path.indexOf('/', 1) >= 0) {
@@ -71,7 +65,7 @@ record Target(String servers, String service, String group, List<String> cluster
                 further.isEmpty() ? servers : servers + "," + further, name, group, List.copyOf(clusters), namespace);
     }
 
-    /** Returns {@code group@@name}, and the clusters where not all count. */
+    /** Returns {@code group@@name} and any cluster filter, for messages. */
     String shown() {
         return group + ServiceKey.SEPARATOR + service + (clusters.isEmpty() ? "" : " in clusters " + clusters);
     }
@@ -93,7 +87,7 @@ record Target(String servers, String service, String group, List<String> cluster
     }
 
     private static String decoded(String text) {
-        // Unlike in forms, a plus sign in an address is a plus sign.
+        // In a URI, unlike in form data, a plus sign is literal.
         return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 

@@ -1,6 +1,6 @@
 /**
- * Channels of gRPC to services by their names in the registry, {@code registry:///service}. Knows the public packages of
- * the client and {@code io.grpc}, and nothing of what carries the calls.
+ * A gRPC name resolver for {@code registry:///service} targets. Uses only the public APIs of the client and {@code
+ * io.grpc}, and no particular transport.
  */
 @NullMarked
 package io.registry.grpc;

@@ -3,20 +3,18 @@ package io.registry.junit;
 import java.io.IOException;
 
 /**
- * The main class of the server's process: runs the executable jar, which is on its class path, and listens to the
- * standard input. The tests say there that it is to stop, on every system in the same way. Where the input ends without
- * that the tests are gone, perhaps killed: then the process takes its working directory with it.
+ * The server process's main class. It runs the executable jar and reads a stop command from standard input, which works
+ * on every platform. End of input means that the test process died; the server then deletes its working directory and
+ * halts.
  */
 final class AttendedServer {
 
-    /** What the tests say. */
     static final int STOP = 's';
 
     private static final String JAR_MAIN = "org.springframework.boot.loader.launch.JarLauncher";
 
     private AttendedServer() {}
 
-    /** Runs the server with its arguments. */
     public static void main(String[] args) throws ReflectiveOperationException {
         WorkDirectory directory = WorkDirectory.ofThisProcess();
         Thread attending = new Thread(() -> attend(directory), "attending");
@@ -33,7 +31,7 @@ final class AttendedServer {
         Runtime.getRuntime().halt(1);
     }
 
-    /** Returns what has been said, or -1 where nobody is there. */
+    /** Returns the next input byte, or -1 if the test process has ended. */
     private static int heard() {
         try {
             return System.in.read();

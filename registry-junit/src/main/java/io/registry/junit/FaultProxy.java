@@ -12,17 +12,16 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network between clients and the server: listens at two ports which stay the same, and passes every connection on
- * to wherever the server is, or does not.
+ * A fault-injecting TCP proxy on two fixed ports, between clients and the server.
  *
- * <p>Where a server would not be reached the ports are closed, so that a client is refused just as it would be.
+ * <p>The ports close while the server is unreachable, so clients get a real "connection refused".
  *
- * <p>Threading: safe for use by any thread. One lock holds all state; one thread for each port and two for each
- * connection move the bytes, and wait while nothing may pass.
+ * <p>Threading: thread-safe; one lock guards all state. There is one thread per port and two per connection, which
+ * block while traffic is suspended.
  */
 final class FaultProxy implements AutoCloseable {
 
-    /** A closed port may be taken for a moment by somebody who looks whether it is free. */
+    /** Another process may briefly bind a closed port while it searches for a free one. */
     private static final Duration REOPEN_MAX = Duration.ofSeconds(5);
 
     private static final Duration REOPEN_PAUSE = Duration.ofMillis(20);
@@ -38,10 +37,10 @@ final class FaultProxy implements AutoCloseable {
     private final Condition changed = lock.newCondition();
     private final Set<Tunnel> tunnels = new LinkedHashSet<>();
 
-    /** None while the ports are closed. */
+    /** Empty while the ports are closed. */
     private List<ServerSocket> listeners;
 
-    /** One for each of them. */
+    /** One per listener. */
     private List<Thread> acceptors = List.of();
 
     private Network network = Network.WHOLE;
@@ -53,7 +52,7 @@ final class FaultProxy implements AutoCloseable {
         this.port = listeners.get(0).getLocalPort();
     }
 
-    /** Takes two free ports; there is no server behind them yet. */
+    /** Binds two free ports, with no server behind them yet. */
     static FaultProxy onFreePorts() {
         FaultProxy proxy = new FaultProxy(PortPair.listen());
         proxy.acceptAtAll();
@@ -65,12 +64,12 @@ final class FaultProxy implements AutoCloseable {
         return port;
     }
 
-    /** Passes connections on to a server, given its HTTP port. */
+    /** Forwards connections to the server with the given HTTP port. */
     void serverIsAt(int httpPort) {
         become(() -> serverPort = httpPort);
     }
 
-    /** Closes what is left of connections to a server that has ended, and refuses new ones. */
+    /** Closes the remaining connections and refuses new ones. */
     void serverIsGone() {
         become(() -> serverPort = null);
     }
@@ -83,7 +82,7 @@ final class FaultProxy implements AutoCloseable {
         become(() -> network = Network.SILENT);
     }
 
-    /** Passes everything on again; fails where a port has gone to another process. */
+    /** Resumes forwarding. Fails if another process has taken a port. */
     void mend() {
         become(() -> network = Network.WHOLE);
     }
@@ -96,7 +95,7 @@ final class FaultProxy implements AutoCloseable {
         });
     }
 
-    /** Makes a change, and returns when ports and connections are as it wants them. */
+    /** Applies a state change, and returns once ports and connections match it. */
     private void become(Runnable change) {
         List<Thread> ending = List.of();
         lock.lock();
@@ -119,7 +118,7 @@ final class FaultProxy implements AutoCloseable {
         ending.forEach(FaultProxy::awaitEnd);
     }
 
-    /** A port is closed when nobody accepts there any more, which may be after the call that closes it. */
+    /** A port is released only when accept() returns, which may be after close(). */
     private static void awaitEnd(Thread acceptor) {
         try {
             acceptor.join();
@@ -160,7 +159,7 @@ final class FaultProxy implements AutoCloseable {
                     tunnel.reset();
                 }
             } catch (IOException e) {
-                // The listener was closed, or a client has gone before it was greeted.
+                // The listener was closed, or the client disconnected before it was accepted.
             }
         }
     }
@@ -209,7 +208,7 @@ final class FaultProxy implements AutoCloseable {
         }
     }
 
-    /** Waits until bytes may pass, or never will; returns where the server is, null where there is none. */
+    /** Blocks while traffic is suspended; returns the server's port, or null if there is no server. */
     private @Nullable Integer awaitPassing() {
         lock.lock();
         try {

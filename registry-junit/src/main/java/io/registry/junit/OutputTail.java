@@ -18,7 +18,7 @@ final class OutputTail {
     private static final int LINES_MAX = 1000;
     private static final int LINE_MAX = 4000;
 
-    /** What the process has printed is here as soon as it has ended; this is the time for it to be read. */
+    /** The time allowed for reading the remaining output after the process exits. */
     private static final long END_SECONDS_MAX = 5;
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -34,7 +34,7 @@ final class OutputTail {
         return tail;
     }
 
-    /** Waits until all is read that a process which has ended has printed. */
+    /** Waits until the output of an exited process has been read. */
     void awaitEnd() throws InterruptedException {
         ended.await(END_SECONDS_MAX, TimeUnit.SECONDS);
     }

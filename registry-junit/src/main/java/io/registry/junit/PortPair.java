@@ -12,10 +12,9 @@ import java.util.concurrent.ThreadLocalRandom;
 /** An HTTP port and the gRPC port that belongs to it, on 127.0.0.1. */
 final class PortPair {
 
-    /** What clients add to the HTTP port. */
     static final int GRPC_OFFSET = 1000;
 
-    /** Both lie below what systems give to whoever asks for any port: Linux from 32768 on, others from 49152. */
+    /** Both ports stay below the ephemeral range, which starts at 32768 on Linux and 49152 elsewhere. */
     private static final int PORT_MIN = 12_000;
 
     private static final int PORT_MAX = 31_000;
@@ -30,7 +29,7 @@ final class PortPair {
             try {
                 return listenAt(ThreadLocalRandom.current().nextInt(PORT_MIN, PORT_MAX));
             } catch (IOException e) {
-                // One of the two is taken: another pair.
+                // A port is in use; try another pair.
             }
         }
         throw new IllegalStateException("no two free ports n and n + " + GRPC_OFFSET + " in " + ATTEMPTS_MAX
@@ -38,9 +37,9 @@ final class PortPair {
     }
 
     /**
-     * Listens at both ports of a pair.
+     * Binds both ports of a pair.
      *
-     * @throws IOException where one of them is taken; neither is listened at then
+     * @throws IOException if either is in use; neither stays bound
      */
     static List<ServerSocket> listenAt(int port) throws IOException {
         List<ServerSocket> listeners = new ArrayList<>();

@@ -7,20 +7,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A registry in a process of its own, and a switch for each of its faults.
+ * A registry server in its own process, with fault injection.
  *
- * <p>Clients reach it through two ports on 127.0.0.1, for HTTP and for gRPC (the first plus 1000), which were free. They
- * belong to this object from the first start until {@link #close}, and stay the same over every fault. Between them and
- * the process is a proxy, where {@link #cut} and {@link #silence} take place. What the registry keeps is in a temporary
- * directory, which a restart finds again and {@link #close} deletes.
+ * <p>Clients connect to two ports on 127.0.0.1: HTTP, and gRPC at the HTTP port plus 1000. The ports stay the same from
+ * the first start until {@link #close}. A proxy behind them implements {@link #cut} and {@link #silence}. The server's
+ * data is in a temporary directory that survives restarts; {@link #close} deletes it.
  *
- * <p>The process ends with the one that started it, however that ends.
+ * <p>The server exits with the process that started it, even if that process is killed.
  *
- * <p>Threading: any thread may call; calls that start or end something wait for each other.
+ * <p>Threading: thread-safe. Calls that start or stop the server run one at a time.
  */
 public sealed class Registry implements AutoCloseable permits RegistryExtension {
 
-    /** From the first start to the close. */
+    /** The resources held from the first start until close. */
     private record Running(ServerProcess server, FaultProxy proxy, WorkDirectory directory, Thread atExit) {}
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -32,12 +31,12 @@ public sealed class Registry implements AutoCloseable permits RegistryExtension 
     }
 
     /**
-     * Starts a registry for whom no extension does, and returns when clients may come. It has to be closed.
+     * Starts a registry without JUnit and waits until it is ready. The caller must close it.
      *
-     * @param settings settings of the server as it takes them on its command line, such as {@code
-     *     --registry.push.gather=100ms}; ports, address and data directory are not among them
-     * @throws IllegalArgumentException where an argument is not like that
-     * @throws IllegalStateException where it does not start; the message has what the server has printed
+     * @param settings server arguments such as {@code --registry.push.gather=100ms}, except ports, address and data
+     *     directory
+     * @throws IllegalArgumentException if a setting is malformed or reserved
+     * @throws IllegalStateException if the server does not start; the message includes its output
      */
     public static Registry started(String... settings) {
         Registry registry = new Registry(List.of(settings));
@@ -46,10 +45,9 @@ public sealed class Registry implements AutoCloseable permits RegistryExtension 
     }
 
     /**
-     * Starts it, or starts it again after {@link #stop} or {@link #kill} with the same ports and what it has kept, and
-     * returns when clients may come.
+     * Starts the server and waits until it is ready. After {@link #stop} or {@link #kill} it keeps its ports and data.
      *
-     * @throws IllegalStateException where it runs, or does not start; the message has what the server has printed
+     * @throws IllegalStateException if it is already running, or does not start; the message then includes its output
      */
     public void start() {
         lock.lock();
@@ -71,29 +69,28 @@ public sealed class Registry implements AutoCloseable permits RegistryExtension 
     }
 
     /**
-     * Has the server stop in order, as an operator does: it tells its clients and keeps what it knows. Returns when its
-     * process has ended; connections are refused from then on.
+     * Shuts the server down gracefully: it notifies its clients and saves its state. Returns after the process exits;
+     * connections are then refused.
      *
-     * @throws IllegalStateException where it does not run, or does not stop within 30 s
+     * @throws IllegalStateException if it is not running, or does not stop within 30 s
      */
     public void stop() {
         end(ServerProcess::stop);
     }
 
     /**
-     * Ends the server's process at once, as a crash does. Returns when it has ended; connections are refused from then
-     * on.
+     * Kills the server to simulate a crash. Returns after the process exits; connections are then refused.
      *
-     * @throws IllegalStateException where it does not run
+     * @throws IllegalStateException if it is not running
      */
     public void kill() {
         end(ServerProcess::crash);
     }
 
     /**
-     * Starts it again, after {@link #stop} where it runs, and returns when clients may come.
+     * Stops the server if it is running, starts it, and waits until it is ready.
      *
-     * @throws IllegalStateException where it was never started, or does not stop or start
+     * @throws IllegalStateException if it was never started, or does not stop or start
      */
     public void restart() {
         lock.lock();
@@ -108,30 +105,29 @@ public sealed class Registry implements AutoCloseable permits RegistryExtension 
     }
 
     /**
-     * Cuts the network before the server: breaks every connection and refuses new ones, until {@link #mend}. The server
-     * itself goes on.
+     * Resets all connections and refuses new ones until {@link #mend}. The server keeps running.
      *
-     * @throws IllegalStateException where it was never started
+     * @throws IllegalStateException if it was never started
      */
     public void cut() {
         running().proxy().cut();
     }
 
     /**
-     * Has the network swallow everything, until {@link #mend} or {@link #cut}: connections stay open and new ones can be
-     * made, but nothing passes in either direction, not even that the server has ended.
+     * Suspends all traffic until {@link #mend} or {@link #cut}. Connections stay open and new ones are accepted, but
+     * nothing passes in either direction, not even a close.
      *
-     * @throws IllegalStateException where it was never started
+     * @throws IllegalStateException if it was never started
      */
     public void silence() {
         running().proxy().silence();
     }
 
     /**
-     * Undoes {@link #cut} and {@link #silence}: what was held back arrives late, what was cut has to connect again. No
-     * effect where nothing is wrong with the network.
+     * Undoes {@link #cut} and {@link #silence}. Suspended traffic is delivered late; cut clients must reconnect. Has no
+     * effect on a healthy network.
      *
-     * @throws IllegalStateException where it was never started, or where another process has taken a port meanwhile
+     * @throws IllegalStateException if it was never started, or another process has taken a port
      */
     public void mend() {
         running().proxy().mend();
@@ -146,7 +142,7 @@ public sealed class Registry implements AutoCloseable permits RegistryExtension 
     /**
      * Returns {@code 127.0.0.1:port}, as clients are configured: with the HTTP port, to which they add 1000 for gRPC.
      *
-     * @throws IllegalStateException where it was never started
+     * @throws IllegalStateException if it was never started
      */
     public String serverAddr() {
         return "127.0.0.1:" + port();
@@ -155,17 +151,17 @@ public sealed class Registry implements AutoCloseable permits RegistryExtension 
     /**
      * Returns the HTTP port; the gRPC port is this plus 1000.
      *
-     * @throws IllegalStateException where it was never started
+     * @throws IllegalStateException if it was never started
      */
     public int port() {
         return running().proxy().port();
     }
 
     /**
-     * Returns properties for {@code NamingFactory.createNamingService}: the address, and for {@code registry-client} a
-     * cache directory that goes with this registry, so that nothing is left in the user's home.
+     * Returns properties for {@code NamingFactory.createNamingService}: the address, and a temporary cache directory
+     * that keeps {@code registry-client} out of the user's home.
      *
-     * @throws IllegalStateException where it was never started
+     * @throws IllegalStateException if it was never started
      */
     public Properties clientProperties() {
         Properties properties = new Properties();
@@ -176,26 +172,26 @@ public sealed class Registry implements AutoCloseable permits RegistryExtension 
     }
 
     /**
-     * Returns the id of the server's process, the last one where it has ended.
+     * Returns the id of the current or last server process.
      *
-     * @throws IllegalStateException where it was never started
+     * @throws IllegalStateException if it was never started
      */
     public long pid() {
         return running().server().pid();
     }
 
     /**
-     * Returns what the server has printed since its last start: the last 1,000 lines of it.
+     * Returns the last 1,000 lines of output since the server's last start.
      *
-     * @throws IllegalStateException where it was never started
+     * @throws IllegalStateException if it was never started
      */
     public String log() {
         return running().server().log();
     }
 
     /**
-     * Ends the server at once and gives back everything: ports, threads, the directory. No effect where it was never
-     * started. It may be started again, as a new one with other ports.
+     * Kills the server and releases its ports, threads and directory. Has no effect if it was never started. A later
+     * start creates a new registry on other ports.
      */
     @Override
     public void close() {

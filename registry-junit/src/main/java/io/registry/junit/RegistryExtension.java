@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * static final RegistryExtension registry = RegistryExtension.create();
  * }</pre>
  *
- * <p>or as a parameter of type {@link Registry} of whatever JUnit calls
+ * <p>or as a parameter of type {@link Registry} in any method that JUnit calls:
  *
  * <pre>{@code
  * @ExtendWith(RegistryExtension.class)
@@ -30,11 +30,11 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * }
  * }</pre>
  *
- * <p>It starts before the first test of the class, nested classes included, and is gone after the last. In a field that
- * is not static there is one for each test. A class with several names the fields: JUnit could not tell which one a
- * parameter means.
+ * <p>The registry starts before the first test of the class, including nested classes, and closes after the last. A
+ * non-static field gets a new registry for each test. With several registries, use the fields: a parameter would be
+ * ambiguous.
  *
- * <p>A test that leaves the registry stopped or cut leaves it so to the next one of the class.
+ * <p>Faults are not reset between the tests of a class.
  *
  * <p>Threading: as {@link Registry}. Classes and tests that run in parallel may share an extension.
  */
@@ -43,10 +43,10 @@ public final class RegistryExtension extends Registry
 
     private final ReentrantLock usersLock = new ReentrantLock();
 
-    /** The ids of classes and tests under way: the first starts the registry, the last ends it. */
+    /** The ids of the running classes and tests. The first starts the registry and the last closes it. */
     private final Set<String> users = new HashSet<>();
 
-    /** For {@code @ExtendWith}; a field is given {@link #create}. */
+    /** For {@code @ExtendWith}. Use {@link #create} for a field. */
     public RegistryExtension() {
         this(List.of());
     }
@@ -56,11 +56,11 @@ public final class RegistryExtension extends Registry
     }
 
     /**
-     * Returns an extension whose registry has settings of its own.
+     * Creates an extension with custom server settings.
      *
-     * @param settings settings of the server as it takes them on its command line, such as {@code
-     *     --registry.push.gather=100ms}; ports, address and data directory are not among them
-     * @throws IllegalArgumentException where an argument is not like that
+     * @param settings server arguments such as {@code --registry.push.gather=100ms}, except ports, address and data
+     *     directory
+     * @throws IllegalArgumentException if a setting is malformed or reserved
      */
     public static RegistryExtension create(String... settings) {
         return new RegistryExtension(List.of(settings));
@@ -111,7 +111,7 @@ public final class RegistryExtension extends Registry
     private void leave(String user) {
         usersLock.lock();
         try {
-            // Where the start has failed, JUnit says after all the same: that one is none of them.
+            // JUnit runs the after callbacks even if the start failed; that user was never added.
             if (users.remove(user) && users.isEmpty()) {
                 close();
             }

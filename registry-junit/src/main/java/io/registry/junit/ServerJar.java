@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServerJar {
 
-    /** Names another jar than the one that comes with this module. */
+    /** The system property that overrides the bundled jar. */
     static final String PROPERTY = "registry.junit.server-jar";
 
     private static final String RESOURCE = "registry-server.jar";
@@ -21,9 +21,9 @@ final class ServerJar {
     private ServerJar() {}
 
     /**
-     * Returns the jar as a file, which is made in a directory where there is none.
+     * Returns the jar's path, extracting it into the directory if necessary.
      *
-     * @throws IllegalStateException where there is no jar
+     * @throws IllegalStateException if there is no jar
      */
     static Path in(WorkDirectory directory) {
         String named = System.getProperty(PROPERTY, "");

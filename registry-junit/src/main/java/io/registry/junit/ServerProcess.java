@@ -16,11 +16,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server's process, on other ports at each start: clients know those of the proxy, and so a port that somebody else
- * was quicker to take is no more than another attempt.
+ * The server process. Each start uses new ports: clients know only the proxy's, so a port conflict just causes a retry.
  *
- * <p>Threading: the registry's lock is held where something starts or ends; {@link #kill} and what is asked, from any
- * thread.
+ * <p>Threading: starting and stopping require the registry's lock. Any thread may call {@link #kill} and the accessors.
  */
 final class ServerProcess {
 
@@ -30,7 +28,7 @@ final class ServerProcess {
     private static final Duration POLL = Duration.ofMillis(20);
     private static final int ATTEMPTS_MAX = 5;
 
-    /** What the registry itself says where it starts the server. */
+    /** Reserved settings, which callers must not pass. */
     private static final List<String> OWN_SETTINGS = List.of(
             "--server.port=",
             "--server.address=",
@@ -38,7 +36,7 @@ final class ServerProcess {
             "--registry.grpc.sdk-port=",
             "--registry.rehearsal=");
 
-    /** What is meant for the application under test, whose registry is nobody's business. */
+    /** Environment variables for the application under test, which the server must not inherit. */
     private static final List<String> FOREIGN_VARIABLES = List.of(
             "SPRING_",
             "SERVER_",
@@ -61,9 +59,9 @@ final class ServerProcess {
     }
 
     /**
-     * Checks what the server is to be given on its command line.
+     * Validates the server's arguments.
      *
-     * @throws IllegalArgumentException where one is not a setting, or one that is not the caller's
+     * @throws IllegalArgumentException if one is malformed or reserved
      */
     static List<String> check(List<String> settings) {
         for (String setting : settings) {
@@ -76,9 +74,9 @@ final class ServerProcess {
     }
 
     /**
-     * Starts it and returns when clients may come.
+     * Starts the server and waits until it is ready.
      *
-     * @throws IllegalStateException where it runs or does not start; nothing of it runs then
+     * @throws IllegalStateException if it is already running or does not start; a failed process is killed
      */
     void start() {
         if (isAlive()) {
@@ -117,13 +115,13 @@ final class ServerProcess {
         return launched().output().text();
     }
 
-    /** Has it stop in order, and returns when it has. */
+    /** Stops the server gracefully and waits for it to exit. */
     void stop() {
         Process process = alive();
         try (OutputStream input = process.getOutputStream()) {
             input.write(AttendedServer.STOP);
         } catch (IOException e) {
-            // It has ended by itself, and that is what was wanted.
+            // The process has already exited.
         }
         if (!ended(process)) {
             kill();
@@ -132,13 +130,13 @@ final class ServerProcess {
         }
     }
 
-    /** Ends it at once, as {@link #kill}; fails where it does not run. */
+    /** Like {@link #kill}, but fails if the server is not running. */
     void crash() {
         alive();
         kill();
     }
 
-    /** Ends it at once, and returns when it has; no effect where it does not run. */
+    /** Kills the server, if it is running, and waits for it to exit. */
     void kill() {
         Launched now = last;
         if (now != null) {
@@ -179,7 +177,7 @@ final class ServerProcess {
                 "-Xmx256m",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-XX:+UseSerialGC",
-                // A test starts it more often than it keeps it busy.
+                // Start-up time matters more than throughput in tests.
                 "-XX:TieredStopAtLevel=1",
                 "--enable-native-access=ALL-UNNAMED",
                 "-cp",
@@ -216,7 +214,7 @@ final class ServerProcess {
         }
     }
 
-    /** Returns null when clients may come, and otherwise why they never will. */
+    /** Waits for readiness; returns null on success, otherwise the reason for the failure. */
     private static @Nullable String awaitReady(Launched launched) {
         long deadline = System.nanoTime() + START_MAX.toNanos();
         try {

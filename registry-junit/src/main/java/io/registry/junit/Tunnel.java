@@ -8,10 +8,9 @@ import java.net.Socket;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A client's connection and the one to the server that belongs to it. Each direction ends by itself, as the two sides
- * end it; where one connection breaks, so does the other.
+ * Joins a client connection to a server connection. Half-closes and resets are propagated.
  *
- * <p>Threading: one thread for each direction; any thread may end it.
+ * <p>Threading: one thread per direction; any thread may close it.
  */
 final class Tunnel {
 
@@ -23,9 +22,9 @@ final class Tunnel {
     private final AtomicInteger directions = new AtomicInteger(2);
 
     /**
-     * Makes one that is not connected to a server yet.
+     * Creates an unconnected tunnel.
      *
-     * @param awaitPassing waits while the network passes nothing on
+     * @param awaitPassing blocks while traffic is suspended
      */
     Tunnel(Socket client, Runnable awaitPassing) {
         this.client = client;
@@ -38,28 +37,27 @@ final class Tunnel {
         server.setTcpNoDelay(true);
     }
 
-    /** Passes on what the client sends, until it sends no more or the tunnel has ended. */
+    /** Copies from client to server until the input or the tunnel ends. */
     void passForth() {
         pass(client, server);
     }
 
-    /** Passes on what the server sends, until it sends no more or the tunnel has ended. */
+    /** Copies from server to client until the input or the tunnel ends. */
     void passBack() {
         pass(server, client);
     }
 
-    /** Returns whether both directions have. */
+    /** Whether both directions have ended. */
     boolean ended() {
         return directions.get() == 0;
     }
 
-    /** Ends both connections. */
     void close() {
         close(client);
         close(server);
     }
 
-    /** Breaks both connections, as seen by either side. */
+    /** Closes both connections with a TCP reset. */
     void reset() {
         for (Socket socket : new Socket[] {client, server}) {
             try {
@@ -95,7 +93,7 @@ final class Tunnel {
         try {
             socket.close();
         } catch (IOException e) {
-            // What cannot be closed is not open.
+            // The socket is unusable either way.
         }
     }
 }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /** The temporary directory of one registry: the server's jar, its data, and the cache of its clients. */
 record WorkDirectory(Path path) {
 
-    /** A client may be writing its cache while the directory goes; then it is gone through again. */
+    /** Deletion is retried because a client may be writing its cache. */
     private static final int DELETE_ROUNDS = 5;
 
     private static final String PREFIX = "registry-junit-";
@@ -27,7 +27,7 @@ record WorkDirectory(Path path) {
     /**
      * Returns the working directory of this process.
      *
-     * @throws IllegalStateException where it is none that was made for a registry, and not to be deleted
+     * @throws IllegalStateException if it was not created for a registry, and so must not be deleted
      */
     static WorkDirectory ofThisProcess() {
         Path path = Path.of("").toAbsolutePath();
@@ -46,7 +46,7 @@ record WorkDirectory(Path path) {
         return path.resolve("client-cache");
     }
 
-    /** Deletes it with all that is in it, as far as the system lets it. */
+    /** Deletes the directory recursively, on a best-effort basis. */
     void delete() {
         for (int round = 0; round < DELETE_ROUNDS && Files.exists(path); round++) {
             try (Stream<Path> files = Files.walk(path)) {
@@ -56,7 +56,7 @@ record WorkDirectory(Path path) {
                     Files.deleteIfExists(file);
                 }
             } catch (IOException | UncheckedIOException e) {
-                // Somebody writes into it: the next round sees what is left.
+                // A concurrent write; the next round deletes the rest.
             }
         }
     }

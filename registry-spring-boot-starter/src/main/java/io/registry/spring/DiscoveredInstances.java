@@ -10,23 +10,23 @@ import java.util.Map;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * What the registry knows, in the words of Spring Cloud. A service that was asked for is followed from then on, so that
- * further questions are answered from memory.
+ * Adapts the registry to Spring Cloud's types. The first lookup of a service subscribes to it, so later lookups read
+ * the cache.
  *
- * <p><b>Threading</b>: any thread; the first question about a service, and each for the services, blocks.
+ * <p><b>Threading</b>: any thread. The first lookup of a service blocks, as does every listing of services.
  */
 final class DiscoveredInstances {
 
     static final String WEIGHT = "registry.weight";
 
-    /** Spring Cloud's own; whole numbers only. */
+    /** Spring Cloud's weight key, which takes integers only. */
     static final String WHOLE_WEIGHT = "weight";
 
     static final String CLUSTER = "registry.cluster";
 
     private static final int PAGE = 500;
 
-    /** What all weights of a service are multiplied by where one is a fraction. */
+    /** Scales all weights of a service if any is fractional. */
     private static final int FRACTIONS = 100;
 
     private final NamingService naming;
@@ -62,7 +62,7 @@ final class DiscoveredInstances {
         return found;
     }
 
-    /** Fails where no server is reached. */
+    /** Fails if no server is reached. */
     void probe() {
         naming.getServicesOfServer(1, 1, group);
     }

@@ -13,7 +13,7 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** The clients of Spring Cloud Commons, where that is on the class path. */
+/** The clients of Spring Cloud Commons, if that is on the class path. */
 @AutoConfiguration(
         after = {RegistryClientAutoConfiguration.class, RegistrationAutoConfiguration.class},
         beforeName = {

@@ -21,19 +21,19 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Publishes a {@link HeartbeatEvent} when services have changed that the application has asked for: those of which it knows the
- * instances, and which there are, once it has wanted to know that.
+ * Publishes a {@link HeartbeatEvent} when a service that the application looked up changes, or when the set of services
+ * changes after the application listed it.
  *
- * <p><b>Threading</b>: any thread. Events have a thread of their own, since who gets one asks the registry again.
+ * <p><b>Threading</b>: any thread. Events have their own thread, because their listeners query the registry.
  */
 final class Heartbeat implements SmartLifecycle, DisposableBean {
 
     private static final Logger log = LoggerFactory.getLogger(Heartbeat.class);
 
-    /** Changes come in groups, as when a server restarts. */
+    /** The batching window. Changes arrive in bursts, for example after a server restart. */
     private static final Duration GATHER = Duration.ofMillis(200);
 
-    /** For servers that do not tell which services there are. */
+    /** The event interval if fuzzy watches are unavailable. */
     private static final Duration UNTOLD = Duration.ofSeconds(10);
 
     private final NamingService naming;
@@ -52,7 +52,7 @@ final class Heartbeat implements SmartLifecycle, DisposableBean {
                 made.setDaemon(true);
                 return made;
             },
-            // What changes after the end is of no use to anybody.
+            // Drop changes after shutdown.
             new ThreadPoolExecutor.DiscardPolicy());
     private volatile boolean running;
 
@@ -62,14 +62,14 @@ final class Heartbeat implements SmartLifecycle, DisposableBean {
         this.events = events;
     }
 
-    /** Says that the application knows the instances of a service. */
+    /** Starts publishing events for a service's instances. */
     void follow(String service) {
         if (followed.add(service)) {
             naming.subscribe(service, group, ofInstances);
         }
     }
 
-    /** Says that the application wants to know which services there are. */
+    /** Starts publishing events for the set of services. */
     @SuppressWarnings("FutureReturnValueIgnored") // it never fails
     void followAll() {
         if (watching.compareAndSet(false, true)) {
@@ -88,7 +88,7 @@ final class Heartbeat implements SmartLifecycle, DisposableBean {
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // its failure is dealt with there
+    @SuppressWarnings("FutureReturnValueIgnored") // publish() handles failures
     private void publishSoon() {
         thread.schedule(this::publish, GATHER.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -102,7 +102,7 @@ final class Heartbeat implements SmartLifecycle, DisposableBean {
         }
     }
 
-    /** Before that, listeners may not be there yet. */
+    /** Events wait for the start, because listeners may not be registered earlier. */
     @Override
     public void start() {
         running = true;

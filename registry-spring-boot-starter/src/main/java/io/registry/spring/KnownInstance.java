@@ -3,14 +3,10 @@ package io.registry.spring;
 import java.util.Map;
 import org.springframework.cloud.client.DefaultServiceInstance;
 
-/** An instance in the words of Spring Cloud, with the scheme that belongs to it. */
+/** A Spring Cloud instance that reports its URI scheme. */
 class KnownInstance extends DefaultServiceInstance {
 
-    /**
-     * Makes it.
-     *
-     * @param ip its address; one of IPv6 gets the brackets that it has in a URI
-     */
+    /** Encloses an IPv6 address in brackets, as URIs require. */
     KnownInstance(String id, String service, String ip, int port, Map<String, String> metadata) {
         super(
                 id,

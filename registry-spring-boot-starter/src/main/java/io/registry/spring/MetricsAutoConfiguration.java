@@ -9,7 +9,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.annotation.Bean;
 
-/** Shows the client's meters; Spring Boot binds them to every meter registry of the application. */
+/** Provides the client's meters. Spring Boot binds them to every meter registry. */
 @AutoConfiguration(after = RegistryClientAutoConfiguration.class)
 @ConditionalOnClass(MeterBinder.class)
 @ConditionalOnSingleCandidate(NamingService.class)

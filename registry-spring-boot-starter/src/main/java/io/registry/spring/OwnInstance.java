@@ -10,8 +10,8 @@ import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
 import org.springframework.context.ApplicationListener;
 
 /**
- * The application itself, for whoever asks Spring Cloud for it. Its port and address are known when it is registered, which
- * those are told who wait for it, such as Spring Cloud's part in the application's health.
+ * Exposes the application's registration to Spring Cloud. Address and port are known once it is registered. It then
+ * publishes the event that Spring Cloud's health indicator, among others, waits for.
  *
  * <p><b>Threading</b>: any thread.
  */

@@ -18,10 +18,10 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * The application's own registration: made when its web server is open, and taken back before that closes, so that
- * consumers have stopped calling when it does.
+ * Registers the application after its web server starts, and deregisters it before the web server stops, so that
+ * consumers never call a closed port.
  *
- * <p>Its phase is the last to start and the first to stop, that of a {@link SmartLifecycle} by default.
+ * <p>It uses the default {@link SmartLifecycle} phase: last to start, first to stop.
  *
  * <p><b>Threading</b>: Spring starts and stops it on one thread at a time.
  */
@@ -41,10 +41,9 @@ public final class Registration implements SmartLifecycle {
     private volatile @Nullable Instance registered;
 
     /**
-     * Makes it.
+     * Creates the registration.
      *
-     * @param webServers where the application can be called
-     * @param servers the registry's servers as they are configured, for as long as none is in use
+     * @param servers the configured registry addresses, used until a server is connected
      */
     Registration(
             NamingService naming,
@@ -61,12 +60,11 @@ public final class Registration implements SmartLifecycle {
         this.servers = servers;
     }
 
-    /** Returns the service that the application is an instance of. */
     String service() {
         return service;
     }
 
-    /** Returns what is registered, or null. */
+    /** Returns the registered instance, or null. */
     public @Nullable Instance instance() {
         return registered;
     }
@@ -90,7 +88,7 @@ public final class Registration implements SmartLifecycle {
         register(instance);
     }
 
-    /** A registry that is away, or has much to do, does not keep applications down, nor their start waiting for long. */
+    /** An unreachable or overloaded registry must not fail the application's start or delay it for long. */
     private void register(Instance instance) {
         CompletableFuture<Void> done = CompletableFuture.runAsync(
                 () -> naming.registerInstance(service, group, instance), Registration::startApart);
@@ -123,7 +121,7 @@ public final class Registration implements SmartLifecycle {
         thread.start();
     }
 
-    /** Waits for the answer of a server, and for a moment only where none is connected. */
+    /** Waits for the response, but only briefly if no server is connected. */
     private void await(CompletableFuture<Void> done) throws ExecutionException, TimeoutException, InterruptedException {
         try {
             done.get(CONNECT_MAX.toMillis(), TimeUnit.MILLISECONDS);
@@ -173,7 +171,7 @@ public final class Registration implements SmartLifecycle {
         }
     }
 
-    /** A consumer that knows calls no more, but may have chosen this instance a moment before, and not called yet. */
+    /** A consumer may have selected this instance just before it received the deregistration. */
     private void linger() {
         try {
             Thread.sleep(settings.linger().toMillis());

@@ -8,13 +8,13 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
-/** Registers the application, with the port of its web server where it has one. */
+/** Registers the application, with the port of its web server if it has one. */
 @AutoConfiguration(after = RegistryClientAutoConfiguration.class)
 @ConditionalOnBean(NamingService.class)
 @ConditionalOnProperty(
         name = {
             "registry.registration.enabled",
-            // What @EnableDiscoveryClient(autoRegister = false) sets.
+            // Set by @EnableDiscoveryClient(autoRegister = false).
             "spring.cloud.service-registry.auto-registration.enabled"
         },
         matchIfMissing = true)

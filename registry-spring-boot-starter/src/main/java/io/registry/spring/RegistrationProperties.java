@@ -6,19 +6,18 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * How the application registers itself.
+ * Settings of the application's own registration.
  *
- * @param enabled whether it does
- * @param service its name; the application's name where it is empty
- * @param group its group; that of the client where it is empty
- * @param cluster its cluster
- * @param ip its address; found out where it is empty
- * @param port its port; that of the web server where it is 0
- * @param weight its weight, 0 to 10,000
- * @param metadata what consumers are to know of it
- * @param leaveTimeout how long a stop waits for consumers to know that it leaves; what is above 60 s counts as that
- * @param linger how much longer the port stays open where there are consumers, for the calls for which this instance was
- *     chosen just before its consumer knew
+ * @param enabled whether to register the application
+ * @param service the service name; the application name if empty
+ * @param group the group; the client's group if empty
+ * @param cluster the cluster name
+ * @param ip the address; detected if empty
+ * @param port the port; the web server's port if 0
+ * @param weight the weight, 0 to 10,000
+ * @param metadata metadata for consumers
+ * @param leaveTimeout how long shutdown waits for consumers to acknowledge the deregistration; capped at 60 s
+ * @param linger how long the port then stays open for consumers that had already selected this instance
  */
 @ConfigurationProperties("registry.registration")
 public record RegistrationProperties(
@@ -36,7 +35,7 @@ public record RegistrationProperties(
     /** The longest that a server waits for consumers. */
     private static final Duration LEAVE_TIMEOUT_MAX = Duration.ofSeconds(60);
 
-    /** Keeps the metadata as they are now, and refuses a time below zero. */
+    /** Copies the metadata and rejects negative durations. */
     public RegistrationProperties {
         refuseNegative("leave-timeout", leaveTimeout);
         refuseNegative("linger", linger);

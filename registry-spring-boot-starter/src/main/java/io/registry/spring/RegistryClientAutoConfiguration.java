@@ -10,7 +10,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
-/** The client, unless the application has made its own. */
+/** Creates the client unless the application defines its own. */
 @AutoConfiguration
 @ConditionalOnProperty(name = "registry.client.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(RegistryClientProperties.class)

@@ -6,15 +6,15 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Which servers to use, and as whom.
+ * Settings of the registry client.
  *
- * @param enabled whether there is a client at all
- * @param serverAddr servers, {@code host:port} with commas between them
+ * @param enabled whether to create a client
+ * @param serverAddr comma-separated {@code host:port} addresses
  * @param namespace the namespace id
- * @param group the group in which services are looked for and, unless another is named, registered
- * @param username who logs in; empty for nobody
- * @param password the password of that user
- * @param properties any further property of the client, by its own name
+ * @param group the group for discovery, and the default group for registration
+ * @param username the user name; empty to skip login
+ * @param password the user's password
+ * @param properties additional client properties, by their own names
  */
 @ConfigurationProperties("registry.client")
 public record RegistryClientProperties(
@@ -26,7 +26,6 @@ public record RegistryClientProperties(
         @DefaultValue("") String password,
         @DefaultValue Map<String, String> properties) {
 
-    /** Keeps the further properties as they are now. */
     public RegistryClientProperties {
         properties = Map.copyOf(properties);
     }

@@ -5,7 +5,7 @@ import io.registry.api.NamingService;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
-/** Up where a server is connected and has every registration and subscription of this application. */
+/** Reports UP if a server is connected and has acknowledged all registrations and subscriptions. */
 public final class RegistryHealthIndicator extends AbstractHealthIndicator {
 
     private final NamingService naming;

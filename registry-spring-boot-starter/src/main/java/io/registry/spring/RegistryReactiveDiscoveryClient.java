@@ -6,7 +6,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** The same for reactive applications; what blocks does so on Reactor's elastic threads. */
+/** The reactive {@link RegistryDiscoveryClient}. Blocking calls run on Reactor's bounded elastic scheduler. */
 public final class RegistryReactiveDiscoveryClient implements ReactiveDiscoveryClient {
 
     private final DiscoveredInstances registry;

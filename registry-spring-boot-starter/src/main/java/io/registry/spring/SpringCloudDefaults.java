@@ -8,16 +8,13 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.util.ClassUtils;
 
-/** Settings of Spring Cloud that this client goes better with, for applications that say nothing of them. */
+/** Sets Spring Cloud defaults that suit this client. The application's own settings take precedence. */
 public final class SpringCloudDefaults implements ApplicationContextInitializer<ConfigurableApplicationContext> {
 
-    /**
-     * The client answers from memory and is told every change. A list that the load balancer keeps as well, for 35 s, names
-     * whoever has left.
-     */
+    /** The client's cache is updated by push. The load balancer's cache would keep removed instances for up to 35 s. */
     private static final String LOAD_BALANCER_CACHE = "spring.cloud.loadbalancer.cache.enabled";
 
-    /** The gateway takes any part of gRPC, such as the client's, for all that this filter needs, and does not start. */
+    /** The gateway enables this filter if it finds any gRPC classes, then fails to start without grpc-netty. */
     private static final String GATEWAY_GRPC = "spring.cloud.gateway.server.webflux.filter.json-to-grpc.enabled";
 
     /** For Spring. */

@@ -7,16 +7,16 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /**
- * What others need to know of the application's web servers, as Spring Boot shows it when they are open.
+ * Reads the ports and metadata of the application's running web servers from the Spring environment.
  *
  * <p><b>Threading</b>: any thread.
  */
 final class WebServers {
 
-    /** The metadata that say {@code https}. */
+    /** The metadata key that marks an {@code https} instance. */
     static final String SECURE = "secure";
 
-    /** Where Spring Boot's endpoints are if nobody says otherwise, and consumers look for them. */
+    /** The default actuator path, which consumers assume. */
     private static final String ACTUATOR = "/actuator";
 
     private final Environment environment;
@@ -25,12 +25,12 @@ final class WebServers {
         this.environment = environment;
     }
 
-    /** Returns the port for calls; 0 or below where there is none. */
+    /** Returns the main port, or a non-positive number if there is no web server. */
     int port() {
         return environment.getProperty("local.server.port", Integer.class, 0);
     }
 
-    /** Returns metadata with what is not as everywhere added, in the words of Spring Cloud. What is there stays. */
+    /** Adds Spring Cloud's metadata for TLS and non-default management endpoints. Existing entries take precedence. */
     Map<String, String> describe(Map<String, String> metadata) {
         Map<String, String> all = new LinkedHashMap<>(metadata);
         if (speaksTls()) {

@@ -9,14 +9,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a name, an address, a weight and metadata may be.
+ * Validates names, addresses, weights and metadata.
  *
- * <p>The rules, their bounds and the texts of the refusals are those of the wire protocol, so that clients and scripts
- * that match the texts go on working. Each {@code format…} function returns null where the value is well formed, else
- * the text; each {@code check…} function throws {@link RegistryException}. A null or empty value passes a {@code format…}
- * function, and of a name a blank one too: whether it may be absent is another question.
+ * <p>The rules, limits and messages are those of the wire protocol, because clients and scripts match on the messages.
+ * A {@code format…} method returns the error message, or null for a valid value. A {@code check…} method throws {@link
+ * RegistryException}. The {@code format…} methods accept null and empty values and blank names; callers check for
+ * required values themselves.
  *
- * <p>Half a surrogate pair is no text, and refused everywhere: what is sent or kept would come back as something else.
+ * <p>Unpaired surrogates are always rejected, because they do not survive encoding.
  */
 public final class Names {
 
@@ -38,7 +38,7 @@ public final class Names {
     /** The longest address, in UTF-16 units. */
     public static final int IP_MAX = 128;
 
-    /** The most UTF-16 units of all metadata keys and values together, where a server is not told otherwise. */
+    /** The server's default limit for all metadata keys and values together, in UTF-16 units. */
     public static final int METADATA_MAX = 8 * 1024;
 
     /** The greatest weight. */
@@ -49,7 +49,7 @@ public final class Names {
 
     private Names() {}
 
-    /** Checks a namespace id: letters of ASCII, digits, {@code _} and {@code -}. */
+    /** Checks a namespace id: ASCII letters, digits, {@code _} and {@code -}. */
     public static @Nullable String formatNamespace(@Nullable String value) {
         if (value == null || value.isBlank()) {
             return null;
@@ -72,7 +72,7 @@ public final class Names {
         return wellFormed ? null : malformed("serviceName");
     }
 
-    /** Checks a group: letters of ASCII, digits and {@code - _ : .}. */
+    /** Checks a group: ASCII letters, digits and {@code - _ : .}. */
     public static @Nullable String formatGroup(@Nullable String value) {
         if (value == null || value.isBlank()) {
             return null;
@@ -83,7 +83,7 @@ public final class Names {
         return only(value, "-_:.") ? null : malformed("group");
     }
 
-    /** Checks a cluster name as it stands in a parameter: letters of ASCII, digits, {@code -} and {@code _}. */
+    /** Checks a cluster parameter: ASCII letters, digits, {@code -} and {@code _}. */
     public static @Nullable String formatCluster(@Nullable String value) {
         if (value == null || value.isBlank()) {
             return null;
@@ -95,8 +95,8 @@ public final class Names {
     }
 
     /**
-     * Checks an address that is asked for: no white space, no control character, no CJK ideograph. What may be registered
-     * is narrower, see {@link #checkAddress}.
+     * Checks an address parameter: no white space, control characters or CJK ideographs. Registration is stricter, see
+     * {@link #checkAddress}.
      */
     public static @Nullable String formatIp(@Nullable String value) {
         if (value == null || value.isEmpty()) {
@@ -113,7 +113,7 @@ public final class Names {
         return port >= 0 && port <= 65_535 ? null : "Param 'port' is illegal, the value should be between 0 and 65535.";
     }
 
-    /** Checks a port as it stands in a parameter. */
+    /** Checks a port given as text. */
     public static @Nullable String formatPort(@Nullable String value) {
         if (value == null || value.isEmpty()) {
             return null;
@@ -133,12 +133,12 @@ public final class Names {
         return formatPort(port);
     }
 
-    /** Checks metadata: their usual size, and that they are text. */
+    /** Checks metadata against the default size limit and for unpaired surrogates. */
     public static @Nullable String formatMetadata(Map<String, String> metadata) {
         return metadataLength(metadata) <= METADATA_MAX ? formatTexts(metadata) : tooLong("Metadata", METADATA_MAX);
     }
 
-    /** Checks that metadata are text; how much a server takes is its own affair. */
+    /** Checks metadata for unpaired surrogates only. The server enforces its own size limit. */
     public static @Nullable String formatTexts(Map<String, String> metadata) {
         for (Map.Entry<String, String> entry : metadata.entrySet()) {
             if (!isText(entry.getKey()) || (entry.getValue() != null && !isText(entry.getValue()))) {
@@ -158,7 +158,7 @@ public final class Names {
         return length;
     }
 
-    /** Returns whether a value consists of whole characters: each surrogate of UTF-16 has its other half beside it. */
+    /** Returns whether a string has no unpaired surrogates. */
     public static boolean isText(String value) {
         for (int i = 0; i < value.length(); i++) {
             if (Character.isSurrogate(value.charAt(i))) {
@@ -171,10 +171,7 @@ public final class Names {
         return true;
     }
 
-    /**
-     * Refuses an address at which no instance can be: it is an IPv4 address, an IPv6 address, in brackets or not and maybe
-     * with a zone, or the name of a host.
-     */
+    /** Requires a host name, an IPv4 address, or an IPv6 address with optional brackets and zone. */
     public static void checkAddress(String ip) {
         if (ip.isBlank()) {
             throw new RegistryException(ErrorCode.MISSING_PARAMETER, "Param 'ip' is required.");
@@ -188,7 +185,7 @@ public final class Names {
         }
     }
 
-    /** Refuses a weight outside 0..10000; NaN and infinities are outside. */
+    /** Rejects a weight outside 0..10000, including NaN. */
     public static void checkWeight(double weight) {
         if (!(weight >= 0 && weight <= WEIGHT_MAX)) {
             throw new RegistryException(
@@ -196,7 +193,7 @@ public final class Names {
         }
     }
 
-    /** Refuses an instance's cluster name that holds anything but letters of ASCII, digits and {@code -}. */
+    /** Requires an instance's cluster name to contain only ASCII letters, digits and {@code -}. */
     public static void checkInstanceCluster(String cluster) {
         if (!only(cluster, "-")) {
             throw new RegistryException(
@@ -205,7 +202,7 @@ public final class Names {
         }
     }
 
-    /** Refuses metadata whose beat interval is longer than the time-outs that follow from it. */
+    /** Rejects a heartbeat interval longer than the heartbeat timeout or the delete timeout. */
     public static void checkBeatTimes(Map<String, String> metadata) {
         if (metadata.isEmpty()) {
             return;
@@ -219,9 +216,7 @@ public final class Names {
         }
     }
 
-    /**
-     * Refuses an instance whose own settings cannot be: its weight, its cluster's name, its beat times, in this order.
-     */
+    /** Checks an instance's weight, cluster name and heartbeat settings, in that order. */
     public static void checkInstance(double weight, String cluster, Map<String, String> metadata) {
         checkWeight(weight);
         checkInstanceCluster(cluster);
@@ -261,14 +256,14 @@ public final class Names {
             address = address.substring(0, zone);
         }
         try {
-            // What has a colon and stands in brackets is parsed or refused, and never looked up.
+            // The brackets prevent a DNS lookup.
             return InetAddress.getByName("[" + address + "]") != null;
         } catch (UnknownHostException e) {
             return false;
         }
     }
 
-    /** Returns a value with an escape for whatever is no letter, digit or sign of ASCII, and may not be seen. */
+    /** Escapes everything but visible ASCII, for an error message. */
     private static String shown(String value) {
         StringBuilder shown = new StringBuilder();
         for (int i = 0; i < value.length() && i < IP_MAX; i++) {

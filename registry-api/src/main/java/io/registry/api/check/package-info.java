@@ -1,6 +1,4 @@
-/**
- * What a name, an address, a weight or metadata may be. Pure functions; each refusal names field, value and rule.
- */
+/** Pure functions that validate names, addresses, weights and metadata. */
 @NullMarked
 package io.registry.api.check;
 

@@ -1,8 +1,6 @@
 package io.registry.api.error;
 
-/**
- * Why a call was refused. Each protocol turns a code into its own status and number in one place.
- */
+/** Why a call failed. Each protocol maps these codes to its own in one place. */
 public enum ErrorCode {
     /** A parameter is malformed or out of its range. */
     INVALID_PARAMETER,
@@ -16,49 +14,48 @@ public enum ErrorCode {
     INSTANCE,
     /** The service is of the other kind: ephemeral instead of persistent, or the reverse. */
     KIND_MISMATCH,
-    /** The instance is not there. */
+    /** The instance does not exist. */
     INSTANCE_NOT_FOUND,
-    /** Something other than a service or an instance is not there. */
+    /** A resource other than a service or an instance does not exist. */
     NOT_FOUND,
-    /** The service is not there. */
+    /** The service does not exist. */
     SERVICE_NOT_FOUND,
-    /** The service is there already. */
+    /** The service already exists. */
     SERVICE_EXISTS,
     /** The service has instances and cannot be removed. */
     SERVICE_NOT_EMPTY,
-    /** The selector is of no known type. */
+    /** The selector type is unknown. */
     SELECTOR,
-    /** Health is judged by a check and cannot be set by hand. */
+    /** A health check controls the instance's health, so it cannot be set manually. */
     HEALTH_CHECK_WORKING,
-    /** The namespace is not there. */
+    /** The namespace does not exist. */
     NAMESPACE_NOT_FOUND,
-    /** The namespace is there already. */
+    /** The namespace already exists. */
     NAMESPACE_EXISTS,
     /** The namespace has instances, or is the default one, and cannot be removed. */
     NAMESPACE_IN_USE,
-    /** A state that does not exist, or in which the call makes no sense. */
+    /** The requested state is unknown, or the call is invalid in the current state. */
     ILLEGAL_STATE,
     /** A connection that is not, or no longer, registered. */
     UNREGISTERED,
     /** A limit of this node is reached. */
     OVER_LIMIT,
-    /** More work is waiting than this node takes; the same call may succeed later. */
+    /** The server is overloaded; a retry may succeed. */
     OVERLOADED,
     /** The node is not, or no longer, serving. */
     NOT_READY,
-    /** The caller may not do this. */
+    /** The caller lacks permission. */
     FORBIDDEN,
     /**
-     * No server has answered in time, or the caller was interrupted before; what was asked for may still come about. Made
-     * by clients.
+     * No server responded in time, or the caller was interrupted. The request may still take effect. Raised by clients.
      */
     UNREACHABLE,
-    /** The server cannot do this. Made by clients. */
+    /** The server does not support the operation. Raised by clients. */
     UNSUPPORTED,
-    /** The consistent log has no leader at the moment. */
+    /** The Raft group currently has no leader. */
     NO_LEADER,
-    /** What should be kept cannot be kept: the disk of the server is full, or has failed. */
+    /** The server's disk is full or has failed. */
     STORAGE,
-    /** Something went wrong that the caller could not have prevented. */
+    /** An internal error. */
     INTERNAL
 }

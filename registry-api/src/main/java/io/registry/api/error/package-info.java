@@ -1,6 +1,4 @@
-/**
- * The one exception that callers see, and its codes. Which status or payload code a code becomes is the protocols' business.
- */
+/** The API's only exception and its protocol-independent error codes. */
 @NullMarked
 package io.registry.api.error;
 

@@ -3,11 +3,9 @@ package io.registry.api.listen;
 import io.registry.api.model.ServiceKey;
 
 /**
- * A service that matches a watched pattern is there, or no longer.
+ * A service that matches a watched pattern appeared or disappeared.
  *
- * @param service the service
- * @param present true where it is there, false where it is gone
- * @param initial whether this is part of what was there when the watch began, or what was missed while no server was
- *     connected
+ * @param present true if it appeared
+ * @param initial whether the event comes from a sync, at the start of the watch or after a reconnect
  */
 public record FuzzyWatchEvent(ServiceKey service, boolean present, boolean initial) {}

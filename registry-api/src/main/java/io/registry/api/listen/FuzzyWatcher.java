@@ -4,17 +4,17 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Is told which services of a pattern come and go. The same object ends the watch, so lambdas have to be kept.
+ * Receives events for the services that match a pattern. Keep a reference: cancelling requires the same object.
  *
  * <p><b>Threading</b>: as {@link ServiceListener}.
  */
 @FunctionalInterface
 public interface FuzzyWatcher {
 
-    /** Is told of one service. */
+    /** Called when a matching service appears or disappears. */
     void onEvent(FuzzyWatchEvent event);
 
-    /** Returns where to be called; null for the shared thread. Asked once for each watch. */
+    /** Returns the executor for callbacks, or null for the shared thread. Called once per watch. */
     default @Nullable Executor executor() {
         return null;
     }

@@ -5,16 +5,15 @@ import io.registry.api.model.ServiceKey;
 import java.util.List;
 
 /**
- * What became of a service since its listener was called last.
+ * The changes to a service since the listener's last call.
  *
- * <p>An instance counts as the same while its address ({@code ip:port}) and cluster stay. All lists are unmodifiable, in
- * the server's order, and hold what the subscription's selector lets through.
+ * <p>Instances are identified by {@code ip:port} and cluster. All lists are unmodifiable, in the server's order, and
+ * filtered by the subscription's selector.
  *
- * @param service the service
- * @param instances all instances now
- * @param added those that were not there before
- * @param removed those that are no longer there, as they were last seen
- * @param modified those that were there and differ from what they were, as they are now
+ * @param instances all current instances
+ * @param added the new instances
+ * @param removed the removed instances, in their last known state
+ * @param modified the changed instances, in their new state
  */
 public record ServiceChange(
         ServiceKey service,

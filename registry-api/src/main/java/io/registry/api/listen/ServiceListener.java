@@ -4,22 +4,22 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Is told what became of a service. The same object unsubscribes, so lambdas have to be kept.
+ * Receives a service's changes. Keep a reference: unsubscribing requires the same object.
  *
- * <p><b>Threading</b>: the calls for one subscription come one after the other, on {@link #executor()} or on the one
- * thread that all listeners of the process share. A listener that blocks the shared thread delays all others; one that
- * throws is logged and harms nobody.
+ * <p><b>Threading</b>: calls for one subscription are sequential. They run on {@link #executor()}, or on one thread
+ * shared by all listeners in the process. Blocking that thread delays the other listeners. Exceptions are logged and do
+ * not affect them.
  */
 @FunctionalInterface
 public interface ServiceListener {
 
     /**
-     * Is told the first list, unless it is empty, and every change of it afterwards. Changes that come while a call is
-     * under way may be told as one.
+     * Called with the first non-empty list and with every later change. Changes that arrive during a call may be
+     * coalesced.
      */
     void onChange(ServiceChange change);
 
-    /** Returns where to be called; null for the shared thread. Asked once for each subscription. */
+    /** Returns the executor for callbacks, or null for the shared thread. Called once per subscription. */
     default @Nullable Executor executor() {
         return null;
     }

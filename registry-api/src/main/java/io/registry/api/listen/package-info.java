@@ -1,4 +1,4 @@
-/** What an application is told when something has changed, and the interfaces by which it is told. */
+/** Listener interfaces and their events. */
 @NullMarked
 package io.registry.api.listen;
 

@@ -3,20 +3,19 @@ package io.registry.api.model;
 import java.util.List;
 
 /**
- * How far the news has spread that an instance has gone.
+ * The result of waiting for subscribers to acknowledge a deregistration.
  *
- * @param certain whether the server has counted; false where it cannot, and the whole time was waited instead
- * @param subscribers how many clients subscribed to the service over connections when it went; 0 where that is not known
- * @param missingCount how many of them have not acknowledged a list without it in time; a member of the cluster that
- *     could not be asked, or has not got the change in time, counts as one
- * @param missing those, by address, application and member, the first hundred of them; unmodifiable
+ * @param certain whether the server counted acknowledgements; if false, the client only waited
+ * @param subscribers the number of connected subscribers at the deregistration; 0 if unknown
+ * @param missingCount how many did not acknowledge in time. A cluster member that was unreachable, or did not receive
+ *     the change in time, counts as one
+ * @param missing the first 100 of those, by address, application and member; unmodifiable
  */
 public record Departure(boolean certain, int subscribers, int missingCount, List<String> missing) {
 
-    /** What is known where the server cannot say. */
+    /** The result when the server provides no count. */
     public static final Departure UNCERTAIN = new Departure(false, 0, 0, List.of());
 
-    /** Keeps the list as it is now. */
     public Departure {
         missing = List.copyOf(missing);
     }

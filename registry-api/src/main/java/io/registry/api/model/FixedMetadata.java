@@ -11,14 +11,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A few pairs in the order in which they came, in one array: instances are many, and a hash table for two or three pairs
- * is several times the size of what it holds.
+ * A small insertion-ordered map backed by one array. Instances are numerous, and a hash table for a few entries is
+ * several times larger than its content.
  *
- * <p><b>Threading</b>: immutable, and safe to be handed over without any.
+ * <p><b>Threading</b>: immutable and safe to publish without synchronization.
  */
 final class FixedMetadata extends AbstractMap<String, String> {
 
-    /** The most pairs that are searched one by one. */
+    /** The largest size for linear search. */
     private static final int PAIRS_MAX = 24;
 
     /** Key, value, key, value. */
@@ -28,7 +28,7 @@ final class FixedMetadata extends AbstractMap<String, String> {
         this.pairs = pairs;
     }
 
-    /** Returns the pairs as they are now, unmodifiable; null values become the empty string. */
+    /** Returns an immutable copy. Null values become empty strings. */
     static Map<String, String> of(Map<String, String> metadata) {
         if (metadata instanceof FixedMetadata) {
             return metadata;

@@ -4,23 +4,19 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * One instance of a service, as its client registered it.
- *
- * <p>The value is complete: what a client left out has its default here. It has passed no check of its own; see {@link
+ * One instance of a service, with defaults filled in. The constructor does not validate; see {@link
  * io.registry.api.check.Names}.
  *
- * @param id the instance id that its client or a generator has given it; empty for the one that follows from its
- *     address, its cluster and its service, see {@link #shownId}
- * @param ip the address as its client wrote it; never resolved or normalised
+ * @param id the id set by the client or a generator; empty to derive it, see {@link #shownId}
+ * @param ip the address as registered; never resolved or normalised
  * @param port 0..65535
- * @param weight 0..10000; clients choose no instance of weight 0
- * @param healthy whether it is believed to be able to serve
- * @param enabled whether it may be chosen; disabled ones are left out of every list that consumers get
- * @param ephemeral true where it lives only as long as its client is heard
- * @param cluster the cluster's name; {@value #DEFAULT_CLUSTER} where a client names none
- * @param metadata what its client attached, in the client's order; unmodifiable
- * @param service the service it was found in, as {@link ServiceKey#groupedName()}; empty for one that is only described,
- *     such as one to be registered
+ * @param weight 0..10000; clients never select an instance of weight 0
+ * @param healthy whether the instance is considered able to serve
+ * @param enabled false hides the instance from consumers
+ * @param ephemeral whether the instance is removed when its connection or its heartbeats end
+ * @param cluster the cluster name; {@value #DEFAULT_CLUSTER} by default
+ * @param metadata in the client's order; unmodifiable
+ * @param service the {@link ServiceKey#groupedName()} of a discovered instance; empty for one built locally
  */
 public record Instance(
         String id,
@@ -34,15 +30,15 @@ public record Instance(
         Map<String, String> metadata,
         String service) {
 
-    /** The cluster of an instance whose client names none. */
+    /** The default cluster name. */
     public static final String DEFAULT_CLUSTER = "DEFAULT";
 
-    /** Keeps the metadata as they are now; null values become the empty string. */
+    /** Copies the metadata. Null values become empty strings. */
     public Instance {
         metadata = FixedMetadata.of(metadata);
     }
 
-    /** Makes an instance that names no service. */
+    /** Creates an instance without a service name. */
     public Instance(
             String id,
             String ip,
@@ -61,7 +57,7 @@ public record Instance(
         return builder(ip, port).build();
     }
 
-    /** Begins an instance that has the default wherever the builder is told nothing. */
+    /** Returns a builder with the defaults of {@link #of}. */
     public static Builder builder(String ip, int port) {
         return new Builder(ip, port);
     }
@@ -72,35 +68,35 @@ public record Instance(
     }
 
     /**
-     * Returns the instance id that clients see, which is derived and not kept where the instance has none of its own.
+     * Returns the id that clients see: the explicit id, or one derived from address, cluster and service.
      *
-     * @param groupedName the service, as {@link ServiceKey#groupedName()} gives it
+     * @param groupedName see {@link ServiceKey#groupedName()}
      */
     public String shownId(String groupedName) {
         return id.isEmpty() ? ip + "#" + port + "#" + cluster + "#" + groupedName : id;
     }
 
-    /** Returns the instance id that clients see, for an instance that names its service; else its own id. */
+    /** Returns the id that clients see, or just {@link #id()} if the service is not set. */
     public String shownId() {
         return service.isEmpty() ? id : shownId(service);
     }
 
-    /** Returns the milliseconds between two beats: {@value PreservedMetadata#HEART_BEAT_INTERVAL}, or 5,000. */
+    /** Returns the milliseconds between two heartbeats: {@value PreservedMetadata#HEART_BEAT_INTERVAL}, or 5,000. */
     public long heartBeatIntervalMillis() {
         return PreservedMetadata.intervalMillis(metadata);
     }
 
-    /** Returns the milliseconds without a beat until it is unhealthy: {@value PreservedMetadata#HEART_BEAT_TIMEOUT}, or 15,000. */
+    /** Returns the milliseconds without a heartbeat until it is unhealthy: {@value PreservedMetadata#HEART_BEAT_TIMEOUT}, or 15,000. */
     public long heartBeatTimeoutMillis() {
         return PreservedMetadata.timeoutMillis(metadata);
     }
 
-    /** Returns the milliseconds without a beat until it is removed: {@value PreservedMetadata#IP_DELETE_TIMEOUT}, or 30,000. */
+    /** Returns the milliseconds without a heartbeat until it is removed: {@value PreservedMetadata#IP_DELETE_TIMEOUT}, or 30,000. */
     public long deleteTimeoutMillis() {
         return PreservedMetadata.deleteTimeoutMillis(metadata);
     }
 
-    /** Returns how its id is made: {@value PreservedMetadata#INSTANCE_ID_GENERATOR}, or {@code simple}. */
+    /** Returns the id generator: {@value PreservedMetadata#INSTANCE_ID_GENERATOR}, or {@code simple}. */
     public String idGenerator() {
         return metadata.getOrDefault(PreservedMetadata.INSTANCE_ID_GENERATOR, PreservedMetadata.SIMPLE_GENERATOR);
     }
@@ -110,19 +106,19 @@ public record Instance(
         return ip + ":" + port;
     }
 
-    /** Returns this instance with another health. */
+    /** Returns a copy with the given health. */
     public Instance withHealthy(boolean value) {
         return value == healthy
                 ? this
                 : new Instance(id, ip, port, weight, value, enabled, ephemeral, cluster, metadata, service);
     }
 
-    /** Returns this instance with another id. */
+    /** Returns a copy with the given id. */
     public Instance withId(String value) {
         return new Instance(value, ip, port, weight, healthy, enabled, ephemeral, cluster, metadata, service);
     }
 
-    /** Returns this instance with what an operator may set: weight, enabled, metadata. */
+    /** Returns a copy with the fields that an operator may override. */
     public Instance with(double newWeight, boolean newEnabled, Map<String, String> newMetadata) {
         return new Instance(id, ip, port, newWeight, healthy, newEnabled, ephemeral, cluster, newMetadata, service);
     }
@@ -137,11 +133,7 @@ public record Instance(
         return new Instance(id, ip, port, weight, healthy, enabled, value, cluster, metadata, service);
     }
 
-    /**
-     * Puts an instance together.
-     *
-     * <p><b>Threading</b>: for one thread.
-     */
+    /** Builds an instance. Not thread-safe. */
     public static final class Builder {
 
         private final String ip;
@@ -159,7 +151,7 @@ public record Instance(
             this.port = port;
         }
 
-        /** Gives it an id of its own; without one, its id follows from its address. */
+        /** Sets an explicit id. By default the id is derived from the address. */
         public Builder id(String value) {
             id = value;
             return this;
@@ -171,43 +163,43 @@ public record Instance(
             return this;
         }
 
-        /** Says whether it is able to serve. */
+        /** Sets the health; true by default. */
         public Builder healthy(boolean value) {
             healthy = value;
             return this;
         }
 
-        /** Says whether it may be chosen. */
+        /** Sets whether consumers see the instance; true by default. */
         public Builder enabled(boolean value) {
             enabled = value;
             return this;
         }
 
-        /** Says whether it lives only as long as its client is heard. */
+        /** Sets whether the instance is removed when its connection or its heartbeats end; true by default. */
         public Builder ephemeral(boolean value) {
             ephemeral = value;
             return this;
         }
 
-        /** Sets the cluster: letters of ASCII, digits and {@code -}. */
+        /** Sets the cluster: ASCII letters, digits and {@code -}. */
         public Builder cluster(String value) {
             cluster = value;
             return this;
         }
 
-        /** Attaches a pair. */
+        /** Adds a metadata entry. */
         public Builder metadata(String key, String value) {
             metadata.put(key, value);
             return this;
         }
 
-        /** Attaches pairs. */
+        /** Adds metadata entries. */
         public Builder metadata(Map<String, String> values) {
             metadata.putAll(values);
             return this;
         }
 
-        /** Returns the instance, unchecked. */
+        /** Builds the instance without validating it. */
         public Instance build() {
             return new Instance(id, ip, port, weight, healthy, enabled, ephemeral, cluster, metadata);
         }

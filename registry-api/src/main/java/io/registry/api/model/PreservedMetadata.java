@@ -4,24 +4,24 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * The metadata keys that steer the registry itself. The keys, their units and their defaults are those of the wire
- * protocol; a time that is not all digits, or has more than 18 of them, counts as absent.
+ * Metadata keys that the registry interprets. Keys, units and defaults come from the wire protocol. A duration is
+ * ignored unless it consists of 1 to 18 digits.
  */
 public final class PreservedMetadata {
 
-    /** Milliseconds between two beats. */
+    /** Milliseconds between two heartbeats. */
     public static final String HEART_BEAT_INTERVAL = "preserved.heart.beat.interval";
 
-    /** Milliseconds without a beat after which an instance is unhealthy. */
+    /** Milliseconds without a heartbeat after which an instance is unhealthy. */
     public static final String HEART_BEAT_TIMEOUT = "preserved.heart.beat.timeout";
 
-    /** Milliseconds without a beat after which an instance is removed. */
+    /** Milliseconds without a heartbeat after which an instance is removed. */
     public static final String IP_DELETE_TIMEOUT = "preserved.ip.delete.timeout";
 
     /** How instance ids are made: {@code simple} or {@code snowflake}. */
     public static final String INSTANCE_ID_GENERATOR = "preserved.instance.id.generator";
 
-    /** {@code true} exempts an instance from the expiry of beats. */
+    /** {@code true} exempts an instance from heartbeat expiry. */
     public static final String ENABLE_CLIENT_BEAT = "enableClientBeat";
 
     /** The default of {@link #HEART_BEAT_INTERVAL}. */
@@ -43,17 +43,17 @@ public final class PreservedMetadata {
 
     private PreservedMetadata() {}
 
-    /** Returns the milliseconds between two beats. */
+    /** Returns the milliseconds between two heartbeats. */
     public static long intervalMillis(Map<String, String> metadata) {
         return millis(metadata, HEART_BEAT_INTERVAL, DEFAULT_INTERVAL);
     }
 
-    /** Returns the milliseconds without a beat after which an instance is unhealthy. */
+    /** Returns the milliseconds without a heartbeat after which an instance is unhealthy. */
     public static long timeoutMillis(Map<String, String> metadata) {
         return millis(metadata, HEART_BEAT_TIMEOUT, DEFAULT_TIMEOUT);
     }
 
-    /** Returns the milliseconds without a beat after which an instance is removed. */
+    /** Returns the milliseconds without a heartbeat after which an instance is removed. */
     public static long deleteTimeoutMillis(Map<String, String> metadata) {
         return millis(metadata, IP_DELETE_TIMEOUT, DEFAULT_DELETE_TIMEOUT);
     }

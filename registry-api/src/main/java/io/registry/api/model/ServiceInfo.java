@@ -3,19 +3,16 @@ package io.registry.api.model;
 import java.util.List;
 
 /**
- * What a consumer sees of a service at one moment.
+ * An immutable snapshot of a service, as a consumer sees it.
  *
- * <p><b>Threading</b>: immutable.
- *
- * @param service the service
- * @param instances its enabled instances, healthy or not, in the server's order; unmodifiable
- * @param referenceMillis when the server made this list, in milliseconds of its clock; 0 where it did not say
- * @param allHealthyByThreshold whether the server shows unhealthy instances as healthy, because too few are healthy
+ * @param instances the enabled instances, healthy or not, in the server's order
+ * @param referenceMillis when the server built the list, by its clock; 0 if unknown
+ * @param allHealthyByThreshold whether the protection threshold made the server report all instances as healthy
  */
 public record ServiceInfo(
         ServiceKey service, List<Instance> instances, long referenceMillis, boolean allHealthyByThreshold) {
 
-    /** Returns a service of which nothing is known. */
+    /** Returns an empty snapshot for a service that has not been loaded. */
     public static ServiceInfo unknown(ServiceKey service) {
         return new ServiceInfo(service, List.of(), 0, false);
     }

@@ -3,24 +3,22 @@ package io.registry.api.model;
 import java.util.Comparator;
 
 /**
- * The identity of a service: namespace, group and name.
+ * The identity of a service. Wire formats use the grouped name, {@code group@@name}. Keys are ordered by namespace,
+ * group and name.
  *
- * <p>Its grouped name, {@code group@@name}, is what the wire formats show. Keys are ordered by namespace, then group,
- * then name, as strings.
- *
- * @param namespace the namespace id; {@value #DEFAULT_NAMESPACE} where a caller names none
- * @param group the group; {@value #DEFAULT_GROUP} where a caller names none
- * @param name the bare name, without group
+ * @param namespace the namespace id; {@value #DEFAULT_NAMESPACE} by default
+ * @param group {@value #DEFAULT_GROUP} by default
+ * @param name the name without the group
  */
 public record ServiceKey(String namespace, String group, String name) implements Comparable<ServiceKey> {
 
-    /** The namespace of a caller that names none. */
+    /** The default namespace id. */
     public static final String DEFAULT_NAMESPACE = "public";
 
-    /** The group of a caller that names none. */
+    /** The default group. */
     public static final String DEFAULT_GROUP = "DEFAULT_GROUP";
 
-    /** What stands between group and name in a grouped name. */
+    /** Separates group and name in a grouped name. */
     public static final String SEPARATOR = "@@";
 
     private static final Comparator<ServiceKey> ORDER = Comparator.comparing(ServiceKey::namespace)

@@ -10,7 +10,6 @@ import java.util.List;
  */
 public record ServicePage(int count, List<String> names) {
 
-    /** Keeps the names as they are now. */
     public ServicePage {
         names = List.copyOf(names);
     }

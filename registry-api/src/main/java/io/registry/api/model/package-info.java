@@ -1,6 +1,4 @@
-/**
- * The words of the registry as immutable values: services, instances and their identities. Knows no wire format.
- */
+/** Immutable values for services, instances and their identities, independent of any wire format. */
 @NullMarked
 package io.registry.api.model;
 

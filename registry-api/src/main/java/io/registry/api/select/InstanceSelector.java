@@ -7,30 +7,30 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Lets some of a service's instances through.
+ * Filters a service's instances.
  *
- * <p>A selector is part of what a subscription is known by, so that it can be ended: the ready-made ones are equal where
- * their arguments are, one's own is equal to itself.
+ * <p>Unsubscribing requires an equal selector. The built-in selectors are equal if their arguments are; a lambda, or
+ * the result of {@link #where}, equals only itself.
  *
- * <p><b>Threading</b>: called by any thread; must have no state that changes.
+ * <p><b>Threading</b>: called by any thread; must be immutable.
  */
 @FunctionalInterface
 public interface InstanceSelector {
 
-    /** Returns those of the instances that pass, in their order. */
+    /** Returns the matching instances in their original order. */
     List<Instance> select(List<Instance> instances);
 
-    /** Returns the selector that lets everything through. */
+    /** Selects all instances. */
     static InstanceSelector all() {
         return Ready.ALL;
     }
 
-    /** Returns the selector that lets healthy instances with a weight through. */
+    /** Selects healthy, enabled instances with a positive weight. */
     static InstanceSelector healthy() {
         return Ready.HEALTHY;
     }
 
-    /** Returns the selector for clusters; no names, or only empty ones, stand for all clusters. */
+    /** Selects instances in the given clusters, or all instances if there is no non-blank name. */
     static InstanceSelector clusters(Iterable<String> names) {
         Set<String> clusters = new LinkedHashSet<>();
         for (String name : names) {
@@ -43,12 +43,12 @@ public interface InstanceSelector {
         return clusters.isEmpty() ? all() : new ByCluster(Set.copyOf(clusters));
     }
 
-    /** Returns the selector for instances whose metadata hold a pair. */
+    /** Selects instances with the given metadata entry. */
     static InstanceSelector metadata(String key, String value) {
         return new ByMetadata(key, value);
     }
 
-    /** Returns the selector for what satisfies a condition. */
+    /** Selects instances that satisfy a condition. */
     static InstanceSelector where(Predicate<Instance> condition) {
         return instances -> instances.stream().filter(condition).toList();
     }
@@ -60,14 +60,14 @@ public interface InstanceSelector {
 
     /** The selectors that need no argument. */
     enum Ready implements InstanceSelector {
-        /** Everything. */
+        /** All instances. */
         ALL {
             @Override
             public List<Instance> select(List<Instance> instances) {
                 return instances;
             }
         },
-        /** What can be chosen. */
+        /** Healthy, enabled instances with a positive weight. */
         HEALTHY {
             @Override
             public List<Instance> select(List<Instance> instances) {
@@ -78,11 +78,7 @@ public interface InstanceSelector {
         }
     }
 
-    /**
-     * What is in one of some clusters.
-     *
-     * @param names the clusters; unmodifiable
-     */
+    /** Selects instances in any of the clusters. The set must be unmodifiable. */
     record ByCluster(Set<String> names) implements InstanceSelector {
         @Override
         public List<Instance> select(List<Instance> instances) {
@@ -92,12 +88,7 @@ public interface InstanceSelector {
         }
     }
 
-    /**
-     * What has a pair of metadata.
-     *
-     * @param key the key
-     * @param value the value it must have
-     */
+    /** Selects instances with a metadata entry. */
     record ByMetadata(String key, String value) implements InstanceSelector {
         @Override
         public List<Instance> select(List<Instance> instances) {
@@ -107,12 +98,7 @@ public interface InstanceSelector {
         }
     }
 
-    /**
-     * One selector after the other.
-     *
-     * @param first applied first
-     * @param second applied to what the first lets through
-     */
+    /** Applies {@code second} to the result of {@code first}. */
     record Both(InstanceSelector first, InstanceSelector second) implements InstanceSelector {
         @Override
         public List<Instance> select(List<Instance> instances) {

@@ -1,10 +1,8 @@
 package io.registry.api.select;
 
 /**
- * A pattern over names: a {@code *} at its start, at its end, at both, or alone stands for anything. Anywhere else it
- * stands for nothing, so such a pattern matches no name.
- *
- * @param text the pattern
+ * A name pattern. {@code *} is a wildcard at the start, at the end, at both, or alone. A pattern with {@code *}
+ * anywhere else matches nothing.
  */
 public record NamePattern(String text) {
 

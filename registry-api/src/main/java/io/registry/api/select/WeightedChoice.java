@@ -17,7 +17,7 @@ public final class WeightedChoice {
 
     private final Instance[] instances;
 
-    /** Below this, the instance of a column is chosen, else that of its alias; empty where all weights are equal. */
+    /** Below this, the instance of a column is chosen, else that of its alias; empty if all weights are equal. */
     private final double[] thresholds;
 
     private final int[] aliases;
@@ -83,7 +83,7 @@ public final class WeightedChoice {
     }
 
     /**
-     * Returns an instance, or null where none takes part.
+     * Returns an instance, or null if none takes part.
      *
      * @param random a number of an even distribution over 0 (inclusive) to 1 (exclusive)
      */

@@ -1,4 +1,4 @@
-/** How a consumer narrows down instances, and chooses among them. */
+/** Filtering and weighted selection of instances. */
 @NullMarked
 package io.registry.api.select;
 

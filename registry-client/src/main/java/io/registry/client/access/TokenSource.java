@@ -19,9 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The token of a user: fetched at the start, again when most of its time is over, and again after a refusal. Requests wait for
- * the first log-in, and for one that a refusal has brought about, and then go with what there is. Without a user there is no
- * token, and no call.
+ * Obtains an access token at start, shortly before expiry, and after a 403. Requests wait for the first login and for
+ * logins triggered by a 403, then proceed with or without a token. Does nothing if no user is configured.
  *
  * <p><b>Threading</b>: for the client loop.
  */
@@ -31,12 +30,12 @@ public final class TokenSource {
     private static final String TOKEN = "accessToken";
     private static final Duration RETRY = Duration.ofSeconds(5);
 
-    /** A server that has no log-in at all seldom gets one. */
+    /** A server without a login endpoint is unlikely to gain one soon. */
     private static final Duration RETRY_WITHOUT_LOGIN = Duration.ofMinutes(1);
 
     /**
-     * How long after a log-in one more follows because of what is still refused; twice as long after each further one when that has
-     * gone on for a while, for then it is about rights.
+     * The login interval while requests are still denied. It starts doubling once denials have lasted long enough to
+     * suggest missing permissions.
      */
     private static final Duration STILL_REFUSED_FIRST = Duration.ofSeconds(10);
 
@@ -44,15 +43,15 @@ public final class TokenSource {
     private static final int ALLOWED_MAX = 3;
     private static final Duration ABOUT_RIGHTS = Duration.ofMinutes(10);
 
-    /** Of how much that is refused is known that a log-in did not help. */
+    /** The maximum number of denied subjects to track. */
     private static final int REFUSED_MAX = 1000;
 
-    /** A server may answer requests some moments before it answers log-ins. */
+    /** A starting server may answer requests shortly before it answers logins. */
     private static final Duration UNHEARD_RETRY = Duration.ofSeconds(1);
 
     private static final int UNHEARD_RETRIES = 3;
 
-    /** After a tenth of its life is left, a token is renewed. */
+    /** A token is renewed after this share of its lifetime. */
     private static final int LIFE_PERCENT = 90;
 
     private final ClientLoop loop;
@@ -65,7 +64,7 @@ public final class TokenSource {
     private final List<Runnable> failures = new ArrayList<>();
     private final List<CompletableFuture<@Nullable Void>> waiters = new ArrayList<>();
 
-    /** What was refused since it was granted last, and had a log-in follow; with the time of the last refusal. */
+    /** The time of the last denial for each subject that has not been granted since. */
     private final Map<Object, Long> refused = new HashMap<>();
 
     private Map<String, String> headers;
@@ -74,32 +73,32 @@ public final class TokenSource {
     private boolean closed;
     private boolean failed;
 
-    /** Whether requests wait for a log-in, which is under way or about to begin. */
+    /** Whether requests must wait for a running or imminent login. */
     private boolean awaited;
 
-    /** When requests wait no longer. */
+    /** Ends the requests' wait for a login. */
     private ClientLoop.Timer waited = () -> {};
 
-    /** Whether the last log-in met no server. */
+    /** Whether the last login reached no server. */
     private boolean unheard;
 
-    /** How often yet a log-in that met no server is made again because one is there. */
+    /** The remaining quick retries of a login that reached no server. */
     private int retries = UNHEARD_RETRIES;
 
-    /** How many log-ins may follow refusals at once, and since when more have come together. */
+    /** A token bucket for immediate logins after denials, and its last refill time. */
     private int allowed = ALLOWED_MAX;
 
     private long allowedMillis;
 
-    /** Since when something is refused. */
+    /** When the current denials began. */
     private long refusedMillis;
 
     private Duration stillRefused = STILL_REFUSED_FIRST;
 
-    /** When the last log-in was over. */
+    /** When the last login finished. */
     private long lastMillis;
 
-    /** The next log-in. */
+    /** The next login. */
     private ClientLoop.Timer next = () -> {};
 
     private long nextMillis;
@@ -107,10 +106,10 @@ public final class TokenSource {
     private CompletableFuture<Void> first = CompletableFuture.completedFuture(null);
 
     /**
-     * Makes a source.
+     * Creates a token source.
      *
-     * @param user empty for none
-     * @param app what every naming request says about its application
+     * @param user empty to skip login
+     * @param app the application name sent with every naming request
      */
     public TokenSource(ClientLoop loop, HttpCaller http, String contextPath, String user, String password, String app) {
         this.loop = loop;
@@ -122,7 +121,7 @@ public final class TokenSource {
         this.headers = always;
     }
 
-    /** Fetches the first token; what is returned is completed when it is there, or is not waited for any longer. */
+    /** Starts the first login. The result completes when the login ends or the wait times out. */
     public CompletableFuture<Void> start() {
         if (!user.isEmpty()) {
             first = new CompletableFuture<>();
@@ -132,23 +131,18 @@ public final class TokenSource {
         return first;
     }
 
-    /**
-     * Has somebody told when a log-in is over.
-     *
-     * @param renewed there is a new token
-     * @param failure there is none
-     */
+    /** Adds callbacks for a successful and for a failed login. */
     public void onLogin(Runnable renewed, Runnable failure) {
         renewals.add(renewed);
         failures.add(failure);
     }
 
-    /** Returns whether requests are to wait for a log-in. */
+    /** Whether requests must wait for a login. */
     public boolean isAwaited() {
         return awaited;
     }
 
-    /** Returns what is complete when no log-in is awaited, or no longer. */
+    /** Returns a future that completes when requests no longer need to wait for a login. */
     public CompletableFuture<@Nullable Void> settled() {
         if (!awaited) {
             return CompletableFuture.completedFuture(null);
@@ -177,18 +171,18 @@ public final class TokenSource {
         all.forEach(waiter -> waiter.complete(null));
     }
 
-    /** Returns what goes with each naming request. */
+    /** Returns the headers for naming requests. */
     public Map<String, String> headers() {
         return headers;
     }
 
-    /** Returns the token as a parameter for HTTP; empty where there is none. */
+    /** Returns the token as an HTTP parameter, or an empty map. */
     public Map<String, String> parameters() {
         String token = headers.get(TOKEN);
         return token == null ? Map.of() : Map.of(TOKEN, token);
     }
 
-    /** Says that what was asked for was granted. */
+    /** Records that a request was authorized. */
     public void granted(Object subject) {
         if (refused.remove(subject) != null && refused.isEmpty()) {
             stillRefused = STILL_REFUSED_FIRST;
@@ -196,11 +190,11 @@ public final class TokenSource {
     }
 
     /**
-     * Says that a request was refused for lack of a right.
+     * Records a 403, and logs in again if that may help.
      *
-     * @param subject what was asked for, the same each time
-     * @param sent what had gone with it, of {@link #headers} or {@link #parameters}
-     * @return whether it is to be made again, with another token, before anybody hears of it
+     * @param subject identifies the request across retries
+     * @param sent the {@link #headers} or {@link #parameters} of the request
+     * @return whether to retry with a new token instead of failing the call
      */
     public boolean denied(Object subject, Map<String, String> sent) {
         if (user.isEmpty() || closed) {
@@ -210,12 +204,12 @@ public final class TokenSource {
             return true;
         }
         if (running || awaited) {
-            // Whatever comes of that.
+            // Retry after the pending login, even if it fails.
             await();
             return true;
         }
         if (unheard && retries > 0) {
-            // The last log-in met no server, and there is one now.
+            // The last login reached no server, but a server has just responded.
             retries--;
             await();
             later(Duration.ofMillis(Math.max(0, lastMillis + UNHEARD_RETRY.toMillis() - loop.nowMillis())));
@@ -233,8 +227,8 @@ public final class TokenSource {
             Duration twice = stillRefused.multipliedBy(2);
             stillRefused = twice.compareTo(STILL_REFUSED_LAST) < 0 ? twice : STILL_REFUSED_LAST;
         }
-        // What was granted until now is about the token, most likely; what is still refused right after a log-in is
-        // not. Some time later rights may have come, and the token have gone.
+        // A first denial suggests an expired token; a denial right after a login does not. After a while the
+        // permissions may have been granted and the token may have expired.
         boolean rested = loop.nowMillis() - (before == null ? lastMillis : before) >= RETRY.toMillis();
         boolean atOnce = news ? rested || mayLogin() : rested && mayLogin();
         if (!atOnce) {
@@ -246,7 +240,7 @@ public final class TokenSource {
         return true;
     }
 
-    /** A refusal may be about the token or about rights. So a few log-ins follow at once, and more with time. */
+    /** Rate-limits logins after denials, which a new token cannot always fix. */
     private boolean mayLogin() {
         long sinceMillis = loop.nowMillis() - allowedMillis;
         if (sinceMillis >= stillRefused.toMillis()) {
@@ -260,7 +254,6 @@ public final class TokenSource {
         return true;
     }
 
-    /** Ends all renewal. */
     public void close() {
         closed = true;
         next.cancel();
@@ -329,7 +322,7 @@ public final class TokenSource {
             log.warn("cannot log in, requests go without a token until it works: user={} cause={}", user, cause);
             failed = true;
         }
-        // Less up to a half by chance, so that the clients of a server that was away do not come all at once.
+        // Subtract up to 50% jitter, so that clients do not all retry at once after an outage.
         later(Duration.ofMillis(retry.toMillis() - (long) (retry.toMillis() / 2.0 * loop.random())));
         settle();
         failures.forEach(Runnable::run);
@@ -348,7 +341,7 @@ public final class TokenSource {
             return;
         }
         next = loop.after(delay, () -> {
-            // A 404 may have been that of something in between.
+            // Try v3 again: the 404 may have come from a proxy.
             v3 = true;
             login();
         });

@@ -1,4 +1,4 @@
-/** The token that goes with each request, and how it is renewed. */
+/** Login and renewal of the access token. */
 @NullMarked
 package io.registry.client.access;
 

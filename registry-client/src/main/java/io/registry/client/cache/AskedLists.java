@@ -9,25 +9,25 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What was answered last about services that are asked for and not followed, so that the answer of a new server takes nobody away
- * whom it does not know yet. Whom nobody has mentioned for a while is gone all the same: no server tells when somebody leaves, and
- * each answer may come from another new one. The services that were not asked for longest are forgotten first.
+ * An LRU cache of query results, which keeps a server on probation from removing instances it does not know yet.
+ * Unconfirmed instances still expire: queries get no removal events, and each response may come from another new
+ * server.
  *
  * <p><b>Threading</b>: for the client loop.
  */
 public final class AskedLists {
 
-    /** How many services and instances are remembered, taken together. */
+    /** The maximum number of cached services plus instances. */
     private static final int ENTRIES_MAX = 10_000;
 
-    /** How long an answer may add to later ones. */
+    /** How long a result may supplement later ones. */
     private static final Duration REMEMBERED = Duration.ofMinutes(1);
 
     /**
-     * An answer that is remembered.
+     * A cached result.
      *
-     * @param entries how much it counts
-     * @param wholeMillis when a server has mentioned all who are in it
+     * @param entries its weight towards the limit
+     * @param wholeMillis when a server last confirmed all its instances
      */
     private record Asked(int entries, long wholeMillis) {}
 
@@ -37,16 +37,15 @@ public final class AskedLists {
     private final Map<ServiceKey, Asked> asked = new LinkedHashMap<>(16, 0.75f, true);
     private int entries;
 
-    /** Makes one that remembers nothing. */
     public AskedLists(ClientLoop loop, String namespace) {
         this.loop = loop;
         this.namespace = namespace;
         this.last = new ServiceCache(namespace, false, view -> {
-            // Whoever has asked is told; nobody follows.
+            // Queries have no listeners.
         });
     }
 
-    /** Returns an answer with those whom its server, being new, may not know yet. */
+    /** Returns the result, plus the cached instances that a server on probation may not know yet. */
     public WireService completed(Witness witness, WireService answer) {
         ServiceKey key = new ServiceKey(namespace, answer.group(), answer.name());
         long now = loop.nowMillis();

@@ -32,27 +32,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last known views, one file for each service, for a start without a server. A file is written beside the old one
- * and then takes its place, so a reader never meets half of it. The time of the file says when its content was last
- * known to be true: while a server is connected, the files of all services that are followed are touched every minute,
- * whether they changed or not. What has not been for {@link #KEPT} goes.
+ * Stores the last view of each service in a file, so that a client can start without a server. Files are replaced
+ * atomically. The modification time shows when the content was last confirmed: while connected, the client touches the
+ * files of its subscriptions every minute. Files untouched for {@link #KEPT} are deleted.
  *
- * <p>Each registry has a directory of its own, named after its servers. Earlier versions had all files of a namespace in one
- * place; the first who reads these takes them.
+ * <p>Each registry has its own directory, named after its servers. Earlier versions used one directory per namespace;
+ * the first client to load those files moves them.
  *
- * <p><b>Threading</b>: for the client loop, but for {@link #load}; files are written on the thread that may block.
+ * <p><b>Threading</b>: for the client loop, except {@link #load}. Files are written on the I/O thread.
  */
 public final class DiskCache {
 
     private static final Logger log = LoggerFactory.getLogger(DiskCache.class);
 
-    /** Changes gather for this long: what matters is that the file is there at the next start. */
+    /** The batching window for writes. The files are only needed at the next start. */
     private static final Duration GATHER = Duration.ofSeconds(5);
 
-    /** How long files stay that nobody marks as true. */
+    /** How long untouched files are retained. */
     static final Duration KEPT = Duration.ofDays(30);
 
-    /** How many times files are marked as true between two looks for old ones: a day, at once each minute. */
+    /** The number of confirmations between cleanups: one day at one per minute. */
     private static final int CONFIRMED_BETWEEN = 24 * 60;
 
     private static final String REGISTRIES = "registries";
@@ -62,7 +61,7 @@ public final class DiskCache {
     private final Path ofNamespace;
     private final Path directory;
 
-    /** What is not written yet, by the names of the files. */
+    /** Unwritten views by file name. */
     private Map<String, ServiceView> dirty = new LinkedHashMap<>();
 
     private boolean scheduled;
@@ -70,11 +69,11 @@ public final class DiskCache {
     private volatile boolean failed;
 
     /**
-     * Makes a cache.
+     * Creates a cache.
      *
-     * @param ofNamespace the directory of the namespace, made when there is something to write
-     * @param endpoint the address of the list of servers; empty where the servers are given
-     * @param servers the servers of the registry, in any order
+     * @param ofNamespace the namespace's directory, created on first write
+     * @param endpoint the URL of a server list; empty if the servers are configured
+     * @param servers the registry's servers, in any order
      */
     public DiskCache(ClientRuntime runtime, Path ofNamespace, String endpoint, List<ServerAddress> servers) {
         this.runtime = runtime;
@@ -89,7 +88,7 @@ public final class DiskCache {
         this.directory = ofNamespace.resolve(REGISTRIES).resolve(ServiceFiles.name(registry));
     }
 
-    /** Has a view written soon. */
+    /** Schedules a view for writing. */
     public void save(ServiceView view) {
         dirty.put(ServiceFiles.name(view.info().service()), view);
         if (!scheduled) {
@@ -98,7 +97,7 @@ public final class DiskCache {
         }
     }
 
-    /** Has the files of views marked as true now, those that a server has shown; and looks for old ones from time to time. */
+    /** Touches the files of views received from a server, and occasionally deletes old files. */
     public void confirm(Collection<ServiceView> views) {
         List<ServiceView> written = views.stream()
                 .filter(ServiceView::fromServer)
@@ -124,7 +123,7 @@ public final class DiskCache {
         });
     }
 
-    /** Has everything written that waits for it. */
+    /** Starts writing all pending views. */
     public void flush() {
         scheduled = false;
         Map<String, ServiceView> now = dirty;
@@ -134,12 +133,12 @@ public final class DiskCache {
         }
     }
 
-    /** Returns what the files hold, reading them on the calling thread. A file that cannot be read is passed over. */
+    /** Reads the cache on the calling thread, skipping unreadable files. */
     public List<WireService> load() {
         takeOver();
         List<WireService> services = new ArrayList<>();
         Instant oldest = Instant.MAX;
-        // The newest first, should two be of one service.
+        // Newest first, in case two files describe the same service.
         List<Map.Entry<Path, FileTime>> newestFirst = finished(directory).entrySet().stream()
                 .sorted(Map.Entry.<Path, FileTime>comparingByValue().reversed())
                 .toList();
@@ -158,7 +157,7 @@ public final class DiskCache {
         return services;
     }
 
-    /** Moves here what an earlier version has left, unless it is older than what is here. */
+    /** Moves files of the earlier layout here, unless a newer file exists. */
     private void takeOver() {
         Map<Path, FileTime> here = finished(directory);
         finished(ofNamespace).forEach((file, time) -> {
@@ -184,7 +183,7 @@ public final class DiskCache {
         return found;
     }
 
-    /** Deletes what nobody has marked as true for long: here, of other registries, and of earlier versions. */
+    /** Deletes expired files, including those of other registries and of the earlier layout. */
     private void deleteOld() {
         FileTime limit = FileTime.from(Instant.now().minus(KEPT));
         List<Path> all = new ArrayList<>(entries(ofNamespace.resolve(REGISTRIES)));
@@ -202,7 +201,7 @@ public final class DiskCache {
         }
     }
 
-    /** Returns the files of a directory with the times at which they were last known to be true. */
+    /** Returns a directory's files with their modification times. */
     private Map<Path, FileTime> files(Path of) {
         Map<Path, FileTime> found = new LinkedHashMap<>();
         for (Path each : entries(of)) {
@@ -245,7 +244,7 @@ public final class DiskCache {
                         StandardCopyOption.REPLACE_EXISTING);
             } catch (IOException e) {
                 failed(e);
-                // With whatever is written next, or within a minute; until then its file is not marked as true.
+                // Retry with the next flush, within a minute. The stale file is not touched meanwhile.
                 runtime.loop().execute(() -> dirty.putIfAbsent(name, view));
             }
         });

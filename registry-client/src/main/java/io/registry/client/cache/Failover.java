@@ -20,14 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What an operator puts in the place of what servers say: files of a directory, each with one service as the cache on
- * disk writes it, in force while the file {@value #SWITCH} beside them holds {@code 1}.
+ * Lets an operator override services with local files in the disk cache's format. They apply while the file {@value
+ * #SWITCH} in the same directory contains {@code 1}.
  *
- * <p><b>Threading</b>: read by any thread; looked for on the thread that may block.
+ * <p><b>Threading</b>: any thread may read. The directory is polled on the I/O thread.
  */
 public final class Failover {
 
-    /** The name of the file that switches it on; the one that operators of the protocol's clients know. */
+    /** The same file name as in nacos-client. */
     static final String SWITCH = "00-00---000-VIPSRV_FAILOVER_SWITCH-000---00-00";
 
     private static final Logger log = LoggerFactory.getLogger(Failover.class);
@@ -40,14 +40,13 @@ public final class Failover {
     private volatile boolean on;
     private volatile boolean closed;
 
-    /** Makes a failover that is off. */
     public Failover(ClientRuntime runtime, Path directory, String namespace) {
         this.runtime = runtime;
         this.directory = directory;
         this.namespace = namespace;
     }
 
-    /** Begins to look at the directory every few seconds, until {@link #close}. */
+    /** Polls the directory until {@link #close}. */
     public void start() {
         if (!closed) {
             runtime.loop().after(INTERVAL, this::start);
@@ -55,12 +54,11 @@ public final class Failover {
         }
     }
 
-    /** Ends that. */
     public void close() {
         closed = true;
     }
 
-    /** Returns what an operator has put in the place of a service; null where the servers count. */
+    /** Returns the override for a service, or null. */
     public @Nullable List<Instance> instances(ServiceKey service) {
         return on ? services.get(service) : null;
     }

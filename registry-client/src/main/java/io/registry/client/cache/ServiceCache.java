@@ -21,11 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The latest view of each service that is followed.
+ * The latest view of each subscribed service.
  *
- * <p>Of one witness, an older view never replaces a newer one: an answer and a push may overtake each other. What another witness
- * says counts, whatever its age, since the clocks of two servers differ; but as long as it is new, whom it has not mentioned yet
- * stays in the list.
+ * <p>Responses and pushes can be reordered, so an older view never replaces a newer one from the same source.
+ * Timestamps of different sources are not compared, because server clocks differ. While a source is on probation (see
+ * {@link Witness}), instances that it has not listed yet are retained.
  *
  * <p><b>Threading</b>: written on the client loop; read by any thread.
  */
@@ -33,15 +33,15 @@ public final class ServiceCache implements KnownHosts {
 
     private static final Logger log = LoggerFactory.getLogger(ServiceCache.class);
 
-    /** What is told by itself comes in order; if it is older by more than that, the server's clock was set back. */
+    /** Pushes arrive in order. If one appears older by this much, the server's clock was set back. */
     private static final long OVERTAKEN_MILLIS_MAX = 3_000;
 
     /**
-     * What a new witness has said, and whom it has not mentioned.
+     * Removals deferred until a source's probation ends.
      *
-     * @param service what it has said last
-     * @param emptyOnPurpose whether it has said that all said goodbye, and named nobody since
-     * @param unmentioned who was there before
+     * @param service the source's latest list
+     * @param emptyOnPurpose whether it reported that all instances deregistered, and has listed none since
+     * @param unmentioned previously known instances that it has not listed
      */
     private record Doubt(Witness witness, WireService service, boolean emptyOnPurpose, HostList unmentioned) {}
 
@@ -52,11 +52,10 @@ public final class ServiceCache implements KnownHosts {
     private final Map<ServiceKey, Doubt> doubts = new LinkedHashMap<>();
 
     /**
-     * Makes an empty cache.
+     * Creates an empty cache.
      *
-     * @param namespace the one of all its services
-     * @param emptyProtection whether a list without a usable instance is not believed
-     * @param changes is told each view that differs from the one before, in order
+     * @param emptyProtection whether to ignore lists without a usable instance
+     * @param changes receives each changed view, in order
      */
     public ServiceCache(String namespace, boolean emptyProtection, Consumer<ServiceView> changes) {
         this.namespace = namespace;
@@ -70,29 +69,26 @@ public final class ServiceCache implements KnownHosts {
         return view == null ? HostList.EMPTY : view.hosts();
     }
 
-    /** Returns what is known of a service; null for nothing. */
     public @Nullable ServiceView view(ServiceKey service) {
         return views.get(service);
     }
 
-    /** Returns all views. */
     public Collection<ServiceView> views() {
         return views.values();
     }
 
-    /** Forgets a service. */
     public void remove(ServiceKey service) {
         doubts.remove(service);
         views.remove(service);
     }
 
-    /** Takes a view that was kept in a file; one that a server told is not replaced. */
+    /** Adds a view loaded from disk, unless the service already has one. */
     public void restore(WireService service) {
         ServiceKey key = key(service);
         views.putIfAbsent(key, new ServiceView(info(key, service, service.hosts()), service.hosts(), null, null));
     }
 
-    /** Takes the answer to a question, which something that was told by itself may have overtaken. */
+    /** Applies a response, unless a newer push has overtaken it. */
     public void answered(Witness witness, WireService service) {
         ServiceView before = views.get(key(service));
         if (olderBy(before, witness, service) > 0) {
@@ -103,11 +99,11 @@ public final class ServiceCache implements KnownHosts {
     }
 
     /**
-     * Takes what a server tells by itself, or what it is asked for time and again.
+     * Applies a pushed or polled list.
      *
-     * @param emptyOnPurpose whether the server knows that nobody is there because all said goodbye
-     * @return false where it seems older than what is known, and is dropped. An answer may have overtaken it; but where the server's
-     *     clock was set back a little, it is the newest that there is, and nothing may follow: ask
+     * @param emptyOnPurpose whether the server reports that all instances deregistered
+     * @return false if the list appears stale and was dropped. The caller should then query the service: if the
+     *     server's clock was set back slightly, the list was current and no further push may follow
      */
     public boolean told(Witness witness, WireService service, boolean emptyOnPurpose) {
         ServiceView before = views.get(key(service));
@@ -121,9 +117,9 @@ public final class ServiceCache implements KnownHosts {
     }
 
     /**
-     * Takes the answer to a question that was asked because of a doubt about a view, unless there is another view by now.
+     * Applies the response to a verification query, unless the view has changed meanwhile.
      *
-     * @param doubted the view that was there when it was asked
+     * @param doubted the view at the time of the query
      */
     public void verified(Witness witness, ServiceView doubted, WireService service) {
         if (views.get(key(service)) == doubted) {
@@ -131,12 +127,12 @@ public final class ServiceCache implements KnownHosts {
         }
     }
 
-    /** Returns whether anybody is in the list of a service whom a new server has not mentioned. */
+    /** Whether the service retains instances that a server on probation has not listed. */
     public boolean isInDoubt(ServiceKey service) {
         return doubts.containsKey(service);
     }
 
-    /** Says that a witness is new no longer: whom it has not mentioned is gone. */
+    /** Removes the instances that a source has not listed by the end of its probation. */
     public void believe(Witness witness) {
         int services = 0;
         int instances = 0;
@@ -190,7 +186,7 @@ public final class ServiceCache implements KnownHosts {
         }
     }
 
-    /** Returns who was there before, and is neither in the list of a new witness nor taken away by it. */
+    /** Returns the previously known instances that a source on probation has never listed. */
     private HostList unmentioned(Witness witness, ServiceKey key, ServiceView before, WireService service) {
         HostList others;
         if (before.witness() == witness) {

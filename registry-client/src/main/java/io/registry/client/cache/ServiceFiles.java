@@ -8,12 +8,12 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * How files and directories are named after services and registries: everything is encoded that a file's name may not hold,
- * and the end of a long name gives way to what tells it from others.
+ * Derives file names from service and registry names. Unsafe characters are encoded, and long names are truncated and
+ * end in a hash.
  */
 final class ServiceFiles {
 
-    /** Most file systems take 255 bytes, of which some are left for endings. */
+    /** Most file systems allow 255 bytes; this leaves room for suffixes. */
     private static final int NAME_MAX = 200;
 
     private static final int DIGEST_BYTES = 16;

@@ -9,10 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of a service at one moment.
+ * A snapshot of a service.
  *
- * <p><b>Threading</b>: immutable, but for the choice, which is prepared by the first thread that asks. Should two ask at
- * once, both prepare the same, and one is forgotten.
+ * <p><b>Threading</b>: immutable except for the lazily computed choice. Racing threads compute equal values.
  */
 public final class ServiceView {
 
@@ -28,7 +27,6 @@ public final class ServiceView {
         this.choice = choice;
     }
 
-    /** Returns the service. */
     public ServiceInfo info() {
         return info;
     }
@@ -38,7 +36,7 @@ public final class ServiceView {
         return hosts.instances();
     }
 
-    /** Returns whether a server told this, in contrast to a file of an earlier time. */
+    /** Whether the view came from a server rather than the disk cache. */
     public boolean fromServer() {
         return witness != null;
     }

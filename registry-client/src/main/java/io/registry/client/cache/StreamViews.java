@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the stream in use has shown of each service last, so that a change can be put on top of it. Mostly the very lists
- * that the cache holds; an answer that has come by another way, and is newer, stands in the cache alone.
+ * The last list of each service pushed on the current stream, as the base for deltas. Usually the same object as in the
+ * cache, unless a newer response has updated the cache.
  *
  * <p><b>Threading</b>: for the client loop.
  */
@@ -22,19 +22,14 @@ public final class StreamViews {
 
     private final Map<Topic, Shown> shown = new HashMap<>();
 
-    /** Makes one that has been shown nothing. */
     public StreamViews() {}
 
-    /** Says that there is another stream, which has shown nothing yet. */
+    /** Clears all lists for a new stream. */
     public void begin() {
         shown.clear();
     }
 
-    /**
-     * Takes the whole of a service.
-     *
-     * @param revision which list it is; null where the server does not tell, and will tell no changes
-     */
+    /** Stores a full list. The revision is null if the server sends no deltas. */
     public void shown(WireService service, @Nullable ViewRevision revision) {
         Topic topic = topic(service);
         if (revision == null) {
@@ -45,10 +40,10 @@ public final class StreamViews {
     }
 
     /**
-     * Puts a change on top of what was shown.
+     * Applies a delta.
      *
-     * @return the whole of the service; null where the change does not belong to what was shown, nothing is believed any
-     *     more of it then, and the server must show the whole
+     * @return the full list; null if the delta does not match its base, which is then discarded so that the server must
+     *     send a full list
      */
     public @Nullable WireService changed(ServerPush.NotifyChange change) {
         WireService service = change.service();
@@ -65,9 +60,8 @@ public final class StreamViews {
         return service.withHosts(hosts);
     }
 
-    /** Forgets a service. */
     public void forget(String group, String name) {
-        // Whole services are followed; whoever wants some clusters picks for himself.
+        // Subscriptions cover all clusters; filtering is local.
         shown.remove(new Topic(group, name, ""));
     }
 

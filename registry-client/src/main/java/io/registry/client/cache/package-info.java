@@ -1,4 +1,4 @@
-/** What is known of services: in memory, on disk, and as an operator overrides it. */
+/** Cached services: in memory, on disk, and in failover files. */
 @NullMarked
 package io.registry.client.cache;
 

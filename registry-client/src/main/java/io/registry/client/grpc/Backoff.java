@@ -3,9 +3,8 @@ package io.registry.client.grpc;
 import java.time.Duration;
 
 /**
- * How long to wait before the next attempt to connect. Every server is tried once without delay; after that, each round
- * over the list waits twice as long between attempts as the one before, up to a bound, less up to a half by chance, so
- * that the clients of a lost server do not come back all at once.
+ * Reconnect backoff. Every server is tried once without delay. The delay then doubles with each round, up to a limit,
+ * minus up to 50% jitter so that clients do not reconnect all at once.
  */
 final class Backoff {
 

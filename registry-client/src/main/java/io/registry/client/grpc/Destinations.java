@@ -10,24 +10,20 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out where to connect to, and with what certificates there are now; both may take a while, and not on the loop.
+ * Resolves a server's address and loads the current certificates. Both may block, so they run off the loop.
  *
- * <p><b>Threading</b>: for the client loop, on which the result arrives as well.
+ * <p><b>Threading</b>: called and completed on the client loop.
  */
 final class Destinations {
 
-    /**
-     * Where to connect to.
-     *
-     * @param tls what the connection is encrypted with; null for no encryption
-     */
+    /** A resolved address and its TLS context, which is null for plain text. */
     record Destination(InetSocketAddress address, @Nullable SslContext tls) {}
 
     private final ClientRuntime runtime;
     private final HostResolver resolver;
     private final @Nullable TlsContexts tls;
 
-    /** What is looked up, or was. */
+    /** The current or last lookup. */
     private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
     Destinations(ClientRuntime runtime, @Nullable TlsContexts tls) {
@@ -42,7 +38,7 @@ final class Destinations {
             return resolver.resolve(server, port).thenApply(to -> new Destination(to, null));
         }
         if (!last.isDone()) {
-            // One at a time, so that whoever hangs in it costs no more than one thread.
+            // One lookup at a time, so that a hanging resolver blocks only one thread.
             return CompletableFuture.failedFuture(new IllegalStateException("the last server is still looked up"));
         }
         CompletableFuture<InetSocketAddress> address = resolver.resolve(server, port);

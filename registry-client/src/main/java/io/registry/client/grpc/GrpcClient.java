@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * Keeps one connection to one of the servers.
  *
  * <pre>
- *             first connection            lost, or sent away
+ *             first connection            lost or redirected
  *   STARTING ------------------> CONNECTED -----------------> SWITCHING
  *                                    ^                            |
  *                                    +----------------------------+
@@ -42,8 +42,7 @@ import org.slf4j.LoggerFactory;
  *   any --close--> CLOSED
  * </pre>
  *
- * At most one attempt is under way. An old connection that still works is used until the new one is there, and closed
- * then.
+ * At most one connection attempt runs at a time. A working connection stays in use until its replacement is ready.
  *
  * <p><b>Threading</b>: for the client loop, but for {@link #state()} and {@link #server()}.
  */
@@ -57,13 +56,13 @@ public final class GrpcClient {
     /** How long a server may take to answer a set-up. */
     private static final Duration SETUP_MAX = Duration.ofSeconds(5);
 
-    /** What a server is given that does not negotiate, until it has surely read the set-up. */
+    /** The time allowed for a server to process the set-up if it sends no acknowledgement. */
     private static final Duration SETUP_SETTLE = Duration.ofMillis(100);
 
-    /** A connection that ends sooner than that is a failed attempt: the next one waits as after any other. */
+    /** A connection that ends sooner counts as a failed attempt for backoff. */
     private static final Duration LASTS = Duration.ofSeconds(5);
 
-    /** A server has this many times {@link #CHECK_MAX} to give a sign of life. */
+    /** A connection is lost after this many consecutive unanswered health checks. */
     private static final int HEALTH_ATTEMPTS = 3;
 
     private static final Map<String, Boolean> ABILITIES =
@@ -85,7 +84,7 @@ public final class GrpcClient {
     private volatile String trouble = "";
     private @Nullable GrpcConnection candidate;
 
-    /** Rises with each attempt, so that what belongs to an earlier one is told from the one under way. */
+    /** Numbers the attempts, so that callbacks of earlier ones are ignored. */
     private int attempt;
 
     private boolean attempting;
@@ -94,7 +93,6 @@ public final class GrpcClient {
     private int healthMisses;
     private boolean checking;
 
-    /** Makes a client that does nothing before {@link #start}. */
     public GrpcClient(
             ClientRuntime runtime,
             GrpcConfig config,
@@ -113,34 +111,33 @@ public final class GrpcClient {
         this.counters = counters;
     }
 
-    /** Returns where the client is. Any thread. */
+    /** Thread-safe. */
     public State state() {
         return state;
     }
 
-    /** Returns the server in use; null where none is. Any thread. */
+    /** Returns the connected server, or null. Thread-safe. */
     public @Nullable ServerAddress server() {
         GrpcConnection now = current;
         return now == null ? null : now.server();
     }
 
-    /** Returns why the last attempt to connect failed; empty where none has since there was a connection. Any thread. */
+    /** Returns why the last connection attempt failed; empty if none failed since the last success. Thread-safe. */
     public String trouble() {
         return trouble;
     }
 
-    /** Returns the connection in use; null where none is. */
     public @Nullable GrpcConnection connection() {
         return current;
     }
 
-    /** Begins to look for a server, and goes on until {@link #close}. */
+    /** Connects, and keeps reconnecting until {@link #close}. */
     public void start() {
         loop.assertInLoop();
         connect(null);
     }
 
-    /** Says that the list of servers has changed. */
+    /** Connects or switches servers as required by a changed server list. */
     public void serversChanged() {
         GrpcConnection now = current;
         if (now != null && servers.find(now.server().host()) == null) {
@@ -151,16 +148,12 @@ public final class GrpcClient {
         }
     }
 
-    /** Sends a request on the connection in use. Fails with {@code UNREACHABLE} where there is none, or no answer. */
+    /** Sends a request. Fails with {@code UNREACHABLE} if there is no connection or no response. */
     public CompletableFuture<Envelope> request(RequestPayload request, Map<String, String> headers) {
         return request(request, headers, config.requestMax());
     }
 
-    /**
-     * Sends a request that may take another time than most.
-     *
-     * @param max how long its answer is waited for
-     */
+    /** Sends a request with a custom timeout. */
     public CompletableFuture<Envelope> request(RequestPayload request, Map<String, String> headers, Duration max) {
         GrpcConnection now = current;
         if (now == null) {
@@ -170,12 +163,11 @@ public final class GrpcClient {
         return now.call(Requests.encode(request, headers, config.clientIp()), max);
     }
 
-    /** Says that a server does not know this connection: a new one is needed. */
+    /** Replaces a connection that the server no longer recognizes. */
     public void unregistered(GrpcConnection connection) {
         lost(connection, "the server does not know the connection");
     }
 
-    /** Ends the connection, for good. */
     public void close() {
         loop.assertInLoop();
         state = State.CLOSED;
@@ -202,7 +194,7 @@ public final class GrpcClient {
         connectNext(preferred);
     }
 
-    /** Goes on from a connection that is over: at once where it has lasted. */
+    /** Reconnects at once after a stable connection, otherwise with backoff. */
     private void connectNext(@Nullable ServerAddress preferred) {
         if (loop.nowMillis() - connectedMillis >= LASTS.toMillis()) {
             failures = 0;
@@ -244,7 +236,7 @@ public final class GrpcClient {
                 }));
     }
 
-    /** Takes a step of an attempt. Whatever it throws is its failure. */
+    /** Runs one step of a connection attempt. Any exception or error fails the attempt. */
     private void step(int number, ServerAddress server, Runnable task) {
         try {
             task.run();
@@ -275,7 +267,7 @@ public final class GrpcClient {
                 });
     }
 
-    /** Goes on from the answer to the check; returns why it cannot, or null. */
+    /** Opens the stream after the server check; returns an error message, or null on success. */
     private @Nullable String setUp(GrpcConnection connection, Envelope answer) {
         ServerAnswer.Check check;
         try {
@@ -369,7 +361,7 @@ public final class GrpcClient {
         connection.close();
         if (state != State.CLOSED && !attempting) {
             state = State.SWITCHING;
-            // The same server first: most often it is the network that broke, or a server that restarts.
+            // Retry the same server first: the usual cause is a network fault or a restart.
             connectNext(null);
         }
     }
@@ -380,7 +372,7 @@ public final class GrpcClient {
         }
         long idle = loop.nowMillis() - connection.heardMillis();
         long left = config.idleMax().toMillis() - idle;
-        // First of all, so that nothing that fails below is the end of it.
+        // Reschedule first, so that a failure below does not stop the timer.
         loop.after(Duration.ofMillis(left > 0 ? left : config.idleMax().toMillis()), () -> watch(connection));
         if (left <= 0) {
             checkHealth(connection);
@@ -422,7 +414,7 @@ public final class GrpcClient {
         }
     }
 
-    /** What comes from the transports. */
+    /** Handles transport events. */
     private final class Transport implements GrpcConnection.Listener {
 
         @Override
@@ -454,7 +446,7 @@ public final class GrpcClient {
         }
     }
 
-    /** What a server may ask of its client. */
+    /** Handles requests from the server. */
     private final class ServerRequests implements ServerPush.Handler {
 
         private final GrpcConnection connection;
@@ -515,7 +507,7 @@ public final class GrpcClient {
             if (connection == current) {
                 listener.fuzzyWatch(connection, push);
             }
-            // Of this type also where it was a list: servers expect that.
+            // Servers expect this response type for list pushes too.
             acknowledge("NamingFuzzyWatchChangeNotifyResponse", push);
         }
 
@@ -524,7 +516,7 @@ public final class GrpcClient {
         }
     }
 
-    /** Returns whether an error says that the connection is not known. */
+    /** Whether the error means that the server does not recognize the connection. */
     public static boolean isUnregistered(Ack ack) {
         return ack.errorCode() == PayloadError.UNREGISTERED.code();
     }

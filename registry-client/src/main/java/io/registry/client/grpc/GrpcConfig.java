@@ -6,14 +6,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a client connects.
+ * Settings of the gRPC connection.
  *
- * @param portOffset what is added to a server's HTTP port
- * @param requestMax how long a request may take
- * @param idleMax how long nothing may come before the server is asked for a sign of life
- * @param clientIp the address that this client gives as its own
- * @param tls what connections are encrypted with; null for none
- * @param labels what the client tells of itself when it connects; unmodifiable
+ * @param portOffset the offset of the gRPC port from the HTTP port
+ * @param requestMax the request timeout
+ * @param idleMax the idle time before a health check
+ * @param clientIp the client address reported to the server
+ * @param tls null for plain text
+ * @param labels sent in the connection set-up; unmodifiable
  */
 public record GrpcConfig(
         int portOffset,

@@ -22,26 +22,25 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection: one HTTP/2 transport that never becomes another, the calls on it, and its stream.
+ * One HTTP/2 connection with its unary calls and its stream. It never reconnects.
  *
- * <p><b>Threading</b>: for the client loop, on which everything arrives as well.
+ * <p><b>Threading</b>: calls and callbacks run on the client loop.
  */
 public final class GrpcConnection {
 
-    /** What happens on a connection. */
+    /** Receives a connection's events. */
     interface Listener {
 
-        /** Something came on the stream. */
         void received(GrpcConnection connection, Envelope message);
 
-        /** The stream, and with it the connection, has ended, not by {@link #close}. */
+        /** The stream, and with it the connection, ended without a call to {@link #close}. */
         void ended(GrpcConnection connection, String cause);
 
-        /** A call was not answered in time. */
+        /** A call timed out. */
         void unanswered(GrpcConnection connection);
     }
 
-    /** A little longer than between two questions for a sign of life while a connection is new. */
+    /** Slightly longer than the health check interval during probation. */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
 
     private static final Duration LEAVE_MAX = Duration.ofSeconds(1);
@@ -81,32 +80,31 @@ public final class GrpcConnection {
         return new GrpcConnection(runtime.loop(), server, listener, channel, counters);
     }
 
-    /** Returns the server at the other end. */
     public ServerAddress server() {
         return server;
     }
 
-    /** Returns what the word of this connection is worth. */
+    /** Returns this connection's probation state. */
     public Witness witness() {
         return witness;
     }
 
-    /** Returns whether the server has said that it can do this. */
+    /** Whether the server advertised the ability. */
     public boolean can(String ability) {
         return Boolean.TRUE.equals(abilities.get(ability));
     }
 
-    /** Returns the server's name for this connection, for logs. */
+    /** Returns the id assigned by the server, for logs. */
     public String id() {
         return id;
     }
 
-    /** Returns whether this side has ended it. */
+    /** Whether the client has closed this connection. */
     public boolean closed() {
         return closed;
     }
 
-    /** Says that it is in use from now on. */
+    /** Starts the probation when the connection becomes the current one. */
     void begin() {
         witness = new Witness(loop, SILENCE_MAX);
     }
@@ -124,14 +122,13 @@ public final class GrpcConnection {
         abilities = value;
     }
 
-    /** Returns when something was heard from the server last, in milliseconds of the loop. */
+    /** Returns the loop time of the last message from the server. */
     long heardMillis() {
         return heardMillis;
     }
 
     /**
-     * Sends a request. The result is the answer, of whatever type, or a {@link RegistryException} with {@code
-     * UNREACHABLE}.
+     * Sends a request. Completes with any response, or with a {@link RegistryException} of code {@code UNREACHABLE}.
      */
     CompletableFuture<Envelope> call(OutboundEnvelope request, Duration max) {
         loop.assertInLoop();
@@ -193,7 +190,6 @@ public final class GrpcConnection {
         return new RegistryException(ErrorCode.UNREACHABLE, text);
     }
 
-    /** Opens the stream. */
     void openStream() {
         ClientCall<OutboundEnvelope, Envelope> call = channel.newCall(Methods.CLIENT_STREAM, CallOptions.DEFAULT);
         stream = call;
@@ -216,18 +212,18 @@ public final class GrpcConnection {
                     }
                 },
                 new Metadata());
-        // Two, so that the next message is under way while one is read.
+        // Request two, so that the next message is in flight while one is processed.
         call.request(2);
     }
 
-    /** Sends something on the stream; dropped where there is none any more. */
+    /** Sends a message on the stream, or drops it if the stream is closed. */
     void send(OutboundEnvelope message) {
         if (stream != null && !closed) {
             stream.sendMessage(message);
         }
     }
 
-    /** Ends the connection at once. */
+    /** Closes immediately. */
     void close() {
         if (!closed) {
             halfClose();
@@ -235,7 +231,7 @@ public final class GrpcConnection {
         }
     }
 
-    /** Ends the connection when the server has read what was sent, or after a moment. */
+    /** Closes gracefully, so that the server can read pending messages, and forcibly after a timeout. */
     void leave() {
         if (!closed) {
             halfClose();

@@ -4,12 +4,12 @@ import io.grpc.ManagedChannel;
 import io.grpc.internal.GrpcUtil;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 
-/** The parts of gRPC that the application has: those of different versions need not know each other. */
+/** Diagnoses incompatible versions of gRPC artifacts on the application's class path. */
 final class GrpcParts {
 
     private GrpcParts() {}
 
-    /** Returns what a failure says, and of one that comes of such parts what to do. */
+    /** Returns a failure's message. For a linkage error it adds the gRPC versions and the remedy. */
     static String shown(Throwable failure) {
         if (!(failure instanceof LinkageError)) {
             return String.valueOf(failure.getMessage());

@@ -1,4 +1,4 @@
-/** The connection to a server: its life as a state machine, what is asked on it, and what the server asks. */
+/** The gRPC connection: its state machine, client requests and server pushes. */
 @NullMarked
 package io.registry.client.grpc;
 

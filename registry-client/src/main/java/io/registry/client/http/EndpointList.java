@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A list of servers that an address server gives, one {@code ip[:port]} a line, looked at every 30 s; every second until
- * it is there for the first time. An empty list, or none, leaves the last one as it is.
+ * Polls an address server for the server list, one {@code ip[:port]} per line: every second until a list arrives, then
+ * every 30 s. A failure or an empty list keeps the previous list.
  *
  * <p><b>Threading</b>: for the client loop.
  */
@@ -29,7 +29,7 @@ public final class EndpointList {
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration MAX = Duration.ofSeconds(3);
 
-    /** How long the list may take in all, however slowly it comes. */
+    /** The total timeout, which also bounds a slowly arriving response. */
     private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
 
     private final ClientRuntime runtime;
@@ -40,12 +40,11 @@ public final class EndpointList {
     private boolean closed;
 
     /**
-     * Makes a list.
+     * Creates a poller.
      *
-     * @param url where the list is
-     * @param servers takes the list
-     * @param changed is told when the list differs
-     * @param tls what an address with {@code https} is met with; null for what the JVM has
+     * @param servers receives the list
+     * @param changed called when the list changes
+     * @param tls used for {@code https}; null for the JVM's defaults
      */
     public EndpointList(
             ClientRuntime runtime, String url, ServerList servers, Runnable changed, @Nullable TlsContexts tls) {
@@ -56,7 +55,7 @@ public final class EndpointList {
         this.tls = tls;
     }
 
-    /** Begins to look, until {@link #close}. */
+    /** Polls until {@link #close}. */
     public void start() {
         if (closed) {
             return;
@@ -67,7 +66,7 @@ public final class EndpointList {
         ClientLoop.Timer timer = runtime.loop().after(ANSWER_MAX, () -> asked.cancel(false));
         Outcome.of(asked, (answer, failure) -> {
             timer.cancel();
-            // First of all, so that nothing that fails below is the end of it.
+            // Reschedule first, so that a failure below does not stop the polling.
             runtime.loop().after(servers.all().isEmpty() ? RETRY : INTERVAL, this::start);
             if (failure != null) {
                 failed(failure.toString());
@@ -95,7 +94,6 @@ public final class EndpointList {
         log.warn("no list of servers: endpoint={} cause={}", url, cause);
     }
 
-    /** Ends that. */
     public void close() {
         closed = true;
     }

@@ -25,31 +25,30 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the servers over HTTP, one call after the other: first the server that answered last, then the others in turn,
- * or the only one again up to a bound. A server that answers, whatever it says, is not left, unless it says that it does
- * not serve (status 502 to 504).
+ * Sends HTTP calls one at a time. A call starts with the server that last responded and fails over to the others; a
+ * single server is retried a limited number of times. Only a missing response or status 502 to 504 causes failover.
  *
- * <p><b>Threading</b>: for the client loop, on which results arrive as well.
+ * <p><b>Threading</b>: called and completed on the client loop.
  */
 public final class HttpCaller {
 
-    /** How long an attempt may take in all, however slowly its answer comes. */
+    /** The total timeout of an attempt, which also bounds a slowly arriving response. */
     private static final Duration ATTEMPT_MAX = Duration.ofSeconds(30);
 
-    /** A little longer than until a server is asked again that is to be believed. */
+    /** The idle limit for a server without a process id; longer than the polling interval during probation. */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(8);
 
-    /** A little longer than from one question for a list to the next. */
+    /** The idle limit for a server with a process id; slightly longer than the normal polling interval. */
     private static final Duration NAMED_SILENCE_MAX = Duration.ofSeconds(12);
 
     /** More than there are members behind one address. */
     private static final int WITNESSES_MAX = 32;
 
-    /** Which of the calls that wait is next. */
+    /** The priority of a queued call. */
     public enum Turn {
-        /** Somebody waits for it, or an instance lives by it. */
+        /** Application calls and heartbeats. */
         FIRST,
-        /** It is made again and again. */
+        /** Periodic polls. */
         LAST
     }
 
@@ -67,7 +66,7 @@ public final class HttpCaller {
     private final Queue<Waiting> first = new ArrayDeque<>();
     private final Queue<Waiting> last = new ArrayDeque<>();
 
-    /** The processes that were heard, by what they say of themselves, or by their address. */
+    /** Probation state by process id, or by address for servers that send no id. */
     private final Map<String, Witness> witnesses = new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
 
@@ -83,15 +82,15 @@ public final class HttpCaller {
     private Witness witness;
     private boolean calling;
 
-    /** Whether the next call is being looked for: one that ends at once does not look for another by itself. */
+    /** Prevents recursion when a call completes synchronously. */
     private boolean choosing;
 
     /**
-     * Makes a caller.
+     * Creates a caller.
      *
-     * @param max how long one attempt may take to connect, and to answer
-     * @param singleServerAttempts how often the only server of a list is tried
-     * @param tls what servers with {@code https} are met with; null for what the JVM has
+     * @param max the connect timeout and the read timeout of one attempt
+     * @param singleServerAttempts the number of attempts if there is only one server
+     * @param tls used for {@code https}; null for the JVM's defaults
      */
     public HttpCaller(
             ClientRuntime runtime,
@@ -112,13 +111,11 @@ public final class HttpCaller {
     }
 
     /**
-     * Calls a server.
+     * Queues a call.
      *
-     * @param method {@code GET}, {@code POST}, {@code PUT} or {@code DELETE}
-     * @param path with the context path, before the query
-     * @param query goes into the address
-     * @param form goes into the body; null for no body
-     * @return the answer, of whatever status; an {@link IOException} where no server answered
+     * @param path including the context path
+     * @param form the form body, or null
+     * @return the response, even with an error status; fails with an {@link IOException} if all attempts fail
      */
     public CompletableFuture<HttpAnswer> call(
             Turn turn, String method, String path, Map<String, String> query, @Nullable Map<String, String> form) {
@@ -129,12 +126,14 @@ public final class HttpCaller {
         return call.result;
     }
 
-    /** Returns what the word of the server is worth that answered last. */
+    /** Returns the probation state of the server that last responded. */
     public Witness witness() {
         return witness;
     }
 
-    /** It may come back as another process, or as one that stood still and believes that others did. */
+    /**
+     * Restarts a failed server's probation: it may return empty, or from a pause after which it expires live clients.
+     */
     private void doubt(ServerAddress server) {
         String process = processes.remove(server);
         if (process != null) {
@@ -142,7 +141,7 @@ public final class HttpCaller {
         }
     }
 
-    /** A server that does not name its process may be another one if it was not heard for a while. */
+    /** A server without a process id may have restarted during any long gap between responses. */
     private Witness witness(ServerAddress server, HttpAnswer answer) {
         String name = answer.process().isEmpty() ? server.toString() : answer.process();
         processes.put(server, name);
@@ -203,7 +202,7 @@ public final class HttpCaller {
         });
     }
 
-    /** Whatever is thrown on the way is an answer, too: nothing stays under way for ever. */
+    /** Turns any exception or error into a failed future, so that the queue cannot stall. */
     private CompletableFuture<HttpAnswer> send(ServerAddress server, Waiting call) {
         try {
             TlsContexts contexts = tls;
@@ -218,7 +217,7 @@ public final class HttpCaller {
         }
     }
 
-    /** Whatever comes of the outcome, the next call goes out. */
+    /** Completes a call and starts the next, even if the completion throws. */
     private void end(Runnable outcome) {
         calling = false;
         loop.execute(outcome);

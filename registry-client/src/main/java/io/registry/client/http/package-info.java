@@ -1,4 +1,4 @@
-/** Calls over HTTP, one after the other for each client, beats before lists. */
+/** HTTP calls, sent one at a time per client, with heartbeats ahead of polls. */
 @NullMarked
 package io.registry.client.http;
 

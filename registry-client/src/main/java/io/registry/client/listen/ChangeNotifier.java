@@ -15,9 +15,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who listens to which service.
+ * Tracks and notifies the listeners of each service.
  *
- * <p><b>Threading</b>: for the client loop; listeners are called elsewhere, see {@link ServiceListener}.
+ * <p><b>Threading</b>: for the client loop. Listeners run on other threads, see {@link ServiceListener}.
  */
 public final class ChangeNotifier {
 
@@ -27,11 +27,11 @@ public final class ChangeNotifier {
     private final Map<ServiceKey, List<Subscription>> subscriptions = new LinkedHashMap<>();
 
     /**
-     * Makes a notifier.
+     * Creates a notifier.
      *
-     * @param shared where listeners are called that bring no executor
-     * @param later runs a task after a time
-     * @param afterFailure how long after an executor has failed it is tried again
+     * @param shared runs listeners that have no executor
+     * @param later schedules a delayed task
+     * @param afterFailure the retry delay after an executor fails
      */
     public ChangeNotifier(Executor shared, BiConsumer<Duration, Runnable> later, Duration afterFailure) {
         this.shared = shared;
@@ -40,11 +40,9 @@ public final class ChangeNotifier {
     }
 
     /**
-     * Adds a listener, unless it is there.
+     * Adds a listener; returns false if it was already registered.
      *
-     * @param owner on whose behalf
-     * @param known what it is told at first; null where nothing is known yet
-     * @return false where it was there
+     * @param known the initial list to deliver, or null if there is none yet
      */
     public boolean add(
             Object owner,
@@ -87,7 +85,6 @@ public final class ChangeNotifier {
         return last;
     }
 
-    /** Removes all listeners of an owner. */
     public void removeAll(Object owner) {
         subscriptions.values().removeIf(of -> {
             of.removeIf(each -> {
@@ -111,7 +108,7 @@ public final class ChangeNotifier {
         return services;
     }
 
-    /** Says what a service is now. */
+    /** Delivers a service's current instances to its listeners. */
     public void changed(ServiceKey service, List<Instance> instances) {
         for (Subscription each : subscriptions.getOrDefault(service, List.of())) {
             each.offer(instances);

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What differs between two lists of a service. What both begin and end with is passed over, and unchanged instances are
- * mostly the same objects, so the work grows with what changed.
+ * Compares two instance lists. It skips the common prefix and suffix, which is cheap because unchanged instances are
+ * usually the same objects.
  */
 final class Difference {
 

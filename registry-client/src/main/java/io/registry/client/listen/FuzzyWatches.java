@@ -27,15 +27,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who watches which pattern, and which services match as far as the server has told.
+ * Tracks the watchers of each pattern and the matching services.
  *
- * <p><b>Threading</b>: for the client loop; watchers are called elsewhere, see {@link FuzzyWatcher}.
+ * <p><b>Threading</b>: for the client loop. Watchers run on other threads, see {@link FuzzyWatcher}.
  */
 public final class FuzzyWatches {
 
     private static final Logger log = LoggerFactory.getLogger(FuzzyWatches.class);
 
-    /** So often a watch is repeated, so that what was lost on the way is made good. */
+    /** A watch is resent at this interval to recover lost events. */
     private static final Duration REPEAT = Duration.ofMinutes(3);
 
     private record WatchKey(String pattern) {}
@@ -49,10 +49,10 @@ public final class FuzzyWatches {
         private final WatchEntry entry;
         private final List<Watching> watchers = new ArrayList<>();
 
-        /** What a new server has said is there. */
+        /** Services that a server on probation has listed. */
         private final Set<String> mentioned = new HashSet<>();
 
-        /** What it does not know, though it was there before. */
+        /** Previously known services whose removal is deferred until the probation ends. */
         private final Set<String> unmentioned = new LinkedHashSet<>();
 
         private @Nullable Witness witness;
@@ -70,7 +70,6 @@ public final class FuzzyWatches {
     private final Executor shared;
     private final Map<String, Watch> watches = new LinkedHashMap<>();
 
-    /** Makes a register without watches. */
     public FuzzyWatches(ClientLoop loop, RedoService redo, String namespace, Executor shared) {
         this.loop = loop;
         this.redo = redo;
@@ -78,7 +77,7 @@ public final class FuzzyWatches {
         this.shared = shared;
     }
 
-    /** Adds a watcher; the result is what matches when the server has told all. */
+    /** Adds a watcher. The result completes with the matching services after the initial sync. */
     public CompletableFuture<Set<ServiceKey>> watch(
             Object owner, String servicePattern, String groupPattern, FuzzyWatcher watcher) {
         String pattern = pattern(servicePattern, groupPattern);
@@ -94,7 +93,7 @@ public final class FuzzyWatches {
             return watching.first;
         }
         WatchKey key = new WatchKey(pattern);
-        // Where its end is still under way, the new beginning has to follow it.
+        // Reuse an entry whose cancellation is pending, so that the new watch is sent after it.
         WatchEntry entry = redo.entry(key) instanceof WatchEntry ending ? ending : new WatchEntry(namespace, pattern);
         entry.begin();
         Watch watch = new Watch(new NamePattern(groupPattern), new NamePattern(servicePattern), entry);
@@ -113,7 +112,6 @@ public final class FuzzyWatches {
         return watching.first;
     }
 
-    /** Removes a watcher. */
     public void cancel(Object owner, String servicePattern, String groupPattern, FuzzyWatcher watcher) {
         Watch watch = watches.get(pattern(servicePattern, groupPattern));
         if (watch != null) {
@@ -122,7 +120,6 @@ public final class FuzzyWatches {
         }
     }
 
-    /** Removes all watchers of an owner. */
     public void cancelAll(Object owner) {
         for (Watch watch : List.copyOf(watches.values())) {
             remove(watch, each -> each.owner == owner);
@@ -130,7 +127,6 @@ public final class FuzzyWatches {
         }
     }
 
-    /** Takes what a server tells. */
     public void received(Witness witness, ServerPush.FuzzyWatch push) {
         boolean single = push.syncType().equals(ServerPush.FuzzyWatch.CHANGED);
         for (Map.Entry<String, Watch> each : watches.entrySet()) {
@@ -150,7 +146,7 @@ public final class FuzzyWatches {
         }
     }
 
-    /** Says that a witness is new no longer: what it has not mentioned is gone. */
+    /** Removes the services that a source has not listed by the end of its probation. */
     public void believe(Witness witness) {
         for (Watch watch : List.copyOf(watches.values())) {
             if (watch.witness == witness) {
@@ -162,7 +158,7 @@ public final class FuzzyWatches {
         }
     }
 
-    /** A server that has just started knows no service yet. What it has mentioned itself, it may take away. */
+    /** A server that has just started knows no services yet, so it may remove only those that it has listed itself. */
     private static boolean isDoubted(Watch watch, Witness witness, ServerPush.Change change) {
         if (!witness.isNew()) {
             return false;
@@ -187,7 +183,7 @@ public final class FuzzyWatches {
         loop.after(REPEAT, () -> {
             if (watches.get(pattern) == watch) {
                 Outcome.of(redo.changed(watch.entry), (nothing, failure) -> {
-                    // Repeated all the same.
+                    // The watch is resent regardless of the outcome.
                 });
                 repeatLater(pattern, watch);
             }
@@ -198,7 +194,7 @@ public final class FuzzyWatches {
         for (Watching each : List.copyOf(watch.watchers)) {
             if (which.test(each)) {
                 watch.watchers.remove(each);
-                // Whoever still waits for the first list need not any more.
+                // Release a caller that still waits for the initial list.
                 each.first.complete(services(watch));
             }
         }
@@ -208,7 +204,7 @@ public final class FuzzyWatches {
         if (watch.watchers.isEmpty() && watches.values().remove(watch)) {
             watch.entry.end();
             Outcome.of(redo.changed(watch.entry), (nothing, failure) -> {
-                // The server is told later, or forgets it with the connection.
+                // A failure is retried, or the watch ends with the connection.
             });
         }
     }
@@ -233,11 +229,11 @@ public final class FuzzyWatches {
             watching.executor.execute(() -> {
                 try {
                     watching.watcher.onEvent(event);
-                } catch (Throwable e) { // whatever an application's code throws must not reach the others
+                } catch (Throwable e) { // a failing watcher must not affect the others
                     log.warn("watcher failed: event={}", event, e);
                 }
             });
-        } catch (Throwable e) { // of an application's executor, or for want of a thread
+        } catch (Throwable e) { // the executor failed or could not start a thread
             log.warn("watcher not called, its executor takes no work: event={}", event, e);
         }
     }

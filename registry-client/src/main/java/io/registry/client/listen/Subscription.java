@@ -17,18 +17,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One listener with its selector, and what it was told last. Of lists that come while it is being told, the last counts.
+ * One listener with its selector and the last list delivered. Lists that arrive during a callback are coalesced.
  *
- * <p><b>Threading</b>: offered to on the client loop; tells on its executor, one call at a time. The two meet in {@code
- * next}, which holds what is to be told, and {@code state}, which one call at a time has.
+ * <p><b>Threading</b>: the client loop offers lists, and the executor delivers them one at a time. {@code next} hands
+ * over the pending list, and {@code state} admits one task.
  *
- * <p>An executor that fails, or takes a call and drops it, is offered another one as long as there is something to tell.
+ * <p>If the executor rejects or silently drops a task, the task is resubmitted while a list is pending.
  */
 final class Subscription {
 
     private static final Logger log = LoggerFactory.getLogger(Subscription.class);
 
-    /** How long a call may wait for its turn before it counts as dropped. */
+    /** A task that has not started within this time counts as dropped. */
     private static final Duration DROPPED_AFTER = Duration.ofMinutes(1);
 
     private static final int IDLE = 0;
@@ -43,14 +43,14 @@ final class Subscription {
     private final Duration afterFailure;
     private final AtomicReference<@Nullable List<Instance>> next = new AtomicReference<>();
 
-    /** The number of the call that waits for its turn, {@link #TELLING} or {@link #IDLE}. */
+    /** The number of the queued task, {@link #TELLING} or {@link #IDLE}. */
     private final AtomicInteger state = new AtomicInteger();
 
     private final AtomicInteger calls = new AtomicInteger();
     private final AtomicBoolean watched = new AtomicBoolean();
     private final AtomicBoolean retried = new AtomicBoolean();
 
-    /** Whether the executor has taken nothing since it was said that it fails. */
+    /** Suppresses repeated warnings until the executor runs a task again. */
     private volatile boolean failing;
 
     private volatile boolean ended;
@@ -94,7 +94,7 @@ final class Subscription {
 
     private void run(int call) {
         if (!state.compareAndSet(call, TELLING)) {
-            // It has come too late, and another one was made in its place.
+            // This task started too late and has been replaced.
             return;
         }
         failing = false;
@@ -113,7 +113,7 @@ final class Subscription {
         }
         try {
             executor.execute(() -> run(call));
-        } catch (Throwable e) { // of an application's executor, or for want of a thread
+        } catch (Throwable e) { // the executor failed or could not start a thread
             if (!failing) {
                 failing = true;
                 log.warn("listener not called, its executor takes no work; tried again: service={}", service, e);
@@ -125,7 +125,7 @@ final class Subscription {
         watch();
     }
 
-    /** One attempt at a time, however many changes there are meanwhile: an executor may have ended for good. */
+    /** Schedules at most one retry, because the executor may have shut down permanently. */
     private void retry() {
         if (retried.compareAndSet(false, true)) {
             later.accept(afterFailure, () -> {
@@ -135,7 +135,7 @@ final class Subscription {
         }
     }
 
-    /** Sees to it that a call which its executor has dropped is made again. */
+    /** Resubmits the task if the executor drops it. */
     private void watch() {
         int call = state.get();
         if (call <= IDLE || ended || !watched.compareAndSet(false, true)) {
@@ -158,7 +158,7 @@ final class Subscription {
             if (!change.isEmpty()) {
                 listener.onChange(change);
             }
-        } catch (Throwable e) { // whatever an application's code throws must not reach the other listeners
+        } catch (Throwable e) { // a failing listener must not affect the others
             log.warn("listener failed: service={} listener={}", service, listener, e);
         }
     }

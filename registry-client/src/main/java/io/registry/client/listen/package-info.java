@@ -1,4 +1,4 @@
-/** Who wants to be told what, and the telling. */
+/** Delivery of changes to listeners and watchers. */
 @NullMarked
 package io.registry.client.listen;
 

@@ -34,15 +34,15 @@ public final class NamingServiceMetrics implements MeterBinder {
     private final NamingService naming;
     private final List<Tag> tags;
 
-    /** Shows a service that is the only one of its process to be shown. */
+    /** Creates untagged meters, for a process that monitors one service. */
     public NamingServiceMetrics(NamingService naming) {
         this(naming, List.of());
     }
 
     /**
-     * Shows one of several services.
+     * Creates meters for one of several services.
      *
-     * @param tags tell its meters from those of the others; without them, only those of the first service are kept
+     * @param tags must differ between services; otherwise only the first service's meters are registered
      */
     public NamingServiceMetrics(NamingService naming, Iterable<Tag> tags) {
         this.naming = naming;

@@ -1,4 +1,4 @@
-/** Shows a client's state and figures to Micrometer. The one place that names Micrometer, which applications may lack. */
+/** Exposes client metrics to Micrometer. No other package uses this optional dependency. */
 @NullMarked
 package io.registry.client.metrics;
 

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One ephemeral instance over HTTP: registered, and kept by beats. Where a server does not have it, or the first
- * registration met no server, it is registered with the next beat.
+ * Registers one ephemeral instance over HTTP and sends its heartbeats. If the server lacks the instance or the
+ * registration failed, the next heartbeat registers it again.
  *
  * <p><b>Threading</b>: for the client loop.
  */
@@ -24,7 +24,7 @@ final class BeatingInstance {
 
     private static final long AFTER_FAILURE_MILLIS = 1_000;
 
-    /** How long a server is told that the instance has gone, if none listens: one that was away restores what it knew. */
+    /** How long a deregistration is retried. A restarted server restores its saved instances. */
     private static final long LEAVE_MILLIS = 300_000;
 
     private final ClientLoop loop;
@@ -33,31 +33,31 @@ final class BeatingInstance {
     private final ClientCounters counters;
     private Instance instance;
 
-    /** What the server has, as far as is known; null for nothing. */
+    /** The last acknowledged registration, or null. */
     private @Nullable Instance acknowledged;
 
     private boolean wanted;
     private boolean light;
     private boolean over;
 
-    /** Whether a server is still to hear that it is over. */
+    /** Whether a deregistration is pending. */
     private boolean leaving;
 
     private long leaveUntilMillis;
     private long intervalMillis;
     private @Nullable String refusal;
 
-    /** Why the server takes no beats; null where it does. */
+    /** Why the server rejects heartbeats, or null. */
     private @Nullable String beatRefusal;
 
     private int refusals;
     private long againMillis;
     private int generation;
 
-    /** How often in a row no server has done what it was asked. */
+    /** The number of consecutive failed calls. */
     private int failures;
 
-    /** The next beat; null where one is under way, or none is due. */
+    /** The next heartbeat; null if one is in flight or none is scheduled. */
     private ClientLoop.@Nullable Timer next;
 
     BeatingInstance(ClientLoop loop, HttpNaming http, ServiceKey service, Instance instance, ClientCounters counters) {
@@ -69,7 +69,6 @@ final class BeatingInstance {
         this.intervalMillis = instance.heartBeatIntervalMillis();
     }
 
-    /** Returns whether a server is still to hear that it is over. */
     boolean isLeaving() {
         return leaving;
     }
@@ -87,12 +86,12 @@ final class BeatingInstance {
         return "registration " + service.groupedName() + " " + instance.address();
     }
 
-    /** Returns whether anything is wanted: a first registration that was refused is not. */
+    /** False if the first registration was rejected. */
     boolean isWanted() {
         return wanted;
     }
 
-    /** Says that what was refused may be granted now. */
+    /** Retries without backoff, because a rejected request may now succeed. */
     void permissionsChanged() {
         againMillis = 0;
         if (failures > 0 && next != null) {
@@ -101,7 +100,7 @@ final class BeatingInstance {
         }
     }
 
-    /** Registers the instance as it is from now on. Where that is refused, it goes on as it was. */
+    /** Registers or updates the instance. If the server rejects an update, the previous registration stays. */
     CompletableFuture<Void> register(Instance next) {
         Instance before = wanted ? instance : null;
         instance = next;
@@ -109,16 +108,15 @@ final class BeatingInstance {
         return send(before);
     }
 
-    /** Registers the instance again, as it is wanted. */
     CompletableFuture<Void> repeat() {
         counters.repeated();
         return send(instance);
     }
 
     /**
-     * Registers the instance.
+     * Sends the registration.
      *
-     * @param before what is wanted where this is refused; null for nothing
+     * @param before the instance to revert to on rejection, or null
      */
     private CompletableFuture<Void> send(@Nullable Instance before) {
         Instance sent = instance;
@@ -136,12 +134,12 @@ final class BeatingInstance {
                     beatRefusal = null;
                     refusals = 0;
                 } else if (Failures.isRefusal(failure)) {
-                    // Whoever gave up was told that it stays wanted.
+                    // A registration whose caller timed out must still be retried.
                     refused(failure, result.isCancelled() ? sent : before);
                 }
                 beatLater(number);
             }
-            // Last, so that whoever is told finds things as they are.
+            // Complete last, so that the caller sees the updated state.
             if (failure == null) {
                 result.complete(null);
             } else {
@@ -151,7 +149,7 @@ final class BeatingInstance {
         return result;
     }
 
-    /** Ends the beats and deregisters the instance, again and again until a server has heard it. */
+    /** Stops the heartbeats and deregisters the instance, with retries. */
     CompletableFuture<Void> end() {
         over = true;
         cancelNext();
@@ -170,7 +168,7 @@ final class BeatingInstance {
                     if (leaving) {
                         counters.repeated();
                         Outcome.of(leave(refused + 1), (done, problem) -> {
-                            // Dealt with where the call was made.
+                            // leave() handles failures.
                         });
                     }
                 });
@@ -179,14 +177,14 @@ final class BeatingInstance {
         return result;
     }
 
-    /** Ends the beats, and nothing more: the registration was refused, or somebody else makes another one. */
+    /** Stops without deregistering, because the registration was rejected or superseded. */
     void forget() {
         over = true;
         cancelNext();
         leaving = false;
     }
 
-    /** Where no server answered, one may come back that has forgotten the instance: then the next beat is soon. */
+    /** Sends the next heartbeat sooner after a failure, because the server may return without the instance. */
     private void beatLater(int number) {
         long after = failures == 0
                 ? intervalMillis
@@ -245,7 +243,7 @@ final class BeatingInstance {
             if (known.equals(instance)) {
                 beatLater(number);
             } else {
-                // A change that did not get through; meanwhile the instance lives as it was.
+                // Retry a pending update. Heartbeats keep the previous registration alive meanwhile.
                 again(number);
             }
         });
@@ -257,7 +255,7 @@ final class BeatingInstance {
             return;
         }
         Outcome.of(repeat(), (nothing, failure) -> {
-            // Dealt with where the call was made.
+            // send() handles failures.
         });
     }
 
@@ -268,7 +266,7 @@ final class BeatingInstance {
             return;
         }
         if (!before.equals(instance)) {
-            // Whoever asked for the change is told.
+            // Revert the update; its caller receives the error.
             instance = before;
             intervalMillis = before.heartBeatIntervalMillis();
             return;

@@ -25,23 +25,22 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of the HTTP API v1, as requests and answers.
+ * Encodes requests and decodes responses of the v1 HTTP API.
  *
  * <p><b>Threading</b>: for the client loop.
  */
 final class HttpNaming {
 
-    /** The code of a beat for an instance that the server does not have. */
+    /** The response code for a heartbeat of an unknown instance. */
     static final int NOT_REGISTERED = 20_404;
 
     private static final String INSTANCE = "/v1/ns/instance";
 
     /**
-     * What a beat is answered.
+     * A heartbeat response.
      *
-     * @param code {@link #NOT_REGISTERED} or another
-     * @param intervalMillis until the next beat; 0 where the server does not say
-     * @param light whether beats need not describe their instance
+     * @param intervalMillis the time until the next heartbeat; 0 if unspecified
+     * @param light whether heartbeats may omit the instance's details
      */
     record Beat(int code, long intervalMillis, boolean light) {}
 
@@ -161,7 +160,7 @@ final class HttpNaming {
                 .toString();
     }
 
-    /** Asks as long as somebody waits for the result. */
+    /** Sends a request after any pending login. Cancelling the result abandons the request. */
     private <T> CompletableFuture<T> call(
             Turn turn,
             String method,
@@ -184,7 +183,7 @@ final class HttpNaming {
         return result;
     }
 
-    /** Sends a request, and once more where another token may help. */
+    /** Sends a request, and retries if a new token may help. */
     private void send(
             CompletableFuture<HttpAnswer> answered,
             Turn turn,

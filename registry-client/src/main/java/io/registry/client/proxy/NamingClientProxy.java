@@ -13,59 +13,53 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What can be asked of a server. Where an owner is named, it is the object on whose behalf something is wanted; what
- * different owners want adds up.
+ * The naming operations, independent of transport. An owner is one of the naming services that share the proxy; the
+ * server receives the union of their registrations.
  *
- * <p>Failures are {@link io.registry.api.error.RegistryException}.
+ * <p>Futures fail with {@link io.registry.api.error.RegistryException}.
  *
- * <p><b>Threading</b>: for the client loop, on which results arrive as well.
+ * <p><b>Threading</b>: called and completed on the client loop.
  */
 public interface NamingClientProxy {
 
-    /** How many things are wanted, and how many of them the server has acknowledged. */
+    /** The counts of desired and of acknowledged registrations and subscriptions. */
     record Standing(
             int registrations, int registered, int subscriptions, int subscribed, Map<String, String> refused) {}
 
-    /** Registers an ephemeral instance beside what the owner has of the service. */
+    /** Adds an ephemeral instance to the owner's registrations. */
     CompletableFuture<Void> register(Object owner, ServiceKey service, Instance instance);
 
-    /** Registers exactly these ephemeral instances for the owner. */
+    /** Replaces the owner's ephemeral instances of the service. */
     CompletableFuture<Void> registerBatch(Object owner, ServiceKey service, List<Instance> instances);
 
     /** Deregisters ephemeral instances of the owner. */
     CompletableFuture<Void> deregister(Object owner, ServiceKey service, List<InstanceKey> instances);
 
     /**
-     * Waits until all who follow a service know it as it is.
+     * Waits until all subscribers have acknowledged the service's current state.
      *
-     * @return {@link Departure#UNCERTAIN}, after the time, where the server cannot tell
+     * @return {@link Departure#UNCERTAIN} after the timeout if the server does not support this
      */
     CompletableFuture<Departure> awaitSubscribers(ServiceKey service, Duration timeout);
 
-    /** Registers a persistent instance. */
     CompletableFuture<Void> registerPersistent(ServiceKey service, Instance instance);
 
-    /** Deregisters a persistent instance. */
     CompletableFuture<Void> deregisterPersistent(ServiceKey service, Instance instance);
 
-    /** Follows a service until {@link #unsubscribe}. */
     CompletableFuture<Void> subscribe(ServiceKey service);
 
-    /** Ends a subscription. */
     CompletableFuture<Void> unsubscribe(ServiceKey service);
 
-    /** Asks for a service. */
     CompletableFuture<WireService> query(ServiceKey service);
 
-    /** Asks for a page of the services of a group. */
     CompletableFuture<ServicePage> services(int pageNo, int pageSize, String group);
 
-    /** Deregisters everything of an owner. */
+    /** Deregisters all of an owner's ephemeral instances. */
     CompletableFuture<Void> withdraw(Object owner);
 
-    /** Asks whether a server is there. */
+    /** Checks whether a server is reachable. */
     CompletableFuture<Boolean> up();
 
-    /** Returns how things stand, for one owner's registrations or, where it is null, for all. */
+    /** Returns the counts for one owner's registrations, or for all if the owner is null. */
     Standing standing(@Nullable Object owner);
 }

@@ -11,13 +11,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Picks the transport: the connection, but HTTP for persistent instances where the server in use wants it so. */
+/** Routes calls to gRPC, except for persistent instances if the server accepts them only over HTTP. */
 public final class NamingClientProxyDelegate implements NamingClientProxy {
 
     private final NamingGrpcClientProxy grpc;
     private final NamingHttpClientProxy http;
 
-    /** Makes a delegate. */
     public NamingClientProxyDelegate(NamingGrpcClientProxy grpc, NamingHttpClientProxy http) {
         this.grpc = grpc;
         this.http = http;

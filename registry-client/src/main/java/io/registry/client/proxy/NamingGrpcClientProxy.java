@@ -47,20 +47,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks over the connection. What is wanted of the server for good goes through the {@link RedoService}; questions, and
- * persistent instances, are asked once.
+ * Naming operations over gRPC. Ephemeral registrations and subscriptions go through the {@link RedoService}; queries
+ * and persistent writes are sent once.
  */
 public final class NamingGrpcClientProxy implements NamingClientProxy {
 
     private static final Logger log = LoggerFactory.getLogger(NamingGrpcClientProxy.class);
 
-    /** The ability of servers that take persistent instances over the connection. */
+    /** Advertised by servers that accept persistent instances over gRPC. */
     private static final String PERSISTENT = "supportPersistentInstanceByGrpc";
 
-    /** How much longer than its time the answer to a wait may be under way. */
+    /** Extra time for the response to a server-side wait to arrive. */
     private static final Duration AWAIT_GRACE = Duration.ofSeconds(1);
 
-    /** Who has just lost a server tells the next one within that time who has left, or none for long. */
+    /** A disconnected client either reconnects and deregisters within this time, or faces a longer outage. */
     private static final Duration RECONNECT_MAX = Duration.ofMillis(800);
 
     private record PublicationKey(ServiceKey service) {}
@@ -75,12 +75,11 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
     private final AskedLists questions;
     private final String namespace;
 
-    /** A question that waits for a connection. */
+    /** A request that waits for a connection or a token. */
     private record Waiting(RequestPayload request, CompletableFuture<Envelope> answer) {}
 
     private final List<Waiting> waiting = new ArrayList<>();
 
-    /** Makes a proxy. */
     public NamingGrpcClientProxy(
             ClientLoop loop,
             GrpcClient client,
@@ -98,13 +97,13 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
         this.namespace = namespace;
     }
 
-    /** Says that a connection is new. */
+    /** Resends the desired state and the queued requests on a new connection. */
     public void connected() {
         redo.connected();
         resume();
     }
 
-    /** Asks what has waited for a connection, or for a token. */
+    /** Sends the requests that were waiting for a connection or a token. */
     public void resume() {
         List<Waiting> now = List.copyOf(waiting);
         waiting.clear();
@@ -115,7 +114,7 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
         }
     }
 
-    /** Returns whether the server in use takes persistent instances over the connection. */
+    /** Whether the connected server accepts persistent instances over gRPC. */
     public boolean takesPersistent() {
         GrpcConnection connection = client.connection();
         return connection != null && connection.can(PERSISTENT);
@@ -160,7 +159,7 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
     @Override
     public CompletableFuture<Departure> awaitSubscribers(ServiceKey service, Duration timeout) {
         CompletableFuture<Departure> result = new CompletableFuture<>();
-        // Whatever becomes of the question: after the time, nobody waits longer for those who might know by now.
+        // End the wait at the timeout, even if the request fails.
         loop.after(timeout.plus(AWAIT_GRACE), () -> result.complete(Departure.UNCERTAIN));
         GrpcConnection connection = client.connection();
         if (connection == null || !connection.can(AwaitSubscribersRequest.ABILITY)) {
@@ -185,7 +184,7 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
         return result;
     }
 
-    /** Returns how long to wait without a server: where there never was one, nobody has heard of this client. */
+    /** Returns the wait while disconnected. A client that never connected has registered nothing. */
     private Duration unconnected(Duration timeout) {
         if (client.state() == ClientStatus.State.STARTING) {
             return Duration.ZERO;
@@ -232,7 +231,7 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
         }
     }
 
-    /** Asks how a service is, since what is known of it may not be the latest. */
+    /** Queries a service whose cached view may be stale. */
     public void verify(GrpcConnection connection, ServiceKey service) {
         ServiceView doubted = cache.view(service);
         if (doubted == null) {
@@ -342,8 +341,8 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
     }
 
     /**
-     * Asks on the connection, or on the next one where there is none, with a token that works: whoever asks gives up after a time of
-     * his own, and then it is not asked any more.
+     * Sends a request once a connection and a token are available. The caller applies its own timeout and cancels the
+     * result, which abandons the request.
      */
     private <T> CompletableFuture<T> ask(RequestPayload request, Function<Envelope, T> reader) {
         CompletableFuture<Envelope> answer = new CompletableFuture<>();
@@ -381,7 +380,7 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
         try {
             return Failures.isDenied(PayloadDecoder.decodeAck(answer));
         } catch (MalformedBodyException e) {
-            // Whoever asked finds that out, and says so.
+            // checked() reports the malformed response.
             return false;
         }
     }

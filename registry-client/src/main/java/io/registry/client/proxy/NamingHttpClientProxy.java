@@ -30,15 +30,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks over HTTP, for persistent instances with servers that do not take them over the connection, and for everything
- * with servers and networks without gRPC: ephemeral instances live by beats then, and subscriptions are polled.
+ * Naming operations over HTTP, with heartbeats for ephemeral instances and polling for subscriptions. Used when gRPC is
+ * unavailable, and for persistent instances if the server requires it.
  */
 public final class NamingHttpClientProxy implements NamingClientProxy {
 
-    /** What a server does not say how often to ask again. */
+    /** The polling interval if the server specifies none. */
     private static final long POLL_MILLIS = 10_000;
 
-    /** After a failure, or where the server wants to be asked more often than that. */
+    /** The minimum polling interval, also used after a failure. */
     private static final long POLL_MILLIS_MIN = 1_000;
 
     private static final Logger log = LoggerFactory.getLogger(NamingHttpClientProxy.class);
@@ -49,7 +49,7 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
         }
     }
 
-    /** What a server knows an instance by, whoever registers it. */
+    /** An instance's identity on the server, regardless of owner. */
     private record Place(ServiceKey service, InstanceKey instance) {}
 
     /** A service that is polled. */
@@ -58,15 +58,15 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
         private CompletableFuture<?> asked = CompletableFuture.completedFuture(null);
         private boolean answered;
 
-        /** Why the server refuses it; null where it does not. */
+        /** Why the server rejects the poll, or null. */
         private @Nullable String refusal;
 
         private int refusals;
 
-        /** When it is asked for again; null while it is asked for. */
+        /** The next poll; null while one is in flight. */
         private ClientLoop.@Nullable Timer next;
 
-        /** Completed by the first answer, or by the failure of the attempt that is under way. */
+        /** Completed by the first response, or by the failure of the current attempt. */
         private CompletableFuture<Void> first = new CompletableFuture<>();
 
         private void end() {
@@ -82,16 +82,15 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
     private final ClientCounters counters;
     private final Map<InstanceOf, BeatingInstance> beating = new LinkedHashMap<>();
 
-    /** How many services of this process have registered the same. */
+    /** The number of owners that registered each instance. */
     private final Map<Place, Integer> places = new HashMap<>();
 
-    /** Those that a server may still list, though nobody wants them. */
+    /** Instances whose deregistration may still be pending. */
     private final Map<Place, BeatingInstance> leaving = new LinkedHashMap<>();
 
     private final Map<ServiceKey, Poll> polls = new LinkedHashMap<>();
     private boolean closed;
 
-    /** Makes a proxy. */
     public NamingHttpClientProxy(
             ClientLoop loop,
             HttpCaller caller,
@@ -108,13 +107,13 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
         this.counters = counters;
     }
 
-    /** Says that what was refused may be granted now. */
+    /** Retries rejected requests, which may now succeed. */
     public void permissionsChanged() {
         beating.values().forEach(BeatingInstance::permissionsChanged);
         polls.forEach(this::askAgain);
     }
 
-    /** Ends all beats and polls. */
+    /** Stops all heartbeats and polls. */
     public void close() {
         closed = true;
         beating.values().forEach(BeatingInstance::forget);
@@ -137,16 +136,16 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
         CompletableFuture<Void> call = beats.register(instance);
         Outcome.of(call, (nothing, failure) -> {
             if (!beats.isWanted()) {
-                // Whoever called is told, and does not have it.
+                // The first registration was rejected; its caller receives the error.
                 if (beating.get(key) == beats) {
                     remove(key);
                 }
                 if (gone == null) {
                     beats.forget();
                 } else {
-                    // The server may still list what was withdrawn before.
+                    // Resume the deregistration that this registration superseded.
                     Outcome.of(leave(key, beats), (left, problem) -> {
-                        // Repeated until a server has heard it.
+                        // The instance retries by itself.
                     });
                 }
             }
@@ -177,7 +176,7 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
             BeatingInstance beats = remove(key);
             BeatingInstance same = places.containsKey(key.place()) ? at(key.place()) : null;
             if (beats != null && same != null) {
-                // Another service of the process has registered it, too: it stays, as that one wants it.
+                // Another owner registered the same instance, so restore that registration.
                 beats.forget();
                 all.add(same.repeat());
             } else if (beats != null) {
@@ -227,7 +226,7 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
     public CompletableFuture<Void> subscribe(ServiceKey service) {
         Poll there = polls.get(service);
         if (there != null) {
-            // A copy: whoever gives up waiting does so for himself.
+            // Copy, so that one caller's cancellation does not affect the others.
             CompletableFuture<Void> answer = there.first.copy();
             askAgain(service, there);
             return answer;
@@ -239,7 +238,7 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
         return first;
     }
 
-    /** Asks at once for what was refused: it may be granted now, and whoever asks is told how it is. */
+    /** Retries a rejected poll at once, so that the caller gets a current result. */
     private void askAgain(ServiceKey service, Poll poll) {
         ClientLoop.Timer next = poll.next;
         if (poll.refusal != null && next != null) {
@@ -263,7 +262,7 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
             poll.answered = failure == null;
             if (failure instanceof RegistryException known
                     && Failures.isRefusal(known)
-                    && known.code() != ErrorCode.NOT_FOUND) { // which is what a proxy says while the registry is away
+                    && known.code() != ErrorCode.NOT_FOUND) { // proxies return 404 while the registry is down
                 again = refused(service, poll, known);
             } else {
                 poll.refusal = null;
@@ -274,7 +273,7 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
                 cache.told(witness, found, false);
                 again = found.cacheMillis() > 0 ? found.cacheMillis() : POLL_MILLIS;
                 if (cache.isInDoubt(service)) {
-                    // When the server is no longer new, its answer says who has gone; it takes some to prove that.
+                    // Poll faster during probation, which takes several responses to end.
                     again = Math.min(again, loop.patience().newcomer().toMillis() / 3);
                 }
                 poll.first.complete(null);
@@ -287,7 +286,7 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
         });
     }
 
-    /** Returns after how many milliseconds it is asked for again. */
+    /** Records a rejection; returns the retry delay in milliseconds. */
     private long refused(ServiceKey service, Poll poll, Throwable failure) {
         counters.refused();
         if (poll.refusal == null && poll.first.isDone()) {
@@ -306,7 +305,7 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
         Poll poll = polls.remove(service);
         if (poll != null) {
             poll.end();
-            // Whoever still waits for an answer need not any more.
+            // Release callers that still wait for the first response.
             poll.first.complete(null);
         }
         return CompletableFuture.completedFuture(null);

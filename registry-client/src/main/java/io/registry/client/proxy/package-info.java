@@ -1,4 +1,4 @@
-/** What can be asked of a server, over either transport. */
+/** The naming operations over gRPC and HTTP. */
 @NullMarked
 package io.registry.client.proxy;
 

@@ -8,13 +8,13 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What failures of the gRPC protocol mean to an application, and to the client itself. */
+/** Classifies gRPC error codes and maps them to exceptions. */
 public final class Failures {
 
-    /** Asking again would be answered in the same way. */
+    /** Rejections, which an immediate retry would not fix. */
     private static final Set<Integer> FOR_GOOD = Set.of(302, 400, 403, 404, 50_310, 50_311);
 
-    /** After these the client goes on by itself until a server has what is wanted; after all others nobody does. */
+    /** Transient failures. The client keeps the requested change and retries it. */
     private static final Set<ErrorCode> PASSING = EnumSet.of(
             ErrorCode.UNREACHABLE,
             ErrorCode.OVERLOADED,
@@ -26,27 +26,24 @@ public final class Failures {
 
     private Failures() {}
 
-    /** Returns whether a repetition is of no use. */
     static boolean isForGood(Ack ack) {
         return FOR_GOOD.contains(ack.errorCode());
     }
 
-    /** Returns whether asking for the same is refused for ever: the request itself is malformed, or not known. */
+    /** Whether the request is malformed or unsupported, and can never succeed. */
     static boolean isMalformed(Ack ack) {
         return ack.errorCode() == 400 || ack.errorCode() == 302;
     }
 
-    /** Returns whether what an application asked for was refused; every other failure is made good later. */
+    /** Whether the server rejected the request. All other failures are transient. */
     public static boolean isRefusal(@Nullable Throwable failure) {
         return failure instanceof RegistryException known && !PASSING.contains(known.code());
     }
 
-    /** Returns whether there was no right. */
     public static boolean isDenied(Ack ack) {
         return ack.errorCode() == 403;
     }
 
-    /** Returns the exception for a failed answer. */
     public static RegistryException of(Ack ack) {
         ErrorCode code = switch (ack.errorCode()) {
             case 300 -> ErrorCode.NOT_READY;
@@ -64,12 +61,10 @@ public final class Failures {
                 code, message == null || message.isEmpty() ? "refused with code " + ack.errorCode() : message);
     }
 
-    /** Returns the exception for what was not answered. */
     public static RegistryException unreachable(String text) {
         return new RegistryException(ErrorCode.UNREACHABLE, text);
     }
 
-    /** Makes the failure of an answer that cannot be read. */
     public static RegistryException malformed(MalformedBodyException e) {
         return new RegistryException(ErrorCode.INTERNAL, "an answer that cannot be read: " + e.getMessage());
     }

@@ -21,60 +21,59 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a connection publishes for one service. The protocol allows a connection one instance or one batch for a service,
- * so the instances of all owners travel together: one as a single registration, more as a batch.
+ * A connection's registrations for one service. The protocol allows one instance or one batch per connection and
+ * service, so all owners' instances are sent together.
  *
- * <p>A server may go on showing for a while what was published on a connection that has gone. What was withdrawn since is
- * deregistered on the next one, each instance by its name, before anything is published there: after that, a deregistration would
- * be about what this connection publishes.
+ * <p>A server may retain a closed connection's instances for a grace period. Instances deregistered since then are
+ * deregistered one by one on the next connection. This must precede any registration, because a later deregistration
+ * would apply to the new connection's instances.
  *
  * <p><b>Threading</b>: for the client loop.
  */
 public final class PublicationEntry extends RedoEntry {
 
-    /** For how many that have gone those wait that are wanted; more are shown until the server forgets them. */
+    /** The most leftover instances that may delay a registration. If there are more, they expire on the server. */
     private static final int WAITED_FOR_MAX = 16;
 
     private final ServiceKey service;
 
-    /** By owner, each owner's instances; the maps inside are never written to. */
+    /** The desired instances by owner. The inner maps are never modified. */
     private Map<Object, Map<InstanceKey, Instance>> owners = new LinkedHashMap<>();
 
-    /** What the last request has said. */
+    /** The content of the last request. */
     private Map<Object, Map<InstanceKey, Instance>> sent = Map.of();
 
-    /** The same without what was withdrawn since. */
+    /** The content of the last request, minus later deregistrations. */
     private Map<Object, Map<InstanceKey, Instance>> sentAndWanted = new LinkedHashMap<>();
 
-    /** What the server has acknowledged last. */
+    /** The last acknowledged content. */
     private Map<Object, Map<InstanceKey, Instance>> good = Map.of();
 
-    /** What stays wanted where a change is refused. */
+    /** The state to revert to if a change is rejected. */
     private Map<Object, Map<InstanceKey, Instance>> before = new LinkedHashMap<>();
 
     private @Nullable Instance last;
 
-    /** What a server may show, of whichever connection. */
+    /** The instances that a server may list, from any connection. */
     private Map<InstanceKey, Instance> shown = Map.of();
 
-    /** The same before the last request. */
+    /** The instances that a server may have listed before the last request. */
     private Map<InstanceKey, Instance> shownBefore = Map.of();
 
-    /** The connection on which something was published last, or may have been. */
+    /** The last connection on which a registration may have taken effect. */
     private @Nullable GrpcConnection publishedOn;
 
-    /** What the last request has deregistered of an earlier connection; null where it was about its own. */
+    /** The earlier connection's instance that the last request deregistered, or null. */
     private @Nullable Instance leftOver;
 
-    /** Makes an entry of which nothing is wanted yet. */
     public PublicationEntry(ServiceKey service) {
         this.service = service;
     }
 
-    /** Changes what an owner wants: the function gets a copy of its own, and returns what shall be. */
+    /** Changes an owner's desired instances. The function receives a mutable copy and returns the new state. */
     public void edit(Object owner, UnaryOperator<Map<InstanceKey, Instance>> change) {
         if (!isAwaited()) {
-            // Whoever gave up was told that it stays wanted.
+            // A registration whose caller timed out must still be retried.
             before = new LinkedHashMap<>(owners);
         }
         Map<InstanceKey, Instance> next = change.apply(new LinkedHashMap<>(owners.getOrDefault(owner, Map.of())));
@@ -85,7 +84,7 @@ public final class PublicationEntry extends RedoEntry {
         }
     }
 
-    /** Says what an owner wants no longer. No refusal brings that back. */
+    /** Removes some of an owner's instances. A rejection never restores them. */
     public void withdraw(Object owner, Collection<InstanceKey> instances) {
         for (Map<Object, Map<InstanceKey, Instance>> each : List.of(owners, sentAndWanted, before)) {
             each.computeIfPresent(owner, (key, all) -> {
@@ -96,14 +95,14 @@ public final class PublicationEntry extends RedoEntry {
         }
     }
 
-    /** Says that an owner wants nothing any more. */
+    /** Removes all of an owner's instances. */
     public void withdraw(Object owner) {
         owners.remove(owner);
         sentAndWanted.remove(owner);
         before.remove(owner);
     }
 
-    /** Returns what an owner wants; unmodifiable. */
+    /** Returns an unmodifiable copy of an owner's desired instances. */
     public Collection<Instance> of(Object owner) {
         return List.copyOf(owners.getOrDefault(owner, Map.of()).values());
     }
@@ -150,7 +149,7 @@ public final class PublicationEntry extends RedoEntry {
         if (register) {
             last = all.values().iterator().next();
         }
-        // A deregistration names an instance because the protocol wants one; which, does not matter.
+        // The protocol requires an instance in a deregistration, but any instance will do.
         Instance named = last == null ? Instance.of("0.0.0.0", 0) : last;
         return request(register ? InstanceRequest.REGISTER : InstanceRequest.DEREGISTER, named);
     }
@@ -165,7 +164,7 @@ public final class PublicationEntry extends RedoEntry {
         return all;
     }
 
-    /** Returns one that a server may still show though its address is not wanted any more; null where there is none. */
+    /** Returns an instance that a server may still list although its address was deregistered, or null. */
     private @Nullable Instance leftOver(Map<InstanceKey, Instance> wanted) {
         Set<String> addresses = new HashSet<>();
         wanted.values().forEach(instance -> addresses.add(instance.address()));
@@ -238,7 +237,6 @@ public final class PublicationEntry extends RedoEntry {
         return owners.equals(good);
     }
 
-    /** Returns an instance as a request carries it. */
     public static WireInstance onWire(Instance instance) {
         return new WireInstance(
                 instance.id().isEmpty() ? null : instance.id(),

@@ -9,10 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thing that the application wants of a server: what it publishes for a service, a subscription, a watch.
+ * One item of desired state: a service's registrations, a subscription or a watch.
  *
- * <p>Each change of what is wanted is a version. The server has acknowledged a version, or none, on some connection; what
- * was acknowledged on another connection than the one in use counts for nothing.
+ * <p>Each change creates a new version. An acknowledgement is valid only for the connection on which it arrived.
  *
  * <p><b>Threading</b>: for the client loop.
  */
@@ -22,7 +21,7 @@ public abstract class RedoEntry {
 
     private final List<Waiter> waiters = new ArrayList<>();
 
-    /** What the entries are kept by; null before they have this one. */
+    /** The key in the {@link RedoService}; null until the entry is added. */
     @Nullable
     Object key;
 
@@ -31,83 +30,79 @@ public abstract class RedoEntry {
     long sentVersion = -1;
     boolean inFlight;
 
-    /** The connection on which {@link #acknowledged} was; null before the first. */
+    /** The connection of {@link #acknowledged}; null before the first acknowledgement. */
     @Nullable
     GrpcConnection acknowledgedOn;
 
-    /** The connection on which something was asked last, so that the server may hold something of it. */
+    /** The connection of the last request, for which the server may hold state. */
     @Nullable
     GrpcConnection sentOn;
 
-    /** The connection on which something was not answered, so that nobody knows whether the server has it. */
+    /** The connection on which a request went unanswered and may have taken effect. */
     @Nullable
     GrpcConnection unansweredOn;
 
-    /** The connection on which {@link #refusedVersion} was refused. */
+    /** The connection on which {@link #refusedVersion} was rejected. */
     @Nullable
     GrpcConnection refusedOn;
 
     long refusedVersion = -1;
 
-    /** How often it was refused since it was acknowledged last. */
+    /** The number of rejections since the last acknowledgement. */
     int refusals;
 
-    /** When something else was wanted last. */
+    /** When the desired state last changed. */
     long changedMillis;
 
-    /** When what was refused is asked for again on the same connection. */
+    /** When to retry a rejected request on the same connection. */
     long againMillis;
 
     private @Nullable String refusal;
 
-    /** Returns what this is about, for logs and the status. */
+    /** Describes the entry for logs and the status. */
     public abstract String subject();
 
-    /** Returns what has to come first on a new connection, the lower the earlier. */
+    /** Returns the send order on a new connection, lowest first. */
     abstract int order();
 
-    /** Returns whether nothing is wanted any more. */
+    /** Whether the desired state is empty. */
     abstract boolean unwanted();
 
-    /** Returns the request that makes the server's state what is wanted now. */
+    /** Returns the next request towards the desired state. */
     abstract RequestPayload request();
 
-    /** Takes the answer to the last {@link #request()}. */
+    /** Handles a successful response to the last {@link #request()}. */
     abstract void accepted(GrpcConnection connection, Envelope answer);
 
-    /** Returns whether a server may still show something that was withdrawn, though the connection on which it was has gone. */
+    /** Whether a server may retain this entry's state after its connection closes. */
     boolean outlivesItsConnection() {
         return false;
     }
 
-    /**
-     * Says that the last {@link #request()} is done with. Returns whether it was but a step on the way to what is wanted, so that
-     * the next has to follow.
-     */
+    /** Completes the last {@link #request()}; returns whether it was an intermediate step that another must follow. */
     boolean wasStep() {
         return false;
     }
 
-    /** Says that the last {@link #request()} was refused, so that a server has nothing of it. */
+    /** Called when the last {@link #request()} was rejected and had no effect. */
     void untaken() {}
 
-    /** Says that what the last {@link #request()} was about stays wanted, whatever became of it. */
+    /** Protects the content of the last {@link #request()} from a later {@link #revert()}. */
     void stays() {}
 
     /**
-     * Takes back what somebody has asked for last, because it has been refused, and he is told. What was wanted before stays so, and
-     * what was withdrawn stays withdrawn.
+     * Reverts a rejected change whose caller receives the error. Earlier changes and deregistrations remain.
      *
-     * @return whether anything else is wanted now
+     * @return whether the desired state changed
      */
     abstract boolean revert();
 
-    /** Returns whether what is wanted is what was acknowledged last. */
+    /** Whether the desired state equals the last acknowledged one. */
     boolean isAcknowledged() {
         return false;
     }
 
-    /** Returns why the server refuses this; null where it does not. */
+    /** Returns why the server rejects this entry, or null. */
     public final @Nullable String refusal() {
         return refusal;
     }
@@ -116,27 +111,27 @@ public abstract class RedoEntry {
         refusal = text;
     }
 
-    /** Says that something else is wanted from now on. */
+    /** Starts a new version of the desired state. */
     final void changed() {
         wanted++;
     }
 
-    /** Returns whether anything is wanted; the server may still be told that nothing is. */
+    /** Whether the desired state is non-empty. An empty entry may still have a removal to send. */
     public final boolean isWanted() {
         return !unwanted();
     }
 
-    /** Returns whether a connection has all that is wanted. */
+    /** Whether the current version was acknowledged on the connection. */
     public final boolean satisfied(@Nullable GrpcConnection connection) {
         return connection != null && acknowledgedOn == connection && acknowledged == wanted;
     }
 
-    /** Returns whether anybody still waits for what he has asked for. */
+    /** Whether any caller is still waiting. */
     final boolean isAwaited() {
         return waiters.stream().anyMatch(waiter -> !waiter.future.isDone());
     }
 
-    /** Returns what is completed when the version wanted now is acknowledged. */
+    /** Returns a future that completes when the current version is acknowledged. */
     final CompletableFuture<Void> await() {
         waiters.removeIf(waiter -> waiter.future.isDone());
         CompletableFuture<Void> future = new CompletableFuture<>();
@@ -144,7 +139,7 @@ public abstract class RedoEntry {
         return future;
     }
 
-    /** Takes out, and returns, those who still wait for a version up to this one. */
+    /** Removes and returns the pending futures for versions up to the given one. */
     final List<CompletableFuture<Void>> take(long version) {
         List<CompletableFuture<Void>> taken = new ArrayList<>();
         waiters.removeIf(waiter -> {

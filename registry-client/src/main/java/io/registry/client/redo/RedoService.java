@@ -26,12 +26,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the server's state what the application wants: at once where something changes or a connection is new, and every
- * few seconds for what went wrong. For each entry one request is under way at a time.
+ * Reconciles the server with the application's desired state: at once after a change or a reconnect, and periodically
+ * after failures. Each entry has at most one request in flight.
  *
- * <p>Whoever waits for a change that the server refuses is told, and his change is taken back; what others want stays wanted.
- * So does what was acknowledged before, and shows in the status until it is again: it is asked for again after a while, then ever
- * less often, and at once with another connection, another token, or when something else is wanted.
+ * <p>If the server rejects a change while its caller waits, the call fails and only that change is reverted. Other
+ * rejected state stays desired and appears in the status. It is retried with backoff, and at once after a new
+ * connection, a new token or another change.
  *
  * <p><b>Threading</b>: for the client loop.
  */
@@ -39,10 +39,10 @@ public final class RedoService {
 
     private static final Logger log = LoggerFactory.getLogger(RedoService.class);
 
-    /** How many requests are under way at once: enough to keep a server busy, and few enough that each is in time. */
+    /** Enough concurrent requests to keep a server busy, and few enough to avoid timeouts. */
     private static final int IN_FLIGHT_MAX = 128;
 
-    /** How long what was withdrawn without a connection is still said on the next: for as long as servers show it. */
+    /** How long a deregistration waits for a connection: as long as servers retain a lost connection's instances. */
     private static final Duration SHOWN_WITHIN = Duration.ofMinutes(1);
 
     private final ClientLoop loop;
@@ -55,7 +55,6 @@ public final class RedoService {
     private int inFlight;
     private boolean closed;
 
-    /** Makes a service that does nothing before {@link #start}. */
     public RedoService(
             ClientLoop loop, GrpcClient client, TokenSource tokens, Duration interval, ClientCounters counters) {
         this.loop = loop;
@@ -65,34 +64,30 @@ public final class RedoService {
         this.counters = counters;
     }
 
-    /** Begins to look after the entries, until {@link #close}. */
+    /** Retries failed entries periodically until {@link #close}. */
     public void start() {
         loop.after(interval, this::tick);
     }
 
-    /** Ends all work. */
     public void close() {
         closed = true;
         queue.clear();
     }
 
-    /** Returns all entries. */
     public Collection<RedoEntry> entries() {
         return entries.values();
     }
 
-    /** Returns the entry of a key, or null. */
     public @Nullable RedoEntry entry(Object key) {
         return entries.get(key);
     }
 
-    /** Adds an entry that something is wanted of. */
     public void add(Object key, RedoEntry entry) {
         entry.key = key;
         entries.put(key, entry);
     }
 
-    /** Says that something else is wanted of an entry; returns what is completed when the server has it. */
+    /** Sends a changed entry; the result completes when the server acknowledges it. */
     public CompletableFuture<Void> changed(RedoEntry entry) {
         loop.assertInLoop();
         entry.changed();
@@ -102,16 +97,16 @@ public final class RedoService {
         return done;
     }
 
-    /** Returns what is completed when the server has what is wanted of an entry. */
+    /** Returns a future that completes when the server has the entry's desired state. */
     public CompletableFuture<Void> await(RedoEntry entry) {
-        // Whoever asks is told how it is now.
+        // Retry a rejected entry at once, so that the caller gets a current result.
         entry.refusedOn = null;
         CompletableFuture<Void> done = entry.await();
         drive(entry);
         return done;
     }
 
-    /** Says that a connection is new: everything is asked for on it, registrations first. */
+    /** Resends all entries on a new connection, registrations first. */
     public void connected() {
         queue.clear();
         List<RedoEntry> all = new ArrayList<>(entries.values());
@@ -119,7 +114,7 @@ public final class RedoService {
         all.forEach(this::drive);
     }
 
-    /** Says that what was refused may be granted now. */
+    /** Retries rejected entries, which may now succeed. */
     public void permissionsChanged() {
         for (RedoEntry entry : entries.values()) {
             entry.refusedOn = null;
@@ -127,7 +122,7 @@ public final class RedoService {
         resume();
     }
 
-    /** Goes on with what has waited. */
+    /** Sends all entries that are due. */
     public void resume() {
         for (RedoEntry entry : List.copyOf(entries.values())) {
             drive(entry);
@@ -136,7 +131,7 @@ public final class RedoService {
 
     private void tick() {
         if (!closed) {
-            // First of all, so that nothing that fails below is the end of it.
+            // Reschedule first, so that a failure below does not stop the timer.
             loop.after(interval, this::tick);
             resume();
         }
@@ -148,13 +143,13 @@ public final class RedoService {
         }
         GrpcConnection connection = client.connection();
         if (entry.unwanted() && (connection == null || entry.sentOn != connection)) {
-            // No connection in use has anything of it.
+            // The current connection has no state for this entry.
             if (!entry.outlivesItsConnection() || loop.nowMillis() - entry.changedMillis >= SHOWN_WITHIN.toMillis()) {
                 remove(entry);
                 return;
             }
             if (connection == null) {
-                // It is said on the next one, and nobody has to wait for that.
+                // The removal is sent on the next connection; the caller need not wait.
                 succeed(entry.take(entry.wanted));
             }
         }
@@ -213,7 +208,7 @@ public final class RedoService {
         });
     }
 
-    /** Whatever is thrown on the way is an answer, too: nothing stays under way for ever. */
+    /** Turns any exception or error into a failed future, so that the entry does not stay in flight. */
     private CompletableFuture<Envelope> request(RedoEntry entry, Map<String, String> headers) {
         try {
             return client.request(entry.request(), headers);
@@ -266,7 +261,7 @@ public final class RedoService {
             return;
         }
         if ((Failures.isForGood(ack) || entry.isWanted()) && entry.wasStep()) {
-            // What is wanted does not depend on it.
+            // A failed cleanup step must not block the desired state.
             goOn(entry);
             return;
         }
@@ -280,12 +275,12 @@ public final class RedoService {
         } else {
             entry.stays();
         }
-        // After the change was taken back, so that whoever is told finds things as they are.
+        // Fail last, so that callers see the reverted state.
         fail(waiting, failure);
     }
 
     private void goOn(RedoEntry entry) {
-        // What follows is no repetition.
+        // Do not count the next request as a retry.
         entry.sentVersion = -1;
         drive(entry);
     }
@@ -294,7 +289,7 @@ public final class RedoService {
             RedoEntry entry, GrpcConnection connection, long version, boolean told, RegistryException failure) {
         boolean had = entry.acknowledgedOn == connection;
         if (!had && entry.unansweredOn != connection) {
-            // So that nothing need be taken back there.
+            // The server has nothing to remove for this connection.
             entry.sentOn = null;
         }
         entry.untaken();

@@ -8,7 +8,7 @@ import io.registry.proto.payload.SubscribeServiceRequest;
 import java.util.function.BiConsumer;
 
 /**
- * The subscription to one service, with all its clusters: whoever wants some of them picks for himself.
+ * The subscription to one service. It covers all clusters; filtering is local.
  *
  * <p><b>Threading</b>: for the client loop.
  */
@@ -20,16 +20,16 @@ public final class SubscriptionEntry extends RedoEntry {
     private boolean sent;
 
     /**
-     * Makes an entry that is wanted.
+     * Creates an active subscription.
      *
-     * @param answers takes what the server says of the service when it acknowledges
+     * @param answers receives the subscribe responses, which contain the instance list
      */
     public SubscriptionEntry(ServiceKey service, BiConsumer<GrpcConnection, Envelope> answers) {
         this.service = service;
         this.answers = answers;
     }
 
-    /** Says whether the service is to be followed; returns whether that is news. */
+    /** Sets whether to subscribe; returns whether that is a change. */
     public boolean follow(boolean value) {
         boolean news = following != value;
         following = value;
@@ -59,13 +59,13 @@ public final class SubscriptionEntry extends RedoEntry {
 
     @Override
     void accepted(GrpcConnection connection, Envelope answer) {
-        // By whoever unfollows, the service has been forgotten.
+        // After an unsubscribe, the response must not put the service back into the cache.
         if (sent && following) {
             answers.accept(connection, answer);
         }
     }
 
-    /** Others may follow the service: it ends with the last who does. */
+    /** Never reverts, because other callers may share the subscription. */
     @Override
     boolean revert() {
         return false;

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The watch of one pattern, and what the client knows of it.
+ * The watch of one pattern and its known matches.
  *
  * <p><b>Threading</b>: for the client loop.
  */
@@ -21,7 +21,7 @@ public final class WatchEntry extends RedoEntry {
     private boolean initialized;
 
     /**
-     * Makes an entry that is wanted once it has begun.
+     * Creates an entry that is inactive until {@link #begin}.
      *
      * @param pattern {@code namespace>>group pattern>>service pattern}
      */
@@ -30,7 +30,7 @@ public final class WatchEntry extends RedoEntry {
         this.pattern = pattern;
     }
 
-    /** Returns the services that match as far as known, as {@code namespace@@group@@name}; to be kept up to date. */
+    /** Returns the known matches as {@code namespace@@group@@name}. The caller updates this set. */
     public Set<String> known() {
         return known;
     }
@@ -40,17 +40,15 @@ public final class WatchEntry extends RedoEntry {
         return initialized;
     }
 
-    /** Says that the first list is complete. */
     public void markInitialized() {
         initialized = true;
     }
 
-    /** Says that the pattern is watched no longer. */
     public void end() {
         watching = false;
     }
 
-    /** Says that the pattern is watched, by somebody who knows nothing yet. */
+    /** Activates the watch with no known matches. */
     public void begin() {
         watching = true;
         initialized = false;
@@ -84,10 +82,10 @@ public final class WatchEntry extends RedoEntry {
 
     @Override
     void accepted(GrpcConnection connection, Envelope answer) {
-        // What matches comes on the stream.
+        // The matches arrive on the stream.
     }
 
-    /** Others may watch: it ends with the last who does. */
+    /** Never reverts, because other callers may share the watch. */
     @Override
     boolean revert() {
         return false;

@@ -1,4 +1,4 @@
-/** What the application wants against what the server has acknowledged on the connection in use. */
+/** Reconciles the application's desired state with the state acknowledged on the current connection. */
 @NullMarked
 package io.registry.client.redo;
 

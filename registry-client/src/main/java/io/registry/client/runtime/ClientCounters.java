@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * What the SDK has done on one connection after the other, counted.
+ * A client's counters, cumulative across connections.
  *
- * <p><b>Threading</b>: any thread; a reading is exact once nothing is being counted.
+ * <p><b>Threading</b>: any thread. A snapshot is not atomic.
  */
 public final class ClientCounters {
 
@@ -19,46 +19,34 @@ public final class ClientCounters {
     private final LongAdder unanswered = new LongAdder();
     private final LongAdder answerNanos = new LongAdder();
 
-    /** Counts a connection that is in use from now on. */
     public void connected() {
         connections.increment();
     }
 
-    /** Counts a push of a service. */
     public void pushed() {
         pushes.increment();
     }
 
-    /** Counts a request that was made before. */
+    /** Counts a retry. */
     public void repeated() {
         repetitions.increment();
     }
 
-    /** Counts a refusal for good reason. */
+    /** Counts a rejection, as opposed to a transient failure. */
     public void refused() {
         refusals.increment();
     }
 
-    /**
-     * Counts a request that was answered.
-     *
-     * @param nanos how long that took
-     */
     public void answered(long nanos) {
         answered.increment();
         answerNanos.add(nanos);
     }
 
-    /** Counts a request that was not answered. */
     public void unanswered() {
         unanswered.increment();
     }
 
-    /**
-     * Returns all figures.
-     *
-     * @param services how many services are known, which is not counted here
-     */
+    /** Returns a snapshot, with the given number of cached services. */
     public ClientFigures figures(int services) {
         return new ClientFigures(
                 connections.sum(),

@@ -11,63 +11,60 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one thread on which all state of the SDK is written, and its clock.
+ * The event loop that writes all SDK state, and its clock.
  *
- * <p><b>Threading</b>: any thread may call. What runs here must never block.
+ * <p><b>Threading</b>: any thread may call. Tasks must never block.
  */
 public abstract class ClientLoop {
 
     private static final Logger log = LoggerFactory.getLogger(ClientLoop.class);
 
-    /** For those that have a thread, or play one. */
     protected ClientLoop() {}
 
-    /** Something that was to happen later, and now may be not. */
+    /** A handle to a scheduled task. */
     @FunctionalInterface
     public interface Timer {
-        /** Calls it off; no effect where it has happened. */
+        /** Cancels the task. Has no effect if it has already run. */
         void cancel();
     }
 
-    /** Returns whether the calling thread is this one. */
     public abstract boolean inLoop();
 
-    /** Has a task run here soon; fails after the end. */
+    /** Queues a task; throws after shutdown. */
     protected abstract void submit(Runnable task) throws RejectedExecutionException;
 
-    /** Has a task run here after a time; fails after the end. */
+    /** Schedules a task; throws after shutdown. */
     protected abstract Timer schedule(Duration delay, Runnable task) throws RejectedExecutionException;
 
-    /** Returns a time that only ever rises, in nanoseconds since some moment. */
+    /** Returns the monotonic time. */
     public abstract long nowNanos();
 
     /** Returns a random number from 0 (inclusive) to 1 (exclusive). */
     public abstract double random();
 
-    /** Returns how long is waited for what. */
+    /** Returns the timeouts and retry delays. */
     public Patience patience() {
         return Patience.ORDINARY;
     }
 
-    /** Waits for an outcome, on another thread than this one. */
+    /** Blocks until a future completes. Must not be called on the loop. */
     public <T> T await(CompletableFuture<T> outcome, Duration max)
             throws InterruptedException, ExecutionException, TimeoutException {
         return outcome.get(max.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Returns a time that only ever rises, in milliseconds since some moment. */
+    /** Returns the monotonic time. */
     public final long nowMillis() {
         return TimeUnit.NANOSECONDS.toMillis(nowNanos());
     }
 
-    /** Fails where the calling thread is another. */
     public final void assertInLoop() {
         if (!inLoop()) {
             throw new IllegalStateException("not on the client loop: " + Thread.currentThread());
         }
     }
 
-    /** Runs a task here: at once where the caller is here already, else soon. Dropped after the end. */
+    /** Runs a task inline if called on the loop, otherwise queues it. Drops the task after shutdown. */
     public final void execute(Runnable task) {
         if (inLoop()) {
             run(task);
@@ -80,7 +77,7 @@ public abstract class ClientLoop {
         }
     }
 
-    /** Has something done here and returns what comes of it. Fails after the end. */
+    /** Runs an asynchronous task on the loop and returns its result. Fails after shutdown. */
     public final <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> task) {
         CompletableFuture<T> result = new CompletableFuture<>();
         Runnable run = () -> {
@@ -110,7 +107,7 @@ public abstract class ClientLoop {
         return result;
     }
 
-    /** Runs a task here after a time. */
+    /** Runs a task on the loop after a delay. Drops the task after shutdown. */
     public final Timer after(Duration delay, Runnable task) {
         try {
             return schedule(delay, () -> run(task));

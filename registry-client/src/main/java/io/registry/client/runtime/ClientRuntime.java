@@ -5,34 +5,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * What the SDK runs on: its threads, its clock and its ways out of the process. All clients of a process share one.
+ * The SDK's threads, clock and network access, shared by all clients in a process.
  *
  * <p><b>Threading</b>: any thread may call.
  */
 public interface ClientRuntime {
 
-    /** Returns the thread of all state. */
     ClientLoop loop();
 
-    /** Returns the ways out of the process. */
     Network network();
 
-    /** Returns the thread of the listeners that bring none of their own. */
+    /** Returns the thread for listeners that have no executor. */
     Executor listeners();
 
-    /** Returns the thread that waits for files. */
+    /** Returns the thread for file I/O. */
     Executor files();
 
-    /**
-     * Returns where each task has a thread to itself, which may wait for the network. Whoever uses it sees to it that few of his
-     * tasks are under way at a time.
-     */
+    /** Returns a thread-per-task executor for blocking network calls. Callers must limit their own concurrency. */
     Executor calls();
 
-    /** Ends all of it, for good. */
     void close();
 
-    /** Has something done that may wait for the network; what comes of it arrives on the loop. */
+    /** Runs blocking work off the loop. The result completes on the loop. */
     default <T> CompletableFuture<T> apart(Callable<T> work) {
         CompletableFuture<T> result = new CompletableFuture<>();
         Runnable task = () -> {
@@ -45,7 +39,7 @@ public interface ClientRuntime {
         };
         try {
             calls().execute(task);
-        } catch (RuntimeException | Error e) { // for want of a thread
+        } catch (RuntimeException | Error e) { // no thread could be started
             loop().execute(() -> result.completeExceptionally(e));
         }
         return result;

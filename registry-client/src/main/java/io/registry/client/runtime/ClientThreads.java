@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The real threads: the loop, one for listeners, one for files, and one for each call that waits for the network, so that a server
- * which does not answer costs nobody but those who call it. All but the loop exist while there is work for them. All are daemons
- * named {@code registry-client-…}.
+ * The production runtime: the loop, a listener thread, a file thread, and one thread per blocking network call, so that
+ * a hanging server affects only its own callers. Idle threads exit, except the loop. All are daemons named {@code
+ * registry-client-…}.
  */
 public final class ClientThreads implements ClientRuntime {
 
@@ -60,7 +60,7 @@ public final class ClientThreads implements ClientRuntime {
     @Override
     public void close() {
         listeners.shutdownNow();
-        // What is to be written to disk, or is being said to a server, is, if it takes no longer than that.
+        // Let pending file writes and HTTP calls finish within the timeout.
         files.shutdown();
         calls.shutdown();
         try {
@@ -83,7 +83,7 @@ public final class ClientThreads implements ClientRuntime {
     private static ThreadPoolExecutor threads(String name, int max, BlockingQueue<Runnable> queue) {
         ThreadPoolExecutor executor = new ThreadPoolExecutor(
                 max == 1 ? 1 : 0, max, IDLE_SECONDS, TimeUnit.SECONDS, queue, new DaemonThreads(name), (task, of) -> {
-                    // Work that comes after the end is of no use to anybody.
+                    // Drop tasks submitted after shutdown.
                 });
         executor.allowCoreThreadTimeOut(true);
         return executor;

@@ -3,7 +3,7 @@ package io.registry.client.runtime;
 import io.grpc.netty.shaded.io.netty.util.concurrent.FastThreadLocalThread;
 import java.util.concurrent.ThreadFactory;
 
-/** Makes the SDK's threads: daemons with a name, so that none keeps a process alive. */
+/** Creates named daemon threads, so that the SDK never keeps a process alive. */
 final class DaemonThreads implements ThreadFactory {
 
     private final String name;
@@ -16,7 +16,7 @@ final class DaemonThreads implements ThreadFactory {
     public Thread newThread(Runnable task) {
         Thread thread = new FastThreadLocalThread(task, name);
         thread.setDaemon(true);
-        // Not the one of whoever happened to come first, which may belong to an application that is unloaded later.
+        // Do not inherit the caller's class loader: its application may be unloaded later.
         thread.setContextClassLoader(DaemonThreads.class.getClassLoader());
         return thread;
     }

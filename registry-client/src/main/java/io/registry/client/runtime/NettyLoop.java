@@ -10,8 +10,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The loop is also the thread of the connections' sockets, so that a message is read, understood and acknowledged without
- * changing threads.
+ * Runs the client loop on Netty's I/O thread, so that a message is read, handled and acknowledged without a thread
+ * switch.
  */
 final class NettyLoop extends ClientLoop {
 
@@ -19,14 +19,13 @@ final class NettyLoop extends ClientLoop {
     private final EventLoop loop;
     private final Executor executor;
 
-    @SuppressWarnings("deprecation") // what has taken its place is missing in the gRPC that many applications have
+    @SuppressWarnings("deprecation") // the replacement is missing in older gRPC versions that applications use
     NettyLoop(DaemonThreads threads) {
         group = new NioEventLoopGroup(1, threads);
         loop = group.next();
         executor = loop;
     }
 
-    /** Returns the group of event loops that this thread is, for the transport. */
     EventLoopGroup group() {
         return group;
     }
@@ -57,7 +56,7 @@ final class NettyLoop extends ClientLoop {
         return ThreadLocalRandom.current().nextDouble();
     }
 
-    /** Ends the thread, closes its sockets and waits for that; returns whether it has come about. */
+    /** Stops the thread and closes its sockets; returns whether that finished within the timeout. */
     boolean close(Duration max) throws InterruptedException {
         Future<?> end = group.shutdownGracefully(0, 200, TimeUnit.MILLISECONDS);
         return loop.inEventLoop() || end.await(max.toMillis());

@@ -12,19 +12,18 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All ways out of the process.
+ * The client's network access.
  *
- * <p><b>Threading</b>: for the client loop, on which every result arrives as well.
+ * <p><b>Threading</b>: called and completed on the client loop.
  */
 public interface Network {
 
     /**
-     * A call over HTTP.
+     * An HTTP request.
      *
-     * @param url the whole address
-     * @param form the body, encoded as a form; null for none
-     * @param max how long it may take to connect, and to answer
-     * @param tls makes the sockets for {@code https}; null for those of the JVM
+     * @param form the form-encoded body, or null
+     * @param max the connect timeout and the read timeout
+     * @param tls supplies sockets for {@code https}; null for the JVM's defaults
      */
     record HttpCall(
             String method,
@@ -34,16 +33,14 @@ public interface Network {
             @Nullable Callable<SSLSocketFactory> tls) {}
 
     /**
-     * The answer to a call over HTTP.
+     * An HTTP response.
      *
-     * @param status the HTTP status
-     * @param process tells the server's process from any other, before and after a restart; empty where it does not say
-     * @param body the body, not to be written to
+     * @param process the server's process id, which changes on restart; empty if the server sends none
+     * @param body must not be modified
      */
-    @SuppressWarnings("ArrayRecordComponent") // handed on once, and compared by nobody
+    @SuppressWarnings("ArrayRecordComponent") // never shared or compared
     record HttpAnswer(int status, String process, byte[] body) {
 
-        /** Returns whether the server did what was asked. */
         public boolean succeeded() {
             return status == HttpURLConnection.HTTP_OK;
         }
@@ -55,13 +52,13 @@ public interface Network {
     }
 
     /**
-     * Makes a channel, which connects with the first call on it.
+     * Creates a channel that connects on its first call.
      *
-     * @param tls what it is encrypted with; null for no encryption
-     * @param authority whose certificate is expected; counts with encryption only
+     * @param tls null for plain text
+     * @param authority the name expected in the server's certificate; used only with TLS
      */
     ManagedChannel channel(InetSocketAddress address, @Nullable SslContext tls, String authority);
 
-    /** Makes a call over HTTP. Fails where there is no answer. Who cancels the result ends the call. */
+    /** Sends an HTTP request. Fails if no response arrives. Cancelling the result aborts the request. */
     CompletableFuture<HttpAnswer> call(HttpCall call);
 }

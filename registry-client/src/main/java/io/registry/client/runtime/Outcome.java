@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What follows the end of something that was asked for. */
+/** Callbacks on futures that do not lose exceptions. */
 public final class Outcome {
 
     private static final Logger log = LoggerFactory.getLogger(Outcome.class);
@@ -15,12 +15,11 @@ public final class Outcome {
     private Outcome() {}
 
     /**
-     * Has something done when a future is complete, on the thread that completes it. A failure of the handler itself is a
-     * defect, and logged as one.
+     * Runs a handler on the thread that completes the future. An exception in the handler is logged as a bug.
      *
-     * @param handler takes the value, or the cause; the other is null
+     * @param handler receives either the value or the unwrapped failure
      */
-    @SuppressWarnings({"FutureReturnValueIgnored", "NullAway"}) // the handler's failure is dealt with here
+    @SuppressWarnings({"FutureReturnValueIgnored", "NullAway"}) // the handler's failure is logged here
     public static <T> void of(CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> handler) {
         future.whenComplete((value, failure) -> {
             try {
@@ -31,7 +30,7 @@ public final class Outcome {
         });
     }
 
-    /** Has whoever gives up waiting for a result wait no longer for what it comes of either. */
+    /** Cancels {@code source} when {@code result} is cancelled. */
     public static void givesUp(CompletableFuture<?> result, CompletableFuture<?> source) {
         of(result, (value, failure) -> {
             if (result.isCancelled()) {

@@ -3,15 +3,15 @@ package io.registry.client.runtime;
 import java.time.Duration;
 
 /**
- * How long the client waits before it thinks again of what others have said, or not said.
+ * The client's internal timeouts and retry delays.
  *
- * @param connection until an attempt to connect is given up, whatever becomes of its steps
- * @param token until requests go without the log-in that they wait for
- * @param refusedFirst until what was refused is asked for again: rights may have been taken away by mistake
- * @param refusedLast the same after many refusals
- * @param newcomer until a server is believed that somebody is gone. Clients are back within 3 s of their server; one of this project
- *     tells a new subscriber that nobody is there after 6 s
- * @param executor until a listener is called again whose executor took no work
+ * @param connection the total timeout of a connection attempt
+ * @param token how long requests wait for a login
+ * @param refusedFirst the first retry delay after a rejection; permissions may have been revoked by mistake
+ * @param refusedLast the maximum retry delay after a rejection
+ * @param newcomer the probation of a new server. Providers reconnect within 3 s, and this project's server sends a new
+ *     subscriber an empty list after 6 s
+ * @param executor the retry delay after a listener's executor fails
  */
 public record Patience(
         Duration connection,
@@ -21,7 +21,7 @@ public record Patience(
         Duration newcomer,
         Duration executor) {
 
-    /** What clients have, unless somebody wants to see what comes of less, or more. */
+    /** The production values. Only tests use others. */
     public static final Patience ORDINARY = new Patience(
             Duration.ofSeconds(15),
             Duration.ofSeconds(10),
@@ -30,11 +30,7 @@ public record Patience(
             Duration.ofSeconds(7),
             Duration.ofSeconds(1));
 
-    /**
-     * Returns how long after a refusal the same is asked for again.
-     *
-     * @param before how often it was refused before
-     */
+    /** Returns the retry delay after a rejection, given the number of earlier rejections. */
     public Duration refused(int before) {
         long doubled = refusedFirst.toMillis() << Math.min(before, 10);
         return Duration.ofMillis(Math.min(refusedLast.toMillis(), doubled));

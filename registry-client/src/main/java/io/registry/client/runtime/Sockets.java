@@ -22,17 +22,16 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Channels live on the client loop. For HTTP, the JDK's own client is used for its lack of threads; connections are not kept,
- * because what keeps them is a thread of its own.
+ * The production network. gRPC channels run on the client loop. HTTP uses {@code HttpURLConnection}, which needs no
+ * background thread as long as keep-alive is off.
  */
 final class Sockets implements Network {
 
-    /** How long the transport may take to come about. */
     private static final Duration CONNECT_MAX = Duration.ofSeconds(3);
 
     private static final Duration HTTP_CONNECT_MAX = Duration.ofSeconds(1);
 
-    /** A body this long is an error of somebody's. */
+    /** No valid response is this large. */
     private static final int BODY_BYTES_MAX = 32 << 20;
 
     private final NettyLoop loop;
@@ -49,7 +48,7 @@ final class Sockets implements Network {
         if (tls == null) {
             builder.usePlaintext();
         } else {
-            // The certificate is of the server's name, not of the address that was found for it.
+            // Verify the certificate against the host name, not the resolved address.
             builder.sslContext(tls).overrideAuthority(authority);
         }
         return builder.eventLoopGroup(loop.group())
@@ -71,7 +70,7 @@ final class Sockets implements Network {
         Outcome.of(result, (answer, failure) -> {
             HttpURLConnection connection = open.get();
             if (result.isCancelled() && connection != null) {
-                // Not here: it may wait for whoever reads.
+                // Disconnect off the loop, because it may block on the reading thread.
                 runtime.calls().execute(connection::disconnect);
             }
         });

@@ -1,6 +1,6 @@
 /**
- * What the SDK runs on: its threads, its clock, its patience and its ways out of the process, which all clients of a process share;
- * and what each client counts. Knows nothing of naming.
+ * The threads, clock, timeouts and network access that all clients in a process share, and per-client counters.
+ * Contains no naming logic.
  */
 @NullMarked
 package io.registry.client.runtime;

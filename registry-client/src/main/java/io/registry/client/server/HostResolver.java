@@ -6,20 +6,19 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds the IP of a server: of a name anew each time, where the loop does not wait for it.
+ * Resolves a server's host name off the loop, anew for each connection.
  *
- * <p><b>Threading</b>: for the client loop, on which the result arrives as well.
+ * <p><b>Threading</b>: called and completed on the client loop.
  */
 public final class HostResolver {
 
     private final ClientRuntime runtime;
 
-    /** Makes a resolver. */
     public HostResolver(ClientRuntime runtime) {
         this.runtime = runtime;
     }
 
-    /** Returns where to connect. */
+    /** Returns one of the host's addresses, chosen at random. */
     public CompletableFuture<InetSocketAddress> resolve(ServerAddress server, int port) {
         if (server.isLiteral()) {
             return CompletableFuture.completedFuture(new InetSocketAddress(server.host(), port));

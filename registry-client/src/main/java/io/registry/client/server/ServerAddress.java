@@ -4,22 +4,21 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 
 /**
- * Where a server is.
+ * A server's address.
  *
- * @param scheme {@code http} or {@code https}, for calls over HTTP
- * @param host its name or IP; an IPv6 address without brackets
- * @param port its HTTP port, 1..65535
+ * @param scheme {@code http} or {@code https}, for HTTP calls
+ * @param host a name or IP; IPv6 without brackets
+ * @param port the HTTP port, 1..65535
  */
 public record ServerAddress(String scheme, String host, int port) {
 
-    /** The port of an address that names none. */
     public static final int DEFAULT_PORT = 8848;
 
     /**
-     * Reads an address: {@code host}, {@code host:port}, {@code [ipv6]:port}, each maybe with {@code http://} or
-     * {@code https://} before it.
+     * Parses {@code host}, {@code host:port} or {@code [ipv6]:port}, with an optional {@code http://} or {@code
+     * https://} prefix.
      *
-     * @throws IllegalArgumentException where it is none
+     * @throws IllegalArgumentException if the text is malformed
      */
     public static ServerAddress parse(String text) {
         String rest = text.strip();
@@ -54,7 +53,7 @@ public record ServerAddress(String scheme, String host, int port) {
         return new ServerAddress(scheme, host, port);
     }
 
-    /** Within brackets nothing is looked up: it is an address or refused. */
+    /** The brackets prevent a DNS lookup. */
     private static boolean isIpv6(String host) {
         try {
             return InetAddress.getByName("[" + host + "]") != null;
@@ -70,7 +69,7 @@ public record ServerAddress(String scheme, String host, int port) {
                 return port;
             }
         } catch (NumberFormatException e) {
-            // Said below, with the whole address.
+            // Reported below, with the whole address.
         }
         throw malformed(text);
     }
@@ -105,7 +104,7 @@ public record ServerAddress(String scheme, String host, int port) {
         return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
     }
 
-    /** Returns this host with another port, as it stands in an address. */
+    /** Returns {@code host:otherPort}. */
     public String authority(int otherPort) {
         return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + otherPort;
     }

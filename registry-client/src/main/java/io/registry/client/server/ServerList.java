@@ -4,10 +4,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The servers, and which of them is next: at first one at random, so that clients spread, then round and round. Two
- * walkers, one for each transport, each with a place of its own.
+ * The servers in round-robin order, from a random start that spreads the clients. Each transport has its own cursor.
  *
- * <p><b>Threading</b>: written on the client loop; {@link #all()} by any thread.
+ * <p><b>Threading</b>: written on the client loop; any thread may call {@link #all()}.
  */
 public final class ServerList {
 
@@ -15,17 +14,16 @@ public final class ServerList {
     private final double start;
 
     /**
-     * Makes a list.
+     * Creates a list.
      *
-     * @param servers may be empty as long as they are still to be learned
-     * @param start where to start, 0 (inclusive) to 1 (exclusive) of the list
+     * @param servers may be empty until an endpoint supplies them
+     * @param start the relative start position, 0 (inclusive) to 1 (exclusive)
      */
     public ServerList(List<ServerAddress> servers, double start) {
         this.servers = List.copyOf(servers);
         this.start = start;
     }
 
-    /** Returns all servers. */
     public List<ServerAddress> all() {
         return servers;
     }
@@ -50,9 +48,9 @@ public final class ServerList {
     }
 
     /**
-     * Returns the server with that host and port, else one with that host; null where there is neither.
+     * Returns the server with that host and port, else any with that host, else null.
      *
-     * @param port the main port, in digits; servers of other makes may know another one than this list
+     * @param port the HTTP port; other server implementations may report a different one than this list has
      */
     public @Nullable ServerAddress find(String host, String port) {
         for (ServerAddress server : servers) {
@@ -63,19 +61,19 @@ public final class ServerList {
         return find(host);
     }
 
-    /** Returns a walk over this list. */
+    /** Returns a new cursor. */
     public Walk walk() {
         return new Walk();
     }
 
-    /** A place in the list. One thread walks; any thread may look. */
+    /** A cursor over the list. One thread advances it; any thread may read it. */
     public final class Walk {
 
         private volatile int at = -1;
 
         private Walk() {}
 
-        /** Returns the server at this place; null where there is none. */
+        /** Returns the current server, or null if the list is empty. */
         public @Nullable ServerAddress current() {
             List<ServerAddress> now = servers;
             if (now.isEmpty()) {
@@ -84,7 +82,6 @@ public final class ServerList {
             return now.get(place(now.size()));
         }
 
-        /** Moves on. */
         public void next() {
             int size = servers.size();
             if (size > 0) {

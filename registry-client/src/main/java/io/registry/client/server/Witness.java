@@ -4,28 +4,28 @@ import io.registry.client.runtime.ClientLoop;
 import java.time.Duration;
 
 /**
- * Who says what there is: a connection, or a process that answers over HTTP. In its first moments it may add to what is known, and
- * not take away: a server that has just started knows nobody yet, and providers that were cut off with their consumers come back
- * as those do, within some seconds.
+ * A source of instance lists: a gRPC connection, or a server process reached over HTTP. A new source is on
+ * <i>probation</i>: it may add instances but not remove those known from other sources. A server that has just started
+ * knows no instances, and providers need a few seconds to reconnect.
  *
  * <p><b>Threading</b>: for the client loop.
  */
 public final class Witness {
 
-    /** For how long one word more proves that it was there: between two that are further apart it may have stood still. */
+    /** The most uptime credited per message. The server may have paused during a longer gap. */
     private static final long PROOF_MILLIS_MAX = 3_000;
 
     private final ClientLoop loop;
     private final Duration silenceMax;
     private long heardMillis;
 
-    /** For how long it has been there, as far as was heard. */
+    /** The uptime credited so far. */
     private long provenMillis;
 
     /**
-     * Makes one that is heard for the first time.
+     * Starts a probation.
      *
-     * @param silenceMax after which silence it is as new as at first: it may have stood still
+     * @param silenceMax the gap between messages that restarts an unfinished probation
      */
     public Witness(ClientLoop loop, Duration silenceMax) {
         this.loop = loop;
@@ -33,7 +33,7 @@ public final class Witness {
         this.heardMillis = loop.nowMillis();
     }
 
-    /** Says that it has said something. */
+    /** Records a message from the source. */
     public void heard() {
         long nowMillis = loop.nowMillis();
         if (isNew()) {
@@ -42,12 +42,12 @@ public final class Witness {
         heardMillis = nowMillis;
     }
 
-    /** Returns whether it has said nothing for longer than it may. */
+    /** Whether the time since the last message exceeds the limit. */
     public boolean isSilent() {
         return loop.nowMillis() - heardMillis > silenceMax.toMillis();
     }
 
-    /** Returns whether it is still new, so that what it does not mention may be there all the same. */
+    /** Whether the source is on probation, so that its lists may be incomplete. */
     public boolean isNew() {
         return provenMillis < loop.patience().newcomer().toMillis();
     }

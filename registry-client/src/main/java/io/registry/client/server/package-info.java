@@ -1,4 +1,4 @@
-/** Where servers are: their addresses, in which order they are tried, and what their word is worth. */
+/** Server addresses, the order in which they are tried, and the probation of new servers. */
 @NullMarked
 package io.registry.client.server;
 

@@ -30,43 +30,41 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What connections are made with, of what the files hold now: a certificate that is replaced is used for the next
- * connection.
+ * Builds TLS contexts from the current certificate files. A replaced certificate applies to the next connection.
  *
- * <p><b>Threading</b>: any thread that may wait for files.
+ * <p><b>Threading</b>: any thread that may block on files.
  */
 public final class TlsContexts {
 
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
 
-    /** Names no secret: the store is made in memory and never written. */
+    /** An empty password: the key store exists only in memory. */
     private static final char[] UNPROTECTED = new char[0];
 
-    /** Both contexts, and what the files held when they were made. */
+    /** Both contexts and the file contents they were built from. */
     private record Made(List<byte[]> contents, SSLContext http, SslContext grpc) {}
 
     private final TlsFiles files;
     private volatile @Nullable Made made;
 
-    /** Makes contexts of files, which are looked at when a connection is. */
     public TlsContexts(TlsFiles files) {
         this.files = files;
     }
 
     /**
-     * Returns what makes sockets for calls over HTTP.
+     * Returns the socket factory for HTTPS.
      *
-     * @throws IOException where the files cannot be read or used; the message says which
+     * @throws IOException if a file is unreadable or invalid
      */
     public SSLSocketFactory http() throws IOException {
         return current().http().getSocketFactory();
     }
 
     /**
-     * Returns what encrypts channels of gRPC.
+     * Returns the context for gRPC.
      *
-     * @throws IOException where the files cannot be read or used; the message says which
+     * @throws IOException if a file is unreadable or invalid
      */
     public SslContext grpc() throws IOException {
         return current().grpc();
@@ -161,7 +159,7 @@ public final class TlsContexts {
                 byte[] encoded = Base64.getMimeDecoder().decode(text.group(1));
                 return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
             } catch (InvalidKeySpecException | IllegalArgumentException e) {
-                // Said below; what is in the file does not belong into a log.
+                // Reported below without the cause, which could leak key material into a log.
             }
         }
         throw new IOException("TLS: " + file + " (expected: the private key of the certificate, as PEM in PKCS #8)");

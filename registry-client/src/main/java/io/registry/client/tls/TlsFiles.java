@@ -4,17 +4,17 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where certificates are, all as PEM.
+ * The PEM files for TLS.
  *
- * @param trust the certificates of who signs those of servers; null for those that the JVM trusts
- * @param certificate what this client shows, and those between it and who is trusted; null for nothing
- * @param key its private key, in PKCS #8, not encrypted; null where there is no certificate
+ * @param trust trusted CA certificates; null for the JVM's trust store
+ * @param certificate the client's certificate chain, or null
+ * @param key its unencrypted PKCS #8 private key; null without a certificate
  */
 public record TlsFiles(
         @Nullable Path trust,
         @Nullable Path certificate,
         @Nullable Path key) {
 
-    /** What the JVM trusts, and nothing to show. */
+    /** The JVM's trust store and no client certificate. */
     public static final TlsFiles DEFAULTS = new TlsFiles(null, null, null);
 }

@@ -1,4 +1,4 @@
-/** Certificates of servers and of the client, for both ways to a server. Knows nothing of what is said on them. */
+/** TLS configuration for gRPC and HTTP. */
 @NullMarked
 package io.registry.client.tls;
 

@@ -4,17 +4,17 @@ import io.registry.distro.model.NodeId;
 import io.registry.distro.model.NodeState;
 
 /**
- * Another node, as this one sees it.
+ * This node's view of another member.
  *
- * @param incarnation the latest that was heard of; 0 where none ever was
- * @param up whether it was heard lately enough
- * @param state how far it said to be, when it was last heard
- * @param leaving whether it said that it is about to stop
- * @param silentMillis for how long it has not been heard, by the monotonic clock; since this node started, where it never was
+ * @param incarnation the member's latest known generation, or 0
+ * @param up whether a message arrived within the member timeout
+ * @param state the last reported state
+ * @param leaving whether the member announced its shutdown
+ * @param silentMillis monotonic time since its last message, or since it was configured if none has arrived
  */
 public record Member(NodeId id, long incarnation, boolean up, NodeState state, boolean leaving, long silentMillis) {
 
-    /** Returns whether clients that beat may be given to it. */
+    /** Whether heartbeat clients may be assigned to this member. */
     public boolean isTakingClients() {
         return up && state.isReady() && !leaving;
     }

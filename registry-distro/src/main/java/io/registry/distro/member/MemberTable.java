@@ -10,22 +10,22 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configured members other than this node, and what was heard of each. Who is configured is decided elsewhere; who
- * is up, here: whoever was heard within a time.
+ * The failure detector for the other members: a member is up if it sent a message within the timeout. Membership itself
+ * is decided elsewhere.
  *
  * <p><b>Threading:</b> runs on the owner's loop.
  */
 public final class MemberTable {
 
-    /** What a word of a node says about the node. */
+    /** Classifies the sender of a message. */
     public enum Word {
-        /** It is of an earlier life, or of a node that is no member: not to be listened to. */
+        /** An earlier incarnation or a non-member. The message must be ignored. */
         STALE,
-        /** From one that is up. */
+        /** A member that was already up. */
         KNOWN,
-        /** From one that had not been heard since this node started, or was down, in the same life. */
+        /** A member that was down and has the same incarnation. */
         RETURNED,
-        /** From a new life, or the first that was ever heard of it. */
+        /** A new incarnation, or the first one seen. */
         RESTARTED
     }
 
@@ -47,22 +47,12 @@ public final class MemberTable {
     private final Map<NodeId, Entry> others = new TreeMap<>();
     private boolean selfIsMember;
 
-    /**
-     * Makes a table without members.
-     *
-     * @param downAfterMillis after how long without a word a member is down
-     */
     public MemberTable(NodeId self, long downAfterMillis) {
         this.self = self;
         this.downAfterMillis = downAfterMillis;
     }
 
-    /**
-     * Takes over who is configured.
-     *
-     * @param members all, this node included
-     * @return those that are configured no longer, in order
-     */
+    /** Sets the members, including this node; returns the removed ones in order. */
     public List<NodeId> configure(Collection<NodeId> members, long nowMillis) {
         List<NodeId> gone = new ArrayList<>();
         for (NodeId known : others.keySet()) {
@@ -80,7 +70,7 @@ public final class MemberTable {
         return gone;
     }
 
-    /** Takes note that a node said something. */
+    /** Records that a message arrived from a node. */
     public Word heard(NodeId node, long incarnation, long nowMillis) {
         Entry entry = others.get(node);
         if (entry == null || incarnation < entry.incarnation) {
@@ -103,11 +93,7 @@ public final class MemberTable {
         return Word.RETURNED;
     }
 
-    /**
-     * Takes note of how a member says it is.
-     *
-     * @return whether that is news
-     */
+    /** Stores a member's reported state; returns whether it changed. */
     public boolean says(NodeId node, NodeState state, boolean leaving) {
         Entry entry = others.get(node);
         if (entry == null || (entry.state == state && entry.leaving == leaving)) {
@@ -118,7 +104,7 @@ public final class MemberTable {
         return true;
     }
 
-    /** Counts as down who has not been heard for the time, and returns those who were up until now, in order. */
+    /** Marks timed-out members down, and returns them in order. */
     public List<Member> downs(long nowMillis) {
         List<Member> downs = new ArrayList<>();
         others.forEach((node, entry) -> {
@@ -135,24 +121,23 @@ public final class MemberTable {
         return List.copyOf(others.keySet());
     }
 
-    /** Returns whether a member is up. */
     public boolean isUp(NodeId node) {
         Entry entry = others.get(node);
         return entry != null && entry.up;
     }
 
-    /** Returns whether all other members are up, each in one life and without a break for so many milliseconds. */
+    /** Whether all other members have been up for the given time without an outage or restart. */
     public boolean areUpFor(long millis, long nowMillis) {
         return others.values().stream().allMatch(entry -> entry.up && nowMillis - entry.upSinceMillis >= millis);
     }
 
-    /** Returns the latest incarnation that was heard of a member; 0 where none was. */
+    /** Returns a member's latest known incarnation, or 0. */
     public long incarnation(NodeId node) {
         Entry entry = others.get(node);
         return entry == null ? 0 : entry.incarnation;
     }
 
-    /** Returns whether this node and those that are up are more than half of the members, or there are but two. */
+    /** Whether a majority of members is up, counting this node. Always true with one or two members. */
     public boolean seesMajority() {
         int configured = others.size() + (selfIsMember ? 1 : 0);
         if (configured < 3) {
@@ -162,13 +147,12 @@ public final class MemberTable {
         return up * 2 > configured;
     }
 
-    /** Returns a picture of a member; null where it is none. */
     public @Nullable Member find(NodeId node, long nowMillis) {
         Entry entry = others.get(node);
         return entry == null ? null : picture(node, entry, nowMillis);
     }
 
-    /** Returns a picture of the other members, in order. */
+    /** Returns snapshots of the other members, in order. */
     public List<Member> pictures(long nowMillis) {
         List<Member> pictures = new ArrayList<>();
         others.forEach((node, entry) -> pictures.add(picture(node, entry, nowMillis)));

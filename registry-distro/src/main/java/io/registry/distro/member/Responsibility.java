@@ -5,20 +5,14 @@ import io.registry.distro.model.NodeId;
 import java.util.Collection;
 
 /**
- * Which node is responsible for an address: the one with the highest score among those that take clients (highest random
- * weight, Thaler and Ravishankar 1998). When a node goes, only what it had moves, and when it comes back, only that
- * returns.
+ * Assigns addresses to nodes by rendezvous hashing (highest random weight, Thaler and Ravishankar 1998). When a node
+ * leaves or returns, only its own addresses move.
  */
 public final class Responsibility {
 
     private Responsibility() {}
 
-    /**
-     * Returns the responsible one of some nodes.
-     *
-     * @param address {@code ip:port} of the instance
-     * @param nodes at least one
-     */
+    /** Returns the node responsible for {@code ip:port}. There must be at least one node. */
     public static NodeId among(Collection<NodeId> nodes, String address) {
         long of = Checksum.of(address);
         NodeId best = null;

@@ -1,7 +1,4 @@
-/**
- * The other nodes, as this one sees them: who is configured, who is up and how far, and which node is responsible for
- * a client that beats.
- */
+/** Failure detection for members, and the assignment of heartbeat clients to them. */
 @NullMarked
 package io.registry.distro.member;
 

@@ -10,48 +10,42 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one node tells another. May be lost, doubled, delayed and reordered; a message of an earlier incarnation of its
- * sender is dropped.
+ * A message between nodes. It may be lost, duplicated, delayed or reordered. Messages from an earlier incarnation of
+ * the sender are dropped.
  *
- * @param <K> names a part of the data
- * @param <D> what clients publish
+ * @param <K> the key of a part of the data
+ * @param <D> the data that clients publish
  */
 public sealed interface DistroMessage<K, D> {
 
-    /** Who says it. */
     NodeId sender();
 
     /** The incarnation of the sender. */
     long incarnation();
 
-    /** Gives this message to the case it is. */
+    /** Dispatches this message to the matching handler method. */
     void to(Handler<K, D> handler);
 
-    /** One case for each message. */
+    /** One method per message type. */
     interface Handler<K, D> {
 
-        /** Takes a digest. */
         void digest(Digest<K, D> digest);
 
-        /** Takes a request for repair. */
         void resync(Resync<K, D> resync);
 
-        /** Takes buckets. */
         void bucketSync(BucketSync<K, D> sync);
 
-        /** Takes changes. */
         void sync(Sync<K, D> sync);
 
-        /** Takes an acknowledgement. */
         void syncAck(SyncAck<K, D> ack);
     }
 
     /**
-     * From each node to each other, every second: that it lives, how it is, and the sums of what it owns.
+     * A node's periodic heartbeat, with its state and its checksums for anti-entropy.
      *
-     * @param clock the hybrid clock, so that it is nowhere far behind
-     * @param sums over the living records that this incarnation of the sender owns
-     * @param busy the buckets with changes that are still on their way to the receiver: not to be compared
+     * @param clock the sender's hybrid time, which keeps the clocks close
+     * @param sums checksums of the live records that the sender's incarnation owns
+     * @param busy buckets with changes pending for the receiver, which must not compare them
      */
     record Digest<K, D>(
             NodeId sender,
@@ -70,10 +64,9 @@ public sealed interface DistroMessage<K, D> {
     }
 
     /**
-     * Asks for buckets, whole.
+     * Requests complete buckets.
      *
-     * @param buckets which
-     * @param orphans whether the asker, which loads, wants to hear of orphans, too
+     * @param orphans whether to include orphans; set while the sender is loading
      */
     record Resync<K, D>(NodeId sender, long incarnation, Buckets buckets, boolean orphans)
             implements DistroMessage<K, D> {
@@ -85,19 +78,18 @@ public sealed interface DistroMessage<K, D> {
     }
 
     /**
-     * Buckets, each complete as of a time once all of its parts have arrived: the records that the sender owns, and all
-     * tombstones that it knows; where it was asked for them, its orphans, too.
+     * Snapshots of buckets: the sender's own records, all its tombstones and, on request, its orphans. A bucket is
+     * complete when all its parts have arrived.
      *
-     * @param sequence what to acknowledge; rises with each message from one incarnation to one receiver
-     * @param asOf the hybrid time at which the sender looked
-     * @param empty buckets in which there is nothing
-     * @param parts of the other buckets
+     * @param sequence the number to acknowledge; increases per incarnation and receiver
+     * @param asOf the hybrid time of the snapshot
+     * @param empty the empty buckets
+     * @param parts parts of the other buckets
      */
     record BucketSync<K, D>(
             NodeId sender, long incarnation, long sequence, long asOf, Buckets empty, List<BucketPart<K, D>> parts)
             implements DistroMessage<K, D> {
 
-        /** Keeps the parts as they are now. */
         public BucketSync {
             parts = List.copyOf(parts);
         }
@@ -111,15 +103,14 @@ public sealed interface DistroMessage<K, D> {
     /**
      * A part of one bucket.
      *
-     * @param asOf the hybrid time at which the sender looked into this bucket; the same for all of its parts
-     * @param index which part, from 0
-     * @param count how many parts the bucket has, at least 1
-     * @param orphans those of the updates for which the sender does not speak, and knows nobody who does
+     * @param asOf the hybrid time of the snapshot; the same for all parts
+     * @param index zero-based
+     * @param count the number of parts, at least 1
+     * @param orphans the updates whose records have no live owner
      */
     record BucketPart<K, D>(
             int bucket, long asOf, int index, int count, List<RecordUpdate<K, D>> updates, List<Orphaned> orphans) {
 
-        /** Keeps the updates as they are now; refuses an index that is not below the count. */
         public BucketPart {
             updates = List.copyOf(updates);
             orphans = List.copyOf(orphans);
@@ -131,13 +122,12 @@ public sealed interface DistroMessage<K, D> {
     }
 
     /**
-     * That nobody speaks for a record.
+     * Marks a record as an orphan.
      *
-     * @param leftMillis for how long the sender is still going to show it, at least 0
+     * @param leftMillis the remaining grace period on the sender, at least 0
      */
     record Orphaned(ClientId client, long leftMillis) {
 
-        /** Refuses a negative time. */
         public Orphaned {
             if (leftMillis < 0) {
                 throw new IllegalArgumentException(
@@ -147,14 +137,13 @@ public sealed interface DistroMessage<K, D> {
     }
 
     /**
-     * Changes, soon after they came about.
+     * Recent changes.
      *
-     * @param sequence what to acknowledge; rises with each message from one incarnation to one receiver
+     * @param sequence the number to acknowledge; increases per incarnation and receiver
      */
     record Sync<K, D>(NodeId sender, long incarnation, long sequence, List<RecordUpdate<K, D>> updates)
             implements DistroMessage<K, D> {
 
-        /** Keeps the updates as they are now. */
         public Sync {
             updates = List.copyOf(updates);
         }
@@ -166,11 +155,11 @@ public sealed interface DistroMessage<K, D> {
     }
 
     /**
-     * That a message with a sequence was taken in, and what of it could not be used.
+     * Acknowledges a {@link Sync} or {@link BucketSync}.
      *
-     * @param ofIncarnation the incarnation of the receiver of this that had sent the sequence
-     * @param wants clients whose record is asked for, since what came did not fit
-     * @param unreadable whether nothing was taken in, since the message could not be read
+     * @param ofIncarnation the incarnation that sent the acknowledged message
+     * @param wants requests for records whose updates were insufficient
+     * @param unreadable whether the message could not be decoded, so that nothing was applied
      */
     record SyncAck<K, D>(
             NodeId sender,
@@ -181,7 +170,6 @@ public sealed interface DistroMessage<K, D> {
             boolean unreadable)
             implements DistroMessage<K, D> {
 
-        /** Keeps the wants as they are now. */
         public SyncAck {
             wants = List.copyOf(wants);
         }
@@ -193,9 +181,9 @@ public sealed interface DistroMessage<K, D> {
     }
 
     /**
-     * Asks for a record.
+     * Requests a record.
      *
-     * @param held the stamp of what the asker holds, from which changes may go on; null where the whole is needed
+     * @param held the requester's version, as the base for a delta; null for the whole record
      */
     record RecordRequest(ClientId client, @Nullable Version held) {}
 }

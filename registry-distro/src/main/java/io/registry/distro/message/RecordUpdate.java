@@ -11,24 +11,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node says of one record: all of it, a change of it or a part of it, or that it is there.
+ * A record as sent to a peer: whole, as a chunk, or as a reference.
  *
- * @param <K> names a part of the data
- * @param <D> what clients publish
+ * @param <K> the key of a part of the data
+ * @param <D> the data that clients publish
  */
 public sealed interface RecordUpdate<K, D> {
 
-    /** Whose record it is. */
     ClientId client();
 
-    /** The place of the write in the order of writes. */
+    /** The record's version. */
     Version stamp();
 
-    /**
-     * A record or a tombstone, whole.
-     *
-     * @param record all of it
-     */
+    /** A complete record or tombstone. */
     record Whole<K, D>(DistroRecord<D> record) implements RecordUpdate<K, D> {
 
         @Override
@@ -43,15 +38,15 @@ public sealed interface RecordUpdate<K, D> {
     }
 
     /**
-     * A piece of a large living record: of all of it, or of what has changed since an earlier write of the same owner.
-     * The pieces of one stamp and base make the record, once all are there.
+     * A chunk of a large live record, or of a delta from an earlier write by the same owner. All chunks with the same
+     * version and base together yield the record.
      *
-     * @param base the write that the receiver is to have, or a later one before {@code stamp}; null for all of the record
-     * @param index which piece, from 0
-     * @param count how many pieces, at least 1
-     * @param puts the parts of the data that are there now; only those
-     * @param removed the parts that are there no more
-     * @param sum the content sum of the record that results
+     * @param base the oldest version that the delta applies to; null for a full record
+     * @param index zero-based
+     * @param count the number of chunks, at least 1
+     * @param puts the added or replaced parts
+     * @param removed the keys of the removed parts
+     * @param sum the content checksum of the resulting record
      */
     record Chunk<K, D>(
             ClientId client,
@@ -68,7 +63,6 @@ public sealed interface RecordUpdate<K, D> {
             long sum)
             implements RecordUpdate<K, D> {
 
-        /** Refuses a cause of death, and an index that is not below the count. */
         public Chunk {
             removed = List.copyOf(removed);
             if (!cause.ofLife()) {
@@ -83,10 +77,10 @@ public sealed interface RecordUpdate<K, D> {
     }
 
     /**
-     * That a large record is there, in place of all of it: who does not have this write asks for it.
+     * Announces a record without its data. A receiver that lacks this version requests it.
      *
-     * @param sum its content sum
-     * @param setAside whether the receiver could not take it, and need not ask
+     * @param sum the content checksum
+     * @param setAside whether the record is quarantined, so that the receiver should not request it
      */
     record Reference<K, D>(
             ClientId client, NodeId owner, long ownerIncarnation, Version stamp, long sum, boolean setAside)

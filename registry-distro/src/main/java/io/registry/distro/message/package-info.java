@@ -1,6 +1,5 @@
 /**
- * What nodes tell each other. Values only; every message is safe at any time, in any order, any number of times, and
- * when it is lost.
+ * The messages between nodes, as plain values. The protocol tolerates their loss, delay, duplication and reordering.
  */
 @NullMarked
 package io.registry.distro.message;

@@ -3,14 +3,12 @@ package io.registry.distro.model;
 import java.util.Arrays;
 
 /**
- * One sum for each bucket, over the records in it that one incarnation of one node owns. Equal for equal records,
- * whatever the order in which they came.
+ * One checksum per bucket over the records that one incarnation of a node owns. Independent of arrival order.
  *
  * <p><b>Threading:</b> immutable.
  */
 public final class BucketSums {
 
-    /** The sums of nothing. */
     public static final BucketSums ZERO = new BucketSums(new long[Buckets.COUNT]);
 
     private final long[] sums;
@@ -20,9 +18,9 @@ public final class BucketSums {
     }
 
     /**
-     * Returns the sums that are given, in the order of the buckets.
+     * Copies checksums given in bucket order.
      *
-     * @throws IllegalArgumentException where there is not one for each bucket
+     * @throws IllegalArgumentException unless there is exactly one per bucket
      */
     public static BucketSums of(long[] sums) {
         if (sums.length != Buckets.COUNT) {
@@ -31,12 +29,10 @@ public final class BucketSums {
         return new BucketSums(sums.clone());
     }
 
-    /** Returns the sum of a bucket. */
     public long of(int bucket) {
         return sums[bucket];
     }
 
-    /** Returns all sums, in the order of the buckets. */
     public long[] toArray() {
         return sums.clone();
     }

@@ -5,20 +5,18 @@ import java.util.Collection;
 import java.util.function.IntConsumer;
 
 /**
- * A set of buckets. Clients are spread over {@value #COUNT} buckets by their ids, the same on every node, so that what
- * two nodes know can be compared and repaired in small parts.
+ * A set of buckets. Every node hashes client ids into the same {@value #COUNT} buckets, so that anti-entropy can
+ * compare and repair replicas in small parts.
  *
  * <p><b>Threading:</b> immutable.
  */
 public final class Buckets {
 
-    /** How many there are: of 100,000 clients about 400 in each. Nodes that compare their buckets must agree on it. */
+    /** About 400 clients per bucket at 100,000 clients. All members must use the same count. */
     public static final int COUNT = 256;
 
-    /** No bucket. */
     public static final Buckets NONE = new Buckets(new long[COUNT / Long.SIZE]);
 
-    /** All buckets. */
     public static final Buckets ALL = new Buckets(new long[] {-1, -1, -1, -1});
 
     private final long[] words;
@@ -32,7 +30,6 @@ public final class Buckets {
         return (int) (Checksum.of(client.value()) & (COUNT - 1));
     }
 
-    /** Returns the buckets of clients. */
     public static Buckets of(Collection<ClientId> clients) {
         long[] words = new long[COUNT / Long.SIZE];
         for (ClientId client : clients) {
@@ -43,9 +40,9 @@ public final class Buckets {
     }
 
     /**
-     * Returns the set that {@link #words()} described.
+     * The inverse of {@link #words()}.
      *
-     * @throws IllegalArgumentException where there are not as many words as it takes
+     * @throws IllegalArgumentException if the array has the wrong length
      */
     public static Buckets ofWords(long... words) {
         if (words.length != COUNT / Long.SIZE) {
@@ -55,31 +52,28 @@ public final class Buckets {
         return new Buckets(words.clone());
     }
 
-    /** Returns the set as bits, the first bucket in the lowest bit of the first word. */
+    /** Returns the set as a bitmap. Bucket 0 is the lowest bit of element 0. */
     public long[] words() {
         return words.clone();
     }
 
-    /** Returns whether a bucket is in the set. */
     public boolean has(int bucket) {
         return (words[bucket / Long.SIZE] & (1L << bucket)) != 0;
     }
 
-    /** Returns this set and one bucket. */
     public Buckets with(int bucket) {
         long[] more = words.clone();
         more[bucket / Long.SIZE] |= 1L << bucket;
         return new Buckets(more);
     }
 
-    /** Returns this set without one bucket. */
     public Buckets without(int bucket) {
         long[] fewer = words.clone();
         fewer[bucket / Long.SIZE] &= ~(1L << bucket);
         return new Buckets(fewer);
     }
 
-    /** Returns what is in either set. */
+    /** Returns the union. */
     public Buckets and(Buckets other) {
         long[] both = words.clone();
         for (int i = 0; i < both.length; i++) {
@@ -88,7 +82,6 @@ public final class Buckets {
         return new Buckets(both);
     }
 
-    /** Returns how many buckets are in the set. */
     public int size() {
         int size = 0;
         for (long word : words) {
@@ -97,12 +90,11 @@ public final class Buckets {
         return size;
     }
 
-    /** Returns whether no bucket is in the set. */
     public boolean isEmpty() {
         return size() == 0;
     }
 
-    /** Gives each bucket of the set, in ascending order. */
+    /** Visits the buckets in ascending order. */
     public void forEach(IntConsumer each) {
         for (int bucket = 0; bucket < COUNT; bucket++) {
             if (has(bucket)) {

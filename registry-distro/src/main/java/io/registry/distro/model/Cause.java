@@ -1,32 +1,32 @@
 package io.registry.distro.model;
 
-/** Why a record is what it is, or why it changed. */
+/** Why a record was written or changed. */
 public enum Cause {
-    /** Somebody told us what is so: a registration, or a change of one. */
+    /** A registration or an update. */
     PUBLISHED,
-    /** Somebody told us that it lives: a beat that created, revived or took over the record. */
+    /** A heartbeat created, revived or took over the record. */
     HEARD,
-    /** Nobody told us: the content was changed for want of evidence, such as a missed beat. */
+    /** A timeout, such as a missed heartbeat, changed the content. */
     LAPSED,
-    /** Somebody told us that it is gone: a deregistration. */
+    /** A deregistration. */
     WITHDRAWN,
-    /** Its connection ended while it published something, of which nobody said that it is gone. */
+    /** The connection ended without deregistering. */
     DISCONNECTED,
-    /** Nobody told us, for so long that it counts as gone. */
+    /** The client timed out and was removed. */
     SILENCE,
-    /** Its owner did not list it among all that it owns: a withdrawal that was never heard of. */
+    /** The record is missing on its owner: this node missed the removal. */
     OMITTED,
-    /** Dropped on this node only, since no owner came back for it. Not a record's cause: forgetting leaves none. */
+    /** The owner was lost and the record dropped locally. Reported to the listener, never stored. */
     FORGOTTEN,
-    /** Known again after a restart, as an orphan, from disk or from another node. Not a record's cause: that stays. */
+    /** Loaded as an orphan from disk or a peer after a restart. Reported to the listener, never stored. */
     RESTORED;
 
-    /** Returns whether a living record may carry this cause. */
+    /** Whether a live record may carry this cause. */
     public boolean ofLife() {
         return this == PUBLISHED || this == HEARD || this == LAPSED;
     }
 
-    /** Returns whether a tombstone may carry this cause. */
+    /** Whether a tombstone may carry this cause. */
     public boolean ofDeath() {
         return this == WITHDRAWN || this == DISCONNECTED || this == SILENCE || this == OMITTED;
     }

@@ -1,9 +1,6 @@
 package io.registry.distro.model;
 
-/**
- * Sums that are the same on every node and in every process. Not meant to withstand an adversary: nodes that compare
- * them have proved who they are.
- */
+/** Checksums that are stable across nodes and processes. Not cryptographic: members are authenticated. */
 public final class Checksum {
 
     /** The odd number nearest to 2^64 divided by the golden ratio. */
@@ -11,7 +8,7 @@ public final class Checksum {
 
     private Checksum() {}
 
-    /** Returns the sum of a text, over its UTF-16 units. */
+    /** Hashes a string's UTF-16 code units. */
     public static long of(String text) {
         long sum = text.length();
         for (int i = 0; i < text.length(); i++) {
@@ -21,12 +18,12 @@ public final class Checksum {
         return mixed(sum);
     }
 
-    /** Returns a sum of two, in this order. */
+    /** Combines two values; the order matters. */
     public static long of(long first, long second) {
         return mixed(first * GOLDEN + second);
     }
 
-    /** Every bit of the argument reaches every bit of the result (the finisher of SplitMix64, Steele et al. 2014). */
+    /** The SplitMix64 finalizer (Steele et al. 2014): every input bit affects every output bit. */
     private static long mixed(long value) {
         long sum = (value ^ (value >>> 30)) * 0xBF58476D1CE4E5B9L;
         sum = (sum ^ (sum >>> 27)) * 0x94D049BB133111EBL;

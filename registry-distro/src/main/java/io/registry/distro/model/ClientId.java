@@ -1,15 +1,11 @@
 package io.registry.distro.model;
 
 /**
- * The identity of a client: of a gRPC connection, or of an instance that is kept alive by beats.
- *
- * <p>The id of a connection is never used twice. Ids are ordered as strings.
- *
- * @param value the id; not empty
+ * The non-empty id of a gRPC connection or of an instance that sends heartbeats. Connection ids are never reused. Ids
+ * are ordered as strings.
  */
 public record ClientId(String value) implements Comparable<ClientId> {
 
-    /** Refuses an empty id. */
     public ClientId {
         if (value.isEmpty()) {
             throw new IllegalArgumentException("client id: empty (expected: at least one character)");

@@ -1,12 +1,9 @@
 package io.registry.distro.model;
 
-/** What keeps a client alive, and with it its record. */
+/** How a client keeps its record alive. */
 public enum ClientKind {
-    /**
-     * A gRPC connection, with all that it publishes. The node that holds the connection owns the record for the whole
-     * life of it.
-     */
+    /** A gRPC connection with all its publications. The node that holds the connection always owns the record. */
     CONNECTION,
-    /** One instance in one service, kept alive by beats. Ownership moves to the node that hears the beats. */
+    /** One instance of one service that sends heartbeats. Ownership moves to the node that receives them. */
     BEAT
 }

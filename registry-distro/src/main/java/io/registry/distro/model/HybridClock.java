@@ -3,12 +3,11 @@ package io.registry.distro.model;
 import java.util.function.LongSupplier;
 
 /**
- * Hands out the times of stamps: a hybrid of the wall clock and of the greatest time seen so far, on any node.
+ * The hybrid logical clock for versions.
  *
- * <p>A hybrid time is one number: milliseconds since 1970 times 65,536, plus a counter that tells apart what happens
- * within one millisecond. It never repeats and never goes back on a node, whatever the wall clock does, and is above
- * every time that the node has seen. While the wall clocks are right it is about now; a single clock that is far ahead
- * pulls the others forward, which changes no order, and which {@link #driftMillis()} shows.
+ * <p>A hybrid time is epoch milliseconds times 65,536, plus a counter. On one node it never repeats or decreases, even
+ * if the wall clock does, and it exceeds every time the node has seen. A wall clock that is far ahead pulls the other
+ * nodes forward. That preserves order, and {@link #driftMillis()} reports it.
  *
  * <p><b>Threading:</b> runs on the owner's loop.
  */
@@ -16,33 +15,26 @@ public final class HybridClock {
 
     private static final int COUNTER_BITS = 16;
 
-    /**
-     * How far ahead a time may be and still be believed, in milliseconds: ten years of 365 days. A wrong clock must
-     * not cut a node off, so this is no check of clocks; it only keeps the arithmetic far from its end.
-     */
+    /** Ten years. This bound only prevents overflow: a wrong clock must not isolate a node. */
     private static final long BELIEVED_AHEAD_MILLIS = 10L * 365 * 24 * 60 * 60 * 1000;
 
-    /** 2026-01-01T00:00Z: no right clock is before it, so a node whose own clock is reset still believes others. */
+    /**
+     * 2026-01-01T00:00Z, a lower bound for the present, so that a node with a reset clock still accepts peers' times.
+     */
     private static final long EPOCH_OF_BELIEF_MILLIS = 1_767_225_600_000L;
 
     private final LongSupplier wallMillis;
     private long last;
 
-    /**
-     * Makes a clock that has seen nothing.
-     *
-     * @param wallMillis the wall clock, in milliseconds since 1970; may be wrong and may jump
-     */
+    /** Creates a clock. The wall clock, in epoch milliseconds, may be wrong and may jump. */
     public HybridClock(LongSupplier wallMillis) {
         this.wallMillis = wallMillis;
     }
 
-    /** Returns the hybrid time of a stamp's milliseconds and counter. */
     public static long hybridOf(long millis, int counter) {
         return (millis << COUNTER_BITS) + counter;
     }
 
-    /** Returns the milliseconds since 1970 of a hybrid time. */
     public static long millisOf(long hybrid) {
         return hybrid >>> COUNTER_BITS;
     }
@@ -59,23 +51,23 @@ public final class HybridClock {
         return last;
     }
 
-    /** Takes note of a time that was seen, on this node or another. */
+    /** Advances the clock to at least the given time. */
     public void seen(long hybrid) {
         last = Math.max(last, hybrid);
     }
 
-    /** Returns whether a time is one that some clock could show, however wrong; others are to be refused. */
+    /** Whether a time is plausible, even for a badly set clock. Other times must be rejected. */
     public boolean believes(long hybrid) {
         long reference = Math.max(wallMillis.getAsLong(), EPOCH_OF_BELIEF_MILLIS);
         return millisOf(hybrid) <= reference + BELIEVED_AHEAD_MILLIS;
     }
 
-    /** Returns the hybrid clock in milliseconds since 1970: about now, and never less than it was before. */
+    /** Returns the hybrid clock in epoch milliseconds. It never decreases. */
     public long millis() {
         return millisOf(now());
     }
 
-    /** Returns by how many milliseconds the hybrid clock is ahead of this node's wall clock; 0 when it is not. */
+    /** Returns the hybrid clock's lead over the wall clock, or 0. */
     public long driftMillis() {
         return Math.max(0, millisOf(last) - wallMillis.getAsLong());
     }

@@ -1,15 +1,8 @@
 package io.registry.distro.model;
 
-/**
- * The identity of a server, made at its first start and kept; its addresses may change, its id does not.
- *
- * <p>Ids are ordered as strings.
- *
- * @param value the id; not empty
- */
+/** The non-empty id of a server, generated at first start. It survives address changes. Ids are ordered as strings. */
 public record NodeId(String value) implements Comparable<NodeId> {
 
-    /** Refuses an empty id. */
     public NodeId {
         if (value.isEmpty()) {
             throw new IllegalArgumentException("node id: empty (expected: at least one character)");

@@ -1,15 +1,14 @@
 package io.registry.distro.model;
 
-/** How far a node is, as it says of itself. */
+/** The startup state that a node reports. */
 public enum NodeState {
-    /** It does not know yet what the others know: it answers no query, and owns no client that beats. */
+    /** Loading from peers. The node answers no queries and takes no heartbeat clients. */
     LOADING,
-    /** It knows what there is to know. */
+    /** Loading has finished. */
     READY,
-    /** Ready, and for so long, or from such a source, that what it does not know is not there. */
+    /** The replica is authoritative: the node has run for a full owner lease, or loaded from a settled peer. */
     SETTLED;
 
-    /** Returns whether it may be given clients that beat. */
     public boolean isReady() {
         return this != LOADING;
     }

@@ -1,6 +1,6 @@
 /**
- * The values that replication is about: clients, nodes, stamps and records. Immutable, and ordered where an order is
- * ever needed, so that nothing depends on a hash.
+ * The immutable values of replication: ids, versions and records. They are comparable where needed, so that no
+ * behaviour depends on hash order.
  */
 @NullMarked
 package io.registry.distro.model;

@@ -1,9 +1,9 @@
 package io.registry.distro.port;
 
-/** Something that was asked for and may no longer be wanted. */
+/** A handle to a pending task. */
 @FunctionalInterface
 public interface Cancellable {
 
-    /** Takes the request back. Has no effect when it has been done, or taken back, already. */
+    /** Cancels the task. Has no effect if it has already run or been cancelled. */
     void cancel();
 }

@@ -1,15 +1,15 @@
 package io.registry.distro.port;
 
-/** The time. Two clocks, since one of them may be wrong. */
+/** The wall clock and the monotonic clock. */
 public interface DistroClock {
 
-    /** Returns milliseconds since 1970. May be wrong and may jump, so it serves stamps only, and no duration. */
+    /** Returns epoch milliseconds. May be wrong or jump, so use it for versions and never for durations. */
     long wallMillis();
 
-    /** Returns milliseconds since some moment of this process. Never goes back; every duration is measured with it. */
+    /** Returns milliseconds since an arbitrary origin. Never decreases; use it for all durations. */
     long monotonicMillis();
 
-    /** Returns the last time that this process stood still, as far as it can tell. */
+    /** Returns the last detected process pause. */
     default Standstill standstill() {
         return Standstill.NONE;
     }

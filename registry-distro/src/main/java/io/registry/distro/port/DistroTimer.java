@@ -10,12 +10,6 @@ import java.time.Duration;
 @FunctionalInterface
 public interface DistroTimer {
 
-    /**
-     * Runs a task once, later.
-     *
-     * @param delay the time to wait, by the monotonic clock; zero means as soon as the loop is free
-     * @param task what to run
-     * @return takes the task back while it has not run
-     */
+    /** Runs a task once after a delay in monotonic time. Zero means as soon as the loop is free. */
     Cancellable after(Duration delay, Runnable task);
 }

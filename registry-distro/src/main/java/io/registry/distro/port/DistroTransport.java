@@ -4,17 +4,16 @@ import io.registry.distro.message.DistroMessage;
 import io.registry.distro.model.NodeId;
 
 /**
- * Brings messages to other nodes.
+ * Sends messages to other nodes on a best-effort basis.
  *
- * <p><b>Threading:</b> called on the loop. Never blocks, never throws, and never runs anything of the caller's inside the
- * call. May lose, double, delay and reorder messages; keeps none back for a peer that does not take them, beyond a bound.
+ * <p><b>Threading:</b> called on the loop. Never blocks, throws or calls back synchronously. May lose, duplicate, delay
+ * and reorder messages. Buffering for a slow peer is bounded.
  *
- * @param <K> names a part of the data
- * @param <D> what clients publish
+ * @param <K> the key of a part of the data
+ * @param <D> the data that clients publish
  */
 @FunctionalInterface
 public interface DistroTransport<K, D> {
 
-    /** Sends a message to a node, if it can. */
     void send(NodeId peer, DistroMessage<K, D> message);
 }

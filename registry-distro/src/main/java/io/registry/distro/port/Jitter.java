@@ -1,13 +1,9 @@
 package io.registry.distro.port;
 
-/** Chance, so that nodes do not all do the same thing at the same time. */
+/** Random delays that keep nodes from acting in lockstep. */
 @FunctionalInterface
 public interface Jitter {
 
-    /**
-     * Returns a number between 0 and a bound, both included.
-     *
-     * @param boundMillis in milliseconds, at least 0
-     */
+    /** Returns a number from 0 to the non-negative bound, inclusive. */
     long upTo(long boundMillis);
 }

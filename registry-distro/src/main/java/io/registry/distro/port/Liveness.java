@@ -3,13 +3,13 @@ package io.registry.distro.port;
 import io.registry.distro.model.ClientId;
 
 /**
- * What this node has itself heard of the clients that it owns.
+ * This node's own knowledge of its clients' heartbeats.
  *
  * <p><b>Threading:</b> called on the loop.
  */
 @FunctionalInterface
 public interface Liveness {
 
-    /** Returns whether a client that beats was heard so lately that nobody may call it silent. */
+    /** Whether the client's last heartbeat is recent enough to refute an expiry. */
     boolean isAlive(ClientId client);
 }

@@ -4,36 +4,33 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time that a process lives through. While the process stands still its monotonic clock does, too, so nobody counts as
- * silent for a time in which he could not be heard; and whoever asks for the time afterwards, on whatever thread and
- * however early, learns that the process stood still.
+ * A clock that excludes process pauses from monotonic time, so that a local pause times out no client or member. The
+ * first reader after a pause detects it, on any thread.
  *
- * <p>It stood still if nobody asked for the time for a while, although {@link #start} sees to it that somebody does. Where
- * a whole machine is suspended, the monotonic clock stands still by itself, and the wall clock tells; so a wall clock that
- * is set forward is taken for a suspension.
+ * <p>{@link #start} reads the clock periodically, and a long gap between readings counts as a pause. When the machine
+ * is suspended only the wall clock shows the gap, so a forward jump of the wall clock counts as a pause too.
  *
- * <p><b>Threading:</b> any thread.
+ * <p><b>Threading:</b> thread-safe.
  */
 public final class ProcessClock implements DistroClock {
 
     private static final Duration LOOK_EVERY = Duration.ofMillis(500);
 
     /**
-     * Nobody waits for a node for less: members count one as down after 5 s without a word, of which there is one each
-     * second, and the calls of SDKs end after 3 s.
+     * Shorter pauses are harmless: members send a digest every second and time out after 5 s, and SDK calls time out
+     * after 3 s.
      */
     private static final long STANDSTILL_MILLIS = 2_500;
 
-    /** A look so soon after another need not be remembered. */
+    /** A reading this soon after the last one is not stored. */
     private static final long SOON_MILLIS = 100;
 
     /**
-     * What is known since the last look.
+     * The last stored reading.
      *
-     * @param millis the look's time, by the monotonic clock of the machine
-     * @param wallMillis the same by the wall clock
-     * @param leftOutMillis how much of the machine's time the process has not lived through
-     * @param last the last standstill
+     * @param millis the machine's monotonic time
+     * @param leftOutMillis the total time excluded for pauses
+     * @param last the last pause
      */
     private record Seen(long millis, long wallMillis, long leftOutMillis, Standstill last) {
 
@@ -45,16 +42,11 @@ public final class ProcessClock implements DistroClock {
     private final DistroClock machine;
     private volatile @Nullable Seen seen;
 
-    /**
-     * Makes a clock that notices nothing before it is started.
-     *
-     * @param machine the clocks of the machine
-     */
     public ProcessClock(DistroClock machine) {
         this.machine = machine;
     }
 
-    /** Begins to notice when the process stands still. */
+    /** Starts detecting pauses. */
     public void start(DistroTimer timer) {
         seen = new Seen(machine.monotonicMillis(), machine.wallMillis(), 0, Standstill.NONE);
         lookLater(timer);
@@ -75,7 +67,7 @@ public final class ProcessClock implements DistroClock {
     @Override
     public long monotonicMillis() {
         while (true) {
-            // First what is known, then the time: or a thread that was overtaken would see time go back.
+            // Read the state before the time, or a preempted thread could see time go backwards.
             Seen before = seen;
             long nowMillis = machine.monotonicMillis();
             if (before == null) {
@@ -95,7 +87,7 @@ public final class ProcessClock implements DistroClock {
         return now == null ? Standstill.NONE : now.last();
     }
 
-    /** Remembers a look, unless somebody else was faster. */
+    /** Compare-and-set of the stored reading. */
     private synchronized boolean isReplaced(Seen before, Seen after) {
         if (!before.equals(seen)) {
             return false;
@@ -112,7 +104,7 @@ public final class ProcessClock implements DistroClock {
                     ? before
                     : new Seen(nowMillis, wallMillis, before.leftOutMillis(), before.last());
         }
-        // Others may have been told a time that was so much later than the last look.
+        // Callers may already have read a time up to SOON_MILLIS after the stored reading.
         long leftOutMillis = before.leftOutMillis() + Math.max(0, passedMillis - SOON_MILLIS);
         Standstill last = new Standstill(before.last().number() + 1, stoodMillis, nowMillis - leftOutMillis);
         return new Seen(nowMillis, wallMillis, leftOutMillis, last);

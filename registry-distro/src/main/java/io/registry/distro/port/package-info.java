@@ -1,6 +1,6 @@
 /**
- * What replication needs from outside: time, timers, and an understanding of the data it carries. One small interface
- * each, implemented by the server and by tests; and the clock of a process that may stand still.
+ * The interfaces through which replication reaches clocks, timers, the network and its data, implemented by the server
+ * and by tests. Also contains the clock that detects process pauses.
  */
 @NullMarked
 package io.registry.distro.port;

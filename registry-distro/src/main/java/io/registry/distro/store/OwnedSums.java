@@ -10,8 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * For each incarnation of each owner, the sums of its records by bucket, kept up as records come and go. A sum is over
- * client, stamp and content.
+ * Incrementally maintained bucket checksums per owner and incarnation. They cover client id, version and content.
  *
  * <p><b>Threading:</b> runs on the owner's loop.
  */
@@ -24,7 +23,6 @@ public final class OwnedSums {
         private int records;
     }
 
-    /** Counts a record in. */
     public void add(DistroRecord<?> record, long contentSum) {
         Sums sums = byOwner.computeIfAbsent(record.owner(), owner -> new TreeMap<>())
                 .computeIfAbsent(record.ownerIncarnation(), incarnation -> new Sums());
@@ -32,7 +30,7 @@ public final class OwnedSums {
         sums.byBucket[Buckets.of(record.client())] += sum(record, contentSum);
     }
 
-    /** Counts a record out that was counted in with the same stamp and content. */
+    /** Removes a record, which must have been added with the same version and content. */
     public void remove(DistroRecord<?> record, long contentSum) {
         Map<Long, Sums> incarnations = byOwner.get(record.owner());
         Sums sums = incarnations == null ? null : incarnations.get(record.ownerIncarnation());
@@ -49,7 +47,6 @@ public final class OwnedSums {
         }
     }
 
-    /** Returns the sums of an owner's records as they are now. */
     public BucketSums of(NodeId owner, long incarnation) {
         Map<Long, Sums> incarnations = byOwner.get(owner);
         Sums sums = incarnations == null ? null : incarnations.get(incarnation);

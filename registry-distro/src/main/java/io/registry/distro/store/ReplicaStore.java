@@ -13,16 +13,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records that a node knows, its own and others': one for each client that lives, and tombstones apart.
+ * Stores one live record or tombstone per client, for all owners. Records are grouped by bucket and ordered by client
+ * id.
  *
- * <p>Of two records of one client the one with the greater stamp is kept, whatever the order of their arrival and
- * however often they arrive. Records are kept by bucket, and in each ordered by client.
- *
- * <p><b>Bounds:</b> none for living records, which are facts: their number is bounded where clients are admitted.
+ * <p><b>Bounds:</b> none for live records; client admission limits their number.
  *
  * <p><b>Threading:</b> runs on the owner's loop.
  *
- * @param <D> what clients publish
+ * @param <D> the data that clients publish
  */
 public final class ReplicaStore<D> {
 
@@ -30,11 +28,7 @@ public final class ReplicaStore<D> {
     private final Tombstones<D> tombstones;
     private int size;
 
-    /**
-     * Makes an empty store.
-     *
-     * @param tombstones where tombstones go; belongs to this store from now on
-     */
+    /** Creates an empty store, which takes ownership of {@code tombstones}. */
     public ReplicaStore(Tombstones<D> tombstones) {
         this.tombstones = tombstones;
         for (int bucket = 0; bucket < Buckets.COUNT; bucket++) {
@@ -42,28 +36,24 @@ public final class ReplicaStore<D> {
         }
     }
 
-    /** Returns the living record of a client; null where there is none. */
+    /** Returns the client's live record, or null. */
     public @Nullable DistroRecord<D> find(ClientId client) {
         return bucketOf(client).get(client);
     }
 
-    /** Returns what is known of a client: its living record or its tombstone; null where nothing is. */
+    /** Returns the client's live record or tombstone, or null. */
     public @Nullable DistroRecord<D> known(ClientId client) {
         DistroRecord<D> alive = find(client);
         return alive != null ? alive : tombstones.find(client);
     }
 
-    /** Returns whether a record is later than what is known of its client, so that it would be kept. */
+    /** Whether the record is newer than the stored one, or none is stored. */
     public boolean isLater(DistroRecord<D> record) {
         DistroRecord<D> known = known(record.client());
         return known == null || record.version().isAfter(known.version());
     }
 
-    /**
-     * Keeps a record in the place of what is known of its client.
-     *
-     * @param nowMillis now, by the monotonic clock
-     */
+    /** Replaces the client's record or tombstone regardless of version. The time is monotonic. */
     public void keep(DistroRecord<D> record, long nowMillis) {
         if (record.isTombstone()) {
             forget(record.client());
@@ -74,12 +64,7 @@ public final class ReplicaStore<D> {
         }
     }
 
-    /**
-     * Changes what this node shows of a client, without a write: the record keeps its stamp, so that any later word of
-     * its owner replaces it.
-     *
-     * @param record a living record with the stamp of the one that is known
-     */
+    /** Replaces a live record's data locally. The version must be unchanged, so that the owner's next write wins. */
     public void amend(DistroRecord<D> record) {
         DistroRecord<D> alive = find(record.client());
         if (alive == null || record.isTombstone() || !alive.version().equals(record.version())) {
@@ -88,36 +73,33 @@ public final class ReplicaStore<D> {
         put(record);
     }
 
-    /** Drops the living record of a client and leaves no tombstone, so that its owner can restore it. */
+    /** Drops a live record without a tombstone, so that its owner can resend it. */
     public void forget(ClientId client) {
         if (bucketOf(client).remove(client) != null) {
             size--;
         }
     }
 
-    /** Returns the living records of a bucket, ordered by client: a view that cannot be changed, and changes with the store. */
+    /** Returns an unmodifiable view of a bucket's live records, ordered by client id. */
     public Collection<DistroRecord<D>> records(int bucket) {
         return Collections.unmodifiableCollection(living.get(bucket).values());
     }
 
-    /** Gives each living record, bucket by bucket, and in each ordered by client. The store must not change meanwhile. */
+    /** Visits the live records by bucket and client id. The visitor must not modify the store. */
     public void forEach(Consumer<DistroRecord<D>> each) {
         for (Map<ClientId, DistroRecord<D>> bucket : living) {
             bucket.values().forEach(each);
         }
     }
 
-    /** Returns how many clients live. */
     public int liveCount() {
         return size;
     }
 
-    /** Drops the tombstone of a client. */
     public void forgetTombstone(ClientId client) {
         tombstones.remove(client);
     }
 
-    /** Returns the memory of what is gone. */
     public Tombstones<D> tombstones() {
         return tombstones;
     }

@@ -11,15 +11,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tombstones that a node remembers, in the order in which it learnt of them. They keep late messages from reviving
- * what is gone, so they need to outlive messages and no more.
+ * Tombstones in arrival order. They keep late messages from resurrecting removed clients, so they only need to outlive
+ * messages. All times are monotonic.
  *
- * <p><b>Bounds:</b> a number, at which the one known longest is dropped; and a time, which the owner keeps by calling
- * {@link #dropUntil}.
+ * <p><b>Bounds:</b> the oldest is evicted at the size limit. The caller limits their age with {@link #dropUntil}.
  *
  * <p><b>Threading:</b> runs on the owner's loop.
  *
- * @param <D> what clients publish
+ * @param <D> the data that clients publish
  */
 public final class Tombstones<D> {
 
@@ -27,11 +26,6 @@ public final class Tombstones<D> {
     private final Map<ClientId, Entry<D>> byAge = new LinkedHashMap<>();
     private final List<TreeMap<ClientId, DistroRecord<D>>> byBucket = new ArrayList<>();
 
-    /**
-     * Makes an empty memory.
-     *
-     * @param max how many tombstones to remember; at least 1
-     */
     public Tombstones(int max) {
         if (max < 1) {
             throw new IllegalArgumentException("tombstones max: " + max + " (expected: at least 1)");
@@ -42,46 +36,37 @@ public final class Tombstones<D> {
         }
     }
 
-    /** Returns the tombstone of a client; null where none is remembered. */
     public @Nullable DistroRecord<D> find(ClientId client) {
         Entry<D> entry = byAge.get(client);
         return entry == null ? null : entry.record;
     }
 
-    /**
-     * Returns when this node learnt of the tombstone of a client, in milliseconds of the monotonic clock; null where
-     * none is remembered.
-     */
+    /** Returns when the client's tombstone was stored, or null. */
     public @Nullable Long sinceMillis(ClientId client) {
         Entry<D> entry = byAge.get(client);
         return entry == null ? null : entry.sinceMillis;
     }
 
-    /** Returns since when the oldest is known, in milliseconds of the monotonic clock; null when there is none. */
+    /** Returns when the oldest tombstone was stored, or null. */
     public @Nullable Long oldestSinceMillis() {
         return byAge.isEmpty() ? null : byAge.values().iterator().next().sinceMillis;
     }
 
-    /** Returns those of a bucket, ordered by client. */
+    /** Returns a bucket's tombstones, ordered by client id. */
     public List<DistroRecord<D>> of(int bucket) {
         return List.copyOf(byBucket.get(bucket).values());
     }
 
-    /** Returns all that are remembered, in the order in which this node learnt of them. */
+    /** Returns all tombstones in arrival order. */
     public List<DistroRecord<D>> all() {
         return byAge.values().stream().map(Entry::record).toList();
     }
 
-    /** Returns how many are remembered. */
     public int size() {
         return byAge.size();
     }
 
-    /**
-     * Drops those that are known since a time or longer.
-     *
-     * @param millis the time, by the monotonic clock; the first that is younger ends the search
-     */
+    /** Drops the tombstones stored at or before the given time. */
     public void dropUntil(long millis) {
         while (!byAge.isEmpty()) {
             Entry<D> oldest = byAge.values().iterator().next();

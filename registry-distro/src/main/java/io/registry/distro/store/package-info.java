@@ -1,7 +1,4 @@
-/**
- * Where records are kept: the living ones by client, and a bounded memory of those that are gone. Holds the rule by
- * which of two records the later one is kept, and knows neither time nor listeners.
- */
+/** In-memory storage of live records, tombstones and checksums. It uses no clock and no listener. */
 @NullMarked
 package io.registry.distro.store;
 

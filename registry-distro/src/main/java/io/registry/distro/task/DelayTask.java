@@ -1,16 +1,12 @@
 package io.registry.distro.task;
 
-/** Something to do later, for one key. */
+/** A delayed task for one key. It runs on the loop. */
 @FunctionalInterface
 public interface DelayTask {
 
-    /** Does it, on the loop. */
     void run();
 
-    /**
-     * Returns the task that stands for this one, which has been waiting, and for a later one with the same key. The
-     * later one, unless a task says otherwise.
-     */
+    /** Merges this pending task with a later one for the same key. By default the later one wins. */
     default DelayTask merge(DelayTask later) {
         return later;
     }

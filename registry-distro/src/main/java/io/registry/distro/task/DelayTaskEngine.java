@@ -9,24 +9,24 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Delayed tasks, at most one waiting per key. Submitting again while one waits merges the two and keeps the earlier of
- * their times; so what is asked for many times is done once, and no later than any one of them wanted.
+ * Schedules at most one pending task per key. A second submission merges with the pending task and keeps the earlier
+ * deadline.
  *
- * <p>Tasks run in the order of their times, and in the order of their first submission where times are equal. A task
- * that is submitted while others run waits for the next turn, even with no delay.
+ * <p>Tasks run in order of deadline, then of first submission. A task submitted by a running task waits for the next
+ * turn, even with no delay.
  *
- * <p><b>Threading:</b> runs on the owner's loop; tasks run there too.
+ * <p><b>Threading:</b> the engine and its tasks run on the owner's loop.
  *
- * <p><b>Bounds:</b> the number of waiting keys. At the bound a new key is refused and a waiting one still merges.
+ * <p><b>Bounds:</b> at the limit of pending keys, new keys are rejected and pending ones still merge.
  *
- * <p><b>Errors:</b> a task that throws is gone, and the exception goes to whoever runs the timer; the other tasks stay
- * and run in the next turn.
+ * <p><b>Errors:</b> a task that throws is dropped and the exception propagates to the timer. The other tasks run in the
+ * next turn.
  *
- * @param <K> what tasks are for; has {@code equals} and {@code hashCode}
+ * @param <K> the key; must implement {@code equals} and {@code hashCode}
  */
 public final class DelayTaskEngine<K> {
 
-    /** So that a thousand due tasks do not keep the loop from everything else; the rest follow at once. */
+    /** Keeps a burst of due tasks from blocking the loop. The rest run in the next turn. */
     private static final int TASKS_PER_TURN = 256;
 
     private final DistroClock clock;
@@ -37,11 +37,6 @@ public final class DelayTaskEngine<K> {
             new TreeSet<>(Comparator.comparingLong(Waiting<K>::dueMillis).thenComparingLong(Waiting<K>::sequence));
     private long nextSequence;
 
-    /**
-     * Makes an engine in which nothing waits.
-     *
-     * @param tasksMax how many keys may wait; at least 1
-     */
     public DelayTaskEngine(DistroClock clock, DistroTimer timer, int tasksMax) {
         if (tasksMax < 1) {
             throw new IllegalArgumentException("tasksMax: " + tasksMax + " (expected: at least 1)");
@@ -52,10 +47,10 @@ public final class DelayTaskEngine<K> {
     }
 
     /**
-     * Has a task run after a delay, or earlier if one with its key waits already and is due earlier.
+     * Schedules a task, or merges it with the key's pending task.
      *
-     * @param delay how long to wait, in whole milliseconds; a negative one counts as none
-     * @return false where too many keys wait and this is a new one: nothing was changed
+     * @param delay truncated to milliseconds; negative counts as zero
+     * @return false if the key is new and the engine is full
      */
     public boolean submit(K key, Duration delay, DelayTask task) {
         long dueMillis = clock.monotonicMillis() + Math.max(0, delay.toMillis());
@@ -74,7 +69,7 @@ public final class DelayTaskEngine<K> {
         return true;
     }
 
-    /** Takes back what waits for a key; returns whether anything did. */
+    /** Cancels the key's pending task; returns whether there was one. */
     public boolean cancel(K key) {
         Waiting<K> waiting = byKey.remove(key);
         if (waiting == null) {
@@ -85,12 +80,10 @@ public final class DelayTaskEngine<K> {
         return true;
     }
 
-    /** Returns whether a task waits for a key. */
     public boolean isWaiting(K key) {
         return byKey.containsKey(key);
     }
 
-    /** Returns how many keys wait. */
     public int size() {
         return byKey.size();
     }

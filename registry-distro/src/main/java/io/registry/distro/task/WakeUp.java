@@ -7,16 +7,14 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One armed timer for the earliest of many deadlines.
+ * A single timer for the earliest of many deadlines.
  *
- * <p>It may ring before the deadline last asked for, when an earlier one was asked for before and has gone since;
- * whoever is woken looks at what is due and asks again.
+ * <p>It may fire early, for a deadline that no longer applies. The callback must check what is due and rearm it.
  *
  * <p><b>Threading:</b> runs on the owner's loop.
  */
 public final class WakeUp {
 
-    /** The deadline that never comes. */
     public static final long NEVER = Long.MAX_VALUE;
 
     private final DistroClock clock;
@@ -25,22 +23,13 @@ public final class WakeUp {
     private @Nullable Cancellable armed;
     private long armedForMillis = NEVER;
 
-    /**
-     * Makes a wake-up that is not armed.
-     *
-     * @param onDue what to run when a deadline has come
-     */
     public WakeUp(DistroClock clock, DistroTimer timer, Runnable onDue) {
         this.clock = clock;
         this.timer = timer;
         this.onDue = onDue;
     }
 
-    /**
-     * Sees to it that the timer rings at a deadline, or earlier.
-     *
-     * @param deadlineMillis the earliest deadline, by the monotonic clock; {@link #NEVER} where nothing waits
-     */
+    /** Makes the timer fire no later than a monotonic deadline. {@link #NEVER} cancels it. */
     public void arm(long deadlineMillis) {
         if (deadlineMillis == NEVER) {
             disarm();

@@ -1,7 +1,4 @@
-/**
- * Things to do later, on the caller's loop: keyed tasks that merge while they wait, and one armed timer for the
- * earliest of many deadlines.
- */
+/** Scheduling on the caller's loop: keyed tasks that merge while pending, and a single timer for many deadlines. */
 @NullMarked
 package io.registry.distro.task;
 

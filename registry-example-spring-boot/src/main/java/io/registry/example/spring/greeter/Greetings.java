@@ -8,7 +8,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
-/** Greets whoever calls by the name that the service {@code spring-visitor} says. */
+/** Greets the caller with the name returned by the service {@code spring-visitor}. */
 @RestController
 class Greetings {
 

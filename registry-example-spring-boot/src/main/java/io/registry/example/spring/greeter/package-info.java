@@ -1,4 +1,4 @@
-/** The application {@code spring-greeter}: greets, and asks the one who visits for a name. */
+/** The application {@code spring-greeter}: asks the visitor for its name and greets it. */
 @NullMarked
 package io.registry.example.spring.greeter;
 

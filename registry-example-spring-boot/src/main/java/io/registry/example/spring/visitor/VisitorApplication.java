@@ -8,7 +8,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
-/** Visits the greeters, and says its name when they ask. */
+/** Calls the greeters and serves its name to them. */
 @SpringBootApplication
 @EnableScheduling
 public class VisitorApplication {
@@ -19,7 +19,7 @@ public class VisitorApplication {
         return RestClient.builder();
     }
 
-    /** What the greeters call. */
+    /** The endpoint that the greeters call. */
     @RestController
     static class Name {
 
