@@ -20,7 +20,7 @@ final class ClientProperties {
     private static final String OWN = "registry.";
 
     /** The prefix of nacos-client's TLS properties. */
-    private static final String THEIR_TLS = "nacos.remote.client.rpc.tls.";
+    private static final String NACOS_TLS = "nacos.remote.client.rpc.tls.";
 
     private static final Map<String, BiConsumer<RegistryClient, Entry>> READERS = Map.ofEntries(
             Map.entry("serverAddr", (client, entry) -> client.serverAddr(entry.value)),
@@ -28,23 +28,24 @@ final class ClientProperties {
             Map.entry("contextPath", (client, entry) -> client.contextPath(entry.value)),
             Map.entry("namingLoadCacheAtStart", (client, entry) -> client.loadCacheAtStart(entry.bool())),
             Map.entry("namingPushEmptyProtection", (client, entry) -> client.pushEmptyProtection(entry.bool())),
-            Map.entry("namingRequestDomainRetryCount", (client, entry) -> client.singleServerAttempts(entry.whole())),
+            Map.entry("namingRequestDomainRetryCount", (client, entry) -> client.singleServerAttempts(entry.integer())),
             Map.entry(
-                    "namingRequestDomainMaxRetryCount", (client, entry) -> client.singleServerAttempts(entry.whole())),
+                    "namingRequestDomainMaxRetryCount",
+                    (client, entry) -> client.singleServerAttempts(entry.integer())),
             Map.entry("namingCacheRegistryDir", (client, entry) -> client.cacheDirectory(Path.of(entry.value))),
             Map.entry("namingRequestTimeout", (client, entry) -> {
-                if (entry.whole() >= 0) {
+                if (entry.integer() >= 0) {
                     client.requestTimeout(entry.millis());
                 }
             }),
             Map.entry("redoDelayTime", (client, entry) -> client.redoInterval(entry.millis())),
             Map.entry("appName", (client, entry) -> client.appName(entry.value)),
             Map.entry("project.name", (client, entry) -> client.appName(entry.value)),
-            Map.entry("nacos.server.grpc.port.offset", (client, entry) -> client.grpcPortOffset(entry.whole())),
+            Map.entry("nacos.server.grpc.port.offset", (client, entry) -> client.grpcPortOffset(entry.integer())),
             Map.entry("nacos.remote.client.grpc.timeout", (client, entry) -> client.requestTimeout(entry.millis())),
             Map.entry("com.alibaba.nacos.client.local.ip", (client, entry) -> client.clientIp(entry.value)),
             Map.entry("nacos.remote.client.rpc.tls.enable", (client, entry) -> client.tls(entry.bool())),
-            Map.entry("nacos.remote.client.rpc.tls.trustAll", ClientProperties::refuseAnybody),
+            Map.entry("nacos.remote.client.rpc.tls.trustAll", ClientProperties::rejectTrustAll),
             Map.entry("registry.transport", (client, entry) -> client.transport(entry.transport())),
             Map.entry("registry.request-timeout", (client, entry) -> client.requestTimeout(entry.millis())),
             Map.entry("registry.redo-interval", (client, entry) -> client.redoInterval(entry.millis())),
@@ -52,7 +53,7 @@ final class ClientProperties {
             Map.entry("registry.app-name", (client, entry) -> client.appName(entry.value)),
             Map.entry("registry.client-ip", (client, entry) -> client.clientIp(entry.value)),
             Map.entry("registry.tls", (client, entry) -> client.tls(entry.bool())),
-            Map.entry("registry.grpc-port-offset", (client, entry) -> client.grpcPortOffset(entry.whole())));
+            Map.entry("registry.grpc-port-offset", (client, entry) -> client.grpcPortOffset(entry.integer())));
 
     /** Properties that are read in combination with others. */
     private static final Set<String> READ_ELSEWHERE = Set.of(
@@ -72,7 +73,7 @@ final class ClientProperties {
             "registry.tls-key");
 
     /** Properties that nacos-client users set as system properties. */
-    private static final Set<String> OF_THE_PROCESS = Set.of(
+    private static final Set<String> SYSTEM_PROPERTIES = Set.of(
             "nacos.server.grpc.port.offset",
             "nacos.remote.client.grpc.timeout",
             "nacos.remote.client.rpc.tls.enable",
@@ -90,7 +91,7 @@ final class ClientProperties {
             };
         }
 
-        int whole() {
+        int integer() {
             try {
                 return Integer.parseInt(value);
             } catch (NumberFormatException e) {
@@ -99,7 +100,7 @@ final class ClientProperties {
         }
 
         Duration millis() {
-            return Duration.ofMillis(whole());
+            return Duration.ofMillis(integer());
         }
 
         Transport transport() {
@@ -115,7 +116,7 @@ final class ClientProperties {
 
     static RegistryClient read(Properties properties, Properties process) {
         RegistryClient client = RegistryClient.builder();
-        for (String name : new TreeSet<>(OF_THE_PROCESS)) {
+        for (String name : new TreeSet<>(SYSTEM_PROPERTIES)) {
             apply(client, name, process.getProperty(name));
         }
         for (String name : new TreeSet<>(properties.stringPropertyNames())) {
@@ -152,7 +153,7 @@ final class ClientProperties {
     }
 
     /** Rejects trustAll, which would accept any server's certificate. */
-    private static void refuseAnybody(RegistryClient client, Entry entry) {
+    private static void rejectTrustAll(RegistryClient client, Entry entry) {
         if (entry.bool()) {
             throw ClientOptions.invalid(
                     entry.name, entry.value, "false, with nacos.remote.client.rpc.tls.trustCollectionChainPath");
@@ -161,11 +162,11 @@ final class ClientProperties {
 
     /** As in nacos-client, its certificate properties apply only if its TLS property is enabled. */
     private static void certificates(RegistryClient client, UnaryOperator<String> property) {
-        boolean theirs = property.apply(THEIR_TLS + "enable").equalsIgnoreCase("true");
-        boolean shown = theirs && property.apply(THEIR_TLS + "mutualAuth").equalsIgnoreCase("true");
-        String trust = either(property, "registry.tls-trust", theirs, THEIR_TLS + "trustCollectionChainPath");
-        String certificate = either(property, "registry.tls-certificate", shown, THEIR_TLS + "certChainFile");
-        String key = either(property, "registry.tls-key", shown, THEIR_TLS + "certPrivateKey");
+        boolean theirs = property.apply(NACOS_TLS + "enable").equalsIgnoreCase("true");
+        boolean mutual = theirs && property.apply(NACOS_TLS + "mutualAuth").equalsIgnoreCase("true");
+        String trust = either(property, "registry.tls-trust", theirs, NACOS_TLS + "trustCollectionChainPath");
+        String certificate = either(property, "registry.tls-certificate", mutual, NACOS_TLS + "certChainFile");
+        String key = either(property, "registry.tls-key", mutual, NACOS_TLS + "certPrivateKey");
         if (!trust.isEmpty()) {
             client.tlsTrust(Path.of(trust));
         }

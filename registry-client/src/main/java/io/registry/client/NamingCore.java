@@ -63,7 +63,7 @@ final class NamingCore {
     private static final Duration CONFIRM = Duration.ofMinutes(1);
 
     /** The number of health checks spread over a new connection's probation. */
-    private static final int QUESTIONS = 3;
+    private static final int PROBATION_CHECKS = 3;
 
     private static final Duration IDLE_MAX = Duration.ofSeconds(5);
     private static final Duration CLOSE_MAX = Duration.ofMillis(200);
@@ -110,10 +110,10 @@ final class NamingCore {
         this.grpc = new GrpcClient(runtime, config(options, tls), servers, cache, new Connections(), counters);
         this.redo = new RedoService(loop, grpc, tokens, options.redoInterval(), counters);
         this.watches = new FuzzyWatches(loop, redo, options.namespace(), runtime.listeners());
-        AskedLists questions = new AskedLists(loop, options.namespace());
-        this.grpcProxy = new NamingGrpcClientProxy(loop, grpc, redo, tokens, cache, questions, options.namespace());
+        AskedLists queryCache = new AskedLists(loop, options.namespace());
+        this.grpcProxy = new NamingGrpcClientProxy(loop, grpc, redo, tokens, cache, queryCache, options.namespace());
         this.httpProxy = new NamingHttpClientProxy(
-                loop, http, tokens, cache, questions, options.contextPath(), options.namespace(), counters);
+                loop, http, tokens, cache, queryCache, options.contextPath(), options.namespace(), counters);
         this.proxy = overGrpc() ? new NamingClientProxyDelegate(grpcProxy, httpProxy) : httpProxy;
         this.endpoint = options.endpoint().isEmpty()
                 ? null
@@ -275,12 +275,12 @@ final class NamingCore {
     /**
      * Ends a connection's probation after it has answered health checks for long enough. Time alone is not sufficient.
      */
-    private void believeLater(GrpcConnection connection) {
-        loop.after(loop.patience().newcomer().dividedBy(QUESTIONS), () -> {
+    private void scheduleProbationCheck(GrpcConnection connection) {
+        loop.after(loop.patience().newcomer().dividedBy(PROBATION_CHECKS), () -> {
             if (grpc.connection() == connection) {
                 Outcome.of(grpc.request(new HealthCheckRequest(), Map.of()), (answer, failure) -> {
                     if (connection.witness().isNew()) {
-                        believeLater(connection);
+                        scheduleProbationCheck(connection);
                     } else if (grpc.connection() == connection) {
                         cache.believe(connection.witness());
                         watches.believe(connection.witness());
@@ -329,7 +329,7 @@ final class NamingCore {
         public void connected(GrpcConnection connection) {
             streamViews.begin();
             grpcProxy.connected();
-            believeLater(connection);
+            scheduleProbationCheck(connection);
         }
 
         @Override
@@ -338,7 +338,7 @@ final class NamingCore {
             WireService service = push.service();
             if (service != null && follows(service)) {
                 streamViews.shown(service, push.revision());
-                told(connection, service, push.emptyOnPurpose());
+                applyPush(connection, service, push.emptyOnPurpose());
             }
         }
 
@@ -352,11 +352,11 @@ final class NamingCore {
             if (service == null) {
                 return false;
             }
-            told(connection, service, false);
+            applyPush(connection, service, false);
             return true;
         }
 
-        private void told(GrpcConnection connection, WireService service, boolean emptyOnPurpose) {
+        private void applyPush(GrpcConnection connection, WireService service, boolean emptyOnPurpose) {
             if (!cache.told(connection.witness(), service, emptyOnPurpose)) {
                 grpcProxy.verify(connection, new ServiceKey(options.namespace(), service.group(), service.name()));
             }

@@ -14,38 +14,38 @@ import java.util.List;
  */
 final class Bootstrap<D> {
 
-    private final long hearMillis;
+    private final long peerWaitMillis;
     private final long deadlineMillis;
     private final long settleMillis;
     private final DistroClock clock;
-    private Collection<SavedRecord<D>> kept = List.of();
+    private Collection<SavedRecord<D>> saved = List.of();
     private boolean decided;
     private boolean gaveUp;
     private volatile NodeState state = NodeState.LOADING;
-    private volatile int standstills;
-    private volatile boolean again;
+    private volatile int pauseCount;
+    private volatile boolean reloading;
     private boolean fromSettled;
     private long startMillis;
 
     Bootstrap(DistroConfig config, DistroClock clock) {
         this.clock = clock;
-        this.hearMillis = config.sync().memberDownAfter().toMillis();
+        this.peerWaitMillis = config.sync().memberDownAfter().toMillis();
         this.deadlineMillis = config.sync().loadDeadline().toMillis();
         this.settleMillis = config.ownerLease().toMillis();
     }
 
     void keep(Collection<SavedRecord<D>> before) {
-        kept = before;
+        saved = before;
     }
 
     void start(long atMillis) {
         startMillis = atMillis;
-        standstills = clock.standstill().number();
+        pauseCount = clock.standstill().number();
     }
 
     /** Whether the process has paused since the last {@link #start} or {@link #startAgain}. */
-    boolean hasStoodStill() {
-        return clock.standstill().number() != standstills;
+    boolean hasPaused() {
+        return clock.standstill().number() != pauseCount;
     }
 
     /**
@@ -55,7 +55,7 @@ final class Bootstrap<D> {
      */
     void startAgain(long atMillis, boolean toLoad) {
         if (toLoad) {
-            again |= state.isReady();
+            reloading |= state.isReady();
             gaveUp = false;
             // Set before the pause count: a thread that sees the new count must also see LOADING.
             state = NodeState.LOADING;
@@ -64,8 +64,8 @@ final class Bootstrap<D> {
     }
 
     /** Whether the node had been ready and is reloading after a pause. */
-    boolean isAgain() {
-        return again && !state.isReady();
+    boolean isReloading() {
+        return reloading && !state.isReady();
     }
 
     /** When the current or last load began. */
@@ -75,7 +75,7 @@ final class Bootstrap<D> {
 
     /** Whether the process paused and the node has not reloaded yet. Thread-safe. */
     boolean isBehind() {
-        return hasStoodStill() || isAgain();
+        return hasPaused() || isReloading();
     }
 
     boolean isReady() {
@@ -90,22 +90,22 @@ final class Bootstrap<D> {
     }
 
     /** Returns the saved records once, when it is time to restore them; none if a peer is settled. */
-    Collection<SavedRecord<D>> restoreNow(long nowMillis, boolean allHeard, boolean settledPeer) {
-        if (decided || !(settledPeer || allHeard || hasWaited(nowMillis))) {
+    Collection<SavedRecord<D>> restoreNow(long nowMillis, boolean allPeersSeen, boolean settledPeer) {
+        if (decided || !(settledPeer || allPeersSeen || hasWaited(nowMillis))) {
             return List.of();
         }
         decided = true;
-        Collection<SavedRecord<D>> all = settledPeer ? List.of() : kept;
-        kept = List.of();
+        Collection<SavedRecord<D>> all = settledPeer ? List.of() : saved;
+        saved = List.of();
         return all;
     }
 
     /** Makes the node ready if possible; returns true only on that transition. */
-    boolean readyNow(long nowMillis, boolean allHeard, boolean settledPeer, boolean loaded) {
+    boolean readyNow(long nowMillis, boolean allPeersSeen, boolean settledPeer, boolean loaded) {
         if (state.isReady()) {
             return false;
         }
-        boolean complete = (allHeard || hasWaited(nowMillis)) && loaded;
+        boolean complete = (allPeersSeen || hasWaited(nowMillis)) && loaded;
         if (!complete && nowMillis - startMillis < deadlineMillis) {
             return false;
         }
@@ -122,6 +122,6 @@ final class Bootstrap<D> {
     }
 
     private boolean hasWaited(long nowMillis) {
-        return nowMillis - startMillis >= hearMillis;
+        return nowMillis - startMillis >= peerWaitMillis;
     }
 }

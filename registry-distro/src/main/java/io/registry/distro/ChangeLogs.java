@@ -23,7 +23,7 @@ final class ChangeLogs<K> {
 
     private final Map<ClientId, Log<K>> logs = new TreeMap<>();
 
-    private record Change<K>(Version stamp, Collection<K> keys) {}
+    private record Change<K>(Version version, Collection<K> keys) {}
 
     private static final class Log<K> {
         private final Deque<Change<K>> changes = new ArrayDeque<>();
@@ -41,13 +41,13 @@ final class ChangeLogs<K> {
      * @param before the previous live record, owned by this incarnation
      * @param keysMax the log's capacity; the oldest changes are evicted
      */
-    void written(DistroRecord<?> before, Version stamp, Collection<K> keys, int keysMax) {
+    void written(DistroRecord<?> before, Version version, Collection<K> keys, int keysMax) {
         Log<K> log = logs.computeIfAbsent(before.client(), client -> new Log<>(before.version()));
-        log.changes.addLast(new Change<>(stamp, keys));
+        log.changes.addLast(new Change<>(version, keys));
         log.keys += keys.size();
         while (log.keys > keysMax && !log.changes.isEmpty()) {
             Change<K> oldest = log.changes.removeFirst();
-            log.base = oldest.stamp();
+            log.base = oldest.version();
             log.keys -= oldest.keys().size();
         }
     }
@@ -66,7 +66,7 @@ final class ChangeLogs<K> {
         }
         Collection<K> keys = new LinkedHashSet<>();
         for (Change<K> change : log.changes) {
-            if (change.stamp().isAfter(base)) {
+            if (change.version().isAfter(base)) {
                 keys.addAll(change.keys());
             }
         }

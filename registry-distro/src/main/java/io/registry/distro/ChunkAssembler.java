@@ -23,15 +23,15 @@ final class ChunkAssembler<K, D> {
     /** Covers a sender's retries at its longest backoff. */
     static final long KEPT_MILLIS = 30_000;
 
-    private final Map<ClientId, Started<K, D>> started = new TreeMap<>();
+    private final Map<ClientId, Partial<K, D>> partials = new TreeMap<>();
     private final boolean ofOneWrite;
 
-    private static final class Started<K, D> {
+    private static final class Partial<K, D> {
         private final Map<Integer, Chunk<K, D>> byIndex = new TreeMap<>();
         private final Chunk<K, D> first;
         private final long sinceMillis;
 
-        Started(Chunk<K, D> first, long sinceMillis) {
+        Partial(Chunk<K, D> first, long sinceMillis) {
             this.first = first;
             this.sinceMillis = sinceMillis;
         }
@@ -44,30 +44,30 @@ final class ChunkAssembler<K, D> {
 
     /** Adds a chunk; returns all chunks of the record if it is now complete, otherwise null. */
     @Nullable
-    Iterable<Chunk<K, D>> add(Chunk<K, D> piece, long nowMillis) {
+    Iterable<Chunk<K, D>> add(Chunk<K, D> chunk, long nowMillis) {
         dropOld(nowMillis);
-        if (piece.count() == 1) {
-            started.remove(piece.client());
-            return List.of(piece);
+        if (chunk.count() == 1) {
+            partials.remove(chunk.client());
+            return List.of(chunk);
         }
-        Started<K, D> record = started.get(piece.client());
-        if (record == null || (ofOneWrite && !isOfTheSame(record.first, piece))) {
-            if (record != null && record.first.stamp().isAfter(piece.stamp())) {
+        Partial<K, D> record = partials.get(chunk.client());
+        if (record == null || (ofOneWrite && !isOfTheSame(record.first, chunk))) {
+            if (record != null && record.first.stamp().isAfter(chunk.stamp())) {
                 return null;
             }
-            record = new Started<>(piece, nowMillis);
-            started.put(piece.client(), record);
+            record = new Partial<>(chunk, nowMillis);
+            partials.put(chunk.client(), record);
         }
-        record.byIndex.put(piece.index(), piece);
-        if (record.byIndex.size() < piece.count()) {
+        record.byIndex.put(chunk.index(), chunk);
+        if (record.byIndex.size() < chunk.count()) {
             return null;
         }
-        started.remove(piece.client());
+        partials.remove(chunk.client());
         return record.byIndex.values();
     }
 
     void drop(NodeId owner) {
-        started.values().removeIf(record -> record.first.owner().equals(owner));
+        partials.values().removeIf(record -> record.first.owner().equals(owner));
     }
 
     private static boolean isOfTheSame(Chunk<?, ?> one, Chunk<?, ?> other) {
@@ -79,7 +79,7 @@ final class ChunkAssembler<K, D> {
     }
 
     private void dropOld(long nowMillis) {
-        Iterator<Started<K, D>> each = started.values().iterator();
+        Iterator<Partial<K, D>> each = partials.values().iterator();
         while (each.hasNext()) {
             if (nowMillis - each.next().sinceMillis > KEPT_MILLIS) {
                 each.remove();

@@ -1,7 +1,7 @@
 package io.registry.distro;
 
 import io.registry.distro.Orphans.Orphan;
-import io.registry.distro.Orphans.Why;
+import io.registry.distro.Orphans.Reason;
 import io.registry.distro.model.Cause;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.DistroRecord;
@@ -33,9 +33,9 @@ final class Departures<K, D> {
     }
 
     /** Whether a disconnect now was probably caused by a pause of this process. */
-    boolean areForStandstill() {
+    boolean recentlyPaused() {
         long agoMillis = node.nowMillis() - node.ports().clock().standstill().overMillis();
-        return agoMillis <= LEAVES_WITHIN.toMillis() && node.keeps(Rule.STANDSTILL_GRACE);
+        return agoMillis <= LEAVES_WITHIN.toMillis() && node.isEnabled(Rule.STANDSTILL_GRACE);
     }
 
     /** Starts the grace period of a migrated connection; returns false if there is no record to retain. */
@@ -47,8 +47,8 @@ final class Departures<K, D> {
      * Starts the grace period of a client that left during a process pause. While this node reloads, the period is
      * capped at the lease that remains on its peers. Returns false if there is no record to retain.
      */
-    boolean unheard(ClientId client) {
-        peers.lookWhetherStoodStill();
+    boolean leftDuringPause(ClientId client) {
+        peers.checkForPause();
         Standstill last = node.ports().clock().standstill();
         Duration left = node.config().ownerLease().minusMillis(last.millis());
         Duration grace = node.config().drainGrace();
@@ -58,12 +58,12 @@ final class Departures<K, D> {
     /** Extends an orphan's deadline if it must not expire yet; returns whether it did. */
     boolean postponed(Orphan orphan) {
         if (peers.isBehind()) {
-            replica.orphaned(new Orphan(orphan.client(), node.nowMillis() + LOADS_SOON.toMillis(), orphan.why()));
+            replica.orphaned(new Orphan(orphan.client(), node.nowMillis() + LOADS_SOON.toMillis(), orphan.reason()));
             return true;
         }
         if (!peers.mayForget()) {
             long laterMillis = node.nowMillis() + node.sync().memberDownAfter().toMillis();
-            replica.orphaned(new Orphan(orphan.client(), laterMillis, orphan.why()));
+            replica.orphaned(new Orphan(orphan.client(), laterMillis, orphan.reason()));
             return true;
         }
         return false;
@@ -84,7 +84,7 @@ final class Departures<K, D> {
         if (alive == null || !node.owns(alive) || replica.orphan(client) != null) {
             return false;
         }
-        replica.orphaned(new Orphan(client, node.nowMillis() + Math.max(0, time.toMillis()), Why.DRAINED));
+        replica.orphaned(new Orphan(client, node.nowMillis() + Math.max(0, time.toMillis()), Reason.DRAINED));
         return true;
     }
 }

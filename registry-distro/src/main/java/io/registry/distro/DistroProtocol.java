@@ -1,7 +1,7 @@
 package io.registry.distro;
 
 import io.registry.distro.Orphans.Orphan;
-import io.registry.distro.Orphans.Why;
+import io.registry.distro.Orphans.Reason;
 import io.registry.distro.member.MemberTable;
 import io.registry.distro.message.DistroMessage;
 import io.registry.distro.model.Buckets;
@@ -46,12 +46,12 @@ import org.jspecify.annotations.Nullable;
 public final class DistroProtocol<K, D> {
 
     private final LocalNode<K, D> node;
-    private final Versioning stamps;
+    private final Versioning versioning;
     private final Replica<K, D> replica;
     private final ReplicaStore<D> store;
     private final Outbox<K, D> outbox;
     private final Peers<K, D> peers;
-    private final Bootstrap<D> loading;
+    private final Bootstrap<D> bootstrap;
     private final Departures<K, D> departures;
 
     /** Creates an empty replica. The incarnation must be greater than at any earlier start of this node. */
@@ -73,17 +73,17 @@ public final class DistroProtocol<K, D> {
             DistroListener<K, D> listener,
             Set<Rule> rules) {
         this.node = new LocalNode<>(self, incarnation, config, ports, rules);
-        this.stamps =
+        this.versioning =
                 new Versioning(self, incarnation, new HybridClock(ports.clock()::wallMillis), config.driftAlarm());
         MemberTable members =
                 new MemberTable(self, config.sync().memberDownAfter().toMillis());
         GuardedListener<K, D> guarded = new GuardedListener<>(listener);
         this.replica = new Replica<>(node, guarded, members, this::endOrphan);
         this.store = replica.store();
-        this.loading = new Bootstrap<>(config, ports.clock());
-        Ownership<K, D> voices = new Ownership<>(node, replica, members);
-        this.outbox = new Outbox<>(node, stamps, replica, voices, guarded);
-        this.peers = new Peers<>(node, stamps, replica, members, voices, outbox, loading, guarded);
+        this.bootstrap = new Bootstrap<>(config, ports.clock());
+        Ownership<K, D> ownership = new Ownership<>(node, replica, members);
+        this.outbox = new Outbox<>(node, versioning, replica, ownership, guarded);
+        this.peers = new Peers<>(node, versioning, replica, members, ownership, outbox, bootstrap, guarded);
         this.departures = new Departures<>(node, replica, peers);
     }
 
@@ -92,12 +92,12 @@ public final class DistroProtocol<K, D> {
      * at once.
      *
      * @param members all configured members, including this node
-     * @param kept records saved before the restart, restored as orphans unless a peer is settled. If nothing replaces
+     * @param saved records saved before the restart, restored as orphans unless a peer is settled. If nothing replaces
      *     them they expire locally without a tombstone, so a live owner can still resend them. Outdated records and
      *     tombstones are skipped
      */
-    public void start(Collection<NodeId> members, Collection<SavedRecord<D>> kept) {
-        loading.keep(kept);
+    public void start(Collection<NodeId> members, Collection<SavedRecord<D>> saved) {
+        bootstrap.keep(saved);
         peers.start(members);
     }
 
@@ -142,7 +142,7 @@ public final class DistroProtocol<K, D> {
      * @return the members that were asked
      */
     public List<NodeId> requestResync(Buckets buckets) {
-        return peers.askAgain(buckets);
+        return peers.requestResync(buckets);
     }
 
     /** Whether this node has loaded its peers' records. It should answer no query before then. */
@@ -186,11 +186,11 @@ public final class DistroProtocol<K, D> {
                 peers.state(),
                 peers.isLeaving(),
                 peers.seesMajority(),
-                peers.pictures(),
+                peers.snapshots(),
                 store.liveCount(),
                 replica.orphanCount(),
                 store.tombstones().size(),
-                stamps.driftMillis());
+                versioning.driftMillis());
     }
 
     /**
@@ -207,7 +207,7 @@ public final class DistroProtocol<K, D> {
         if (known != null && !known.isTombstone() && known.kind() != kind) {
             throw new IllegalArgumentException("kind of client " + client + ": " + kind + " (expected: as before)");
         }
-        return write(client, kind, stamps.told(known), data, Cause.PUBLISHED, changedKeys);
+        return write(client, kind, versioning.contentWrite(known), data, Cause.PUBLISHED, changedKeys);
     }
 
     /**
@@ -220,7 +220,7 @@ public final class DistroProtocol<K, D> {
         if (alive == null || alive.data() == null || !mayWrite(alive)) {
             return false;
         }
-        return write(client, alive.kind(), stamps.heard(alive), alive.data(), Cause.HEARD, List.of());
+        return write(client, alive.kind(), versioning.renewal(alive), alive.data(), Cause.HEARD, List.of());
     }
 
     /**
@@ -247,7 +247,7 @@ public final class DistroProtocol<K, D> {
         if (alive == null || !mayWrite(alive)) {
             return false;
         }
-        return write(client, alive.kind(), stamps.heard(alive), data, Cause.HEARD, changedKeys);
+        return write(client, alive.kind(), versioning.renewal(alive), data, Cause.HEARD, changedKeys);
     }
 
     /**
@@ -260,7 +260,7 @@ public final class DistroProtocol<K, D> {
         if (store.find(client) != null) {
             return false;
         }
-        return write(client, ClientKind.BEAT, stamps.heard(store.known(client)), data, Cause.HEARD, changedKeys);
+        return write(client, ClientKind.BEAT, versioning.renewal(store.known(client)), data, Cause.HEARD, changedKeys);
     }
 
     /**
@@ -273,7 +273,7 @@ public final class DistroProtocol<K, D> {
         if (alive == null || !isOurs(alive)) {
             return false;
         }
-        return write(client, alive.kind(), lapsed(alive), data, Cause.LAPSED, changedKeys);
+        return write(client, alive.kind(), timeout(alive), data, Cause.LAPSED, changedKeys);
     }
 
     /**
@@ -293,7 +293,7 @@ public final class DistroProtocol<K, D> {
      * @return whether a live record existed
      */
     public boolean disconnected(ClientId client) {
-        return departures.areForStandstill() ? departures.unheard(client) : end(client, Cause.DISCONNECTED);
+        return departures.recentlyPaused() ? departures.leftDuringPause(client) : end(client, Cause.DISCONNECTED);
     }
 
     private boolean end(ClientId client, Cause cause) {
@@ -305,7 +305,7 @@ public final class DistroProtocol<K, D> {
             return false;
         }
         ClientKind kind = known == null ? ClientKind.BEAT : known.kind();
-        write(client, kind, stamps.told(known), null, cause, null);
+        write(client, kind, versioning.contentWrite(known), null, cause, null);
         return wasThere;
     }
 
@@ -316,7 +316,7 @@ public final class DistroProtocol<K, D> {
      * @return false if this node owns no live record of the client, or the grace period has already begun
      */
     public boolean connectionMoved(ClientId client) {
-        return node.keeps(Rule.DRAIN_GRACE) ? departures.drained(client) : withdraw(client);
+        return node.isEnabled(Rule.DRAIN_GRACE) ? departures.drained(client) : withdraw(client);
     }
 
     /**
@@ -329,7 +329,7 @@ public final class DistroProtocol<K, D> {
         if (alive == null || !isOurs(alive)) {
             return false;
         }
-        return write(client, alive.kind(), lapsed(alive), null, Cause.SILENCE, null);
+        return write(client, alive.kind(), timeout(alive), null, Cause.SILENCE, null);
     }
 
     /**
@@ -351,7 +351,7 @@ public final class DistroProtocol<K, D> {
             }
             replica.forget(client, Cause.WITHDRAWN);
         } else if (isOurs(alive)) {
-            DistroRecord<D> trimmed = own(client, alive.kind(), stamps.lapsed(alive), data, Cause.LAPSED);
+            DistroRecord<D> trimmed = own(client, alive.kind(), versioning.timeout(alive), data, Cause.LAPSED);
             replica.apply(trimmed, changedKeys, Cause.WITHDRAWN, orphan);
             outbox.written(alive, trimmed, changedKeys);
         } else {
@@ -369,14 +369,14 @@ public final class DistroProtocol<K, D> {
         Orphan orphan = replica.orphan(client);
         long deadlineMillis = node.nowMillis() + left.toMillis();
         if (orphan != null && deadlineMillis < orphan.deadlineMillis()) {
-            replica.orphaned(new Orphan(client, deadlineMillis, orphan.why()));
+            replica.orphaned(new Orphan(client, deadlineMillis, orphan.reason()));
         }
     }
 
     /** Returns the remaining lease of an orphan restored from disk, or null for any other client. */
     public @Nullable Duration restoredLeaseLeft(ClientId client) {
         Orphan orphan = replica.orphan(client);
-        if (orphan == null || orphan.why() != Why.RESTORED) {
+        if (orphan == null || orphan.reason() != Reason.RESTORED) {
             return null;
         }
         return Duration.ofMillis(Math.max(0, orphan.deadlineMillis() - node.nowMillis()));
@@ -424,12 +424,12 @@ public final class DistroProtocol<K, D> {
 
     /** Returns the hybrid clock in epoch milliseconds. It never decreases. */
     public long hybridMillis() {
-        return stamps.millis();
+        return versioning.millis();
     }
 
     /** Returns the hybrid clock's lead over the wall clock, or 0. */
     public long driftMillis() {
-        return stamps.driftMillis();
+        return versioning.driftMillis();
     }
 
     private boolean isOurs(DistroRecord<D> record) {
@@ -448,28 +448,28 @@ public final class DistroProtocol<K, D> {
     private boolean write(
             ClientId client,
             ClientKind kind,
-            Version stamp,
+            Version version,
             @Nullable D data,
             Cause cause,
             @Nullable Collection<K> changedKeys) {
         DistroRecord<D> before = store.find(client);
-        DistroRecord<D> after = own(client, kind, stamp, data, cause);
+        DistroRecord<D> after = own(client, kind, version, data, cause);
         if (!replica.apply(after, changedKeys, cause, null)) {
-            throw new IllegalStateException("own write not the latest: " + stamp + " known: " + store.known(client));
+            throw new IllegalStateException("own write not the latest: " + version + " known: " + store.known(client));
         }
-        if (after.isTombstone() && !node.keeps(Rule.TOMBSTONES)) {
+        if (after.isTombstone() && !node.isEnabled(Rule.TOMBSTONES)) {
             store.forgetTombstone(client);
         }
         outbox.written(before, after, changedKeys);
         return true;
     }
 
-    private Version lapsed(DistroRecord<D> alive) {
-        return node.keeps(Rule.LAPSES_ARE_NO_EVIDENCE) ? stamps.lapsed(alive) : stamps.told(alive);
+    private Version timeout(DistroRecord<D> alive) {
+        return node.isEnabled(Rule.TIMEOUTS_DO_NOT_RENEW) ? versioning.timeout(alive) : versioning.contentWrite(alive);
     }
 
-    private DistroRecord<D> own(ClientId client, ClientKind kind, Version stamp, @Nullable D data, Cause cause) {
-        return new DistroRecord<>(client, kind, node.id(), node.incarnation(), stamp, data, cause);
+    private DistroRecord<D> own(ClientId client, ClientKind kind, Version version, @Nullable D data, Cause cause) {
+        return new DistroRecord<>(client, kind, node.id(), node.incarnation(), version, data, cause);
     }
 
     private void endOrphan(Orphan orphan) {

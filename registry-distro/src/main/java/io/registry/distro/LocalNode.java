@@ -17,7 +17,7 @@ record LocalNode<K, D>(NodeId id, long incarnation, DistroConfig config, DistroP
         return record.isOwnedBy(id, incarnation);
     }
 
-    boolean keeps(Rule rule) {
+    boolean isEnabled(Rule rule) {
         return rules.contains(rule);
     }
 

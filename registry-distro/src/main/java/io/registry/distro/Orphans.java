@@ -20,28 +20,28 @@ final class Orphans {
             new TreeSet<>(Comparator.comparingLong(Orphan::deadlineMillis).thenComparing(Orphan::client));
 
     /** Why a record is an orphan. */
-    enum Why {
+    enum Reason {
         /** This node owns the record and closed its connection. Expires with a tombstone. */
         DRAINED,
         /** This node wrote and dropped the record, and a peer sent it back. Expires with a tombstone. */
         GIVEN_BACK,
         /** The owner is down or no longer a member. */
-        OWNER_SILENT,
+        OWNER_DOWN,
         OWNER_RESTARTED,
         /** The owner no longer lists the record; another node may have taken it over. */
         OMITTED,
         /** The record was loaded from disk after a restart. */
         RESTORED,
         /** A peer reported the orphan while this node was loading. */
-        HEARSAY
+        REPORTED_BY_PEER
     }
 
     /** Marks a record whose owner is unavailable. The deadline is in monotonic time. */
-    record Orphan(ClientId client, long deadlineMillis, Why why) {
+    record Orphan(ClientId client, long deadlineMillis, Reason reason) {
 
         /** The cause at expiry: {@link Cause#SILENCE} leaves a tombstone, {@link Cause#FORGOTTEN} does not. */
         Cause end() {
-            return why == Why.DRAINED || why == Why.GIVEN_BACK ? Cause.SILENCE : Cause.FORGOTTEN;
+            return reason == Reason.DRAINED || reason == Reason.GIVEN_BACK ? Cause.SILENCE : Cause.FORGOTTEN;
         }
     }
 

@@ -35,9 +35,9 @@ final class Outbox<K, D> {
     private static final int TASKS_MAX = 4_096;
 
     private final LocalNode<K, D> node;
-    private final Versioning stamps;
+    private final Versioning versioning;
     private final Replica<K, D> replica;
-    private final Ownership<K, D> voices;
+    private final Ownership<K, D> ownership;
     private final GuardedListener<K, D> listener;
     private final ChangeLogs<K> logs = new ChangeLogs<>();
     private final Updates<K, D> updates;
@@ -48,14 +48,14 @@ final class Outbox<K, D> {
 
     Outbox(
             LocalNode<K, D> node,
-            Versioning stamps,
+            Versioning versioning,
             Replica<K, D> replica,
-            Ownership<K, D> voices,
+            Ownership<K, D> ownership,
             GuardedListener<K, D> listener) {
         this.node = node;
-        this.stamps = stamps;
+        this.versioning = versioning;
         this.replica = replica;
-        this.voices = voices;
+        this.ownership = ownership;
         this.listener = listener;
         this.updates = new Updates<>(node.data(), logs, node.sync());
         this.tasks = new DelayTaskEngine<>(node.ports().clock(), node.ports().timer(), TASKS_MAX);
@@ -112,7 +112,7 @@ final class Outbox<K, D> {
      * Resends the tombstones of heartbeat clients to a peer that has returned. No digest covers a tombstone written
      * while the owner was down, and the peer does not request a record that it treats as an orphan.
      */
-    void tellOfTombstones(NodeId peer) {
+    void resendTombstones(NodeId peer) {
         PeerSync<K, D> sync = peers.get(peer);
         if (sync != null) {
             replica.store().tombstones().all().stream()
@@ -135,15 +135,15 @@ final class Outbox<K, D> {
         List<RecordUpdate<K, D>> all = new ArrayList<>();
         Map<ClientId, Orphaned> orphans = new TreeMap<>();
         for (DistroRecord<D> record : replica.store().records(bucket)) {
-            Orphan orphan = withOrphans && !node.owns(record) ? voices.orphan(record) : null;
+            Orphan orphan = withOrphans && !node.owns(record) ? ownership.orphan(record) : null;
             if (orphan != null) {
                 long leftMillis = Math.max(0, orphan.deadlineMillis() - node.nowMillis());
                 orphans.put(record.client(), new Orphaned(record.client(), leftMillis));
             }
             if (orphan != null || node.owns(record)) {
                 all.add(
-                        quarantine.isOnlyMentioned(record.client())
-                                ? updates.mention(record, quarantine.holds(record, node.nowMillis()))
+                        quarantine.isReferenceOnly(record.client())
+                                ? updates.reference(record, quarantine.holds(record, node.nowMillis()))
                                 : inBucket(record));
             }
         }
@@ -169,7 +169,7 @@ final class Outbox<K, D> {
     private RecordUpdate<K, D> inBucket(DistroRecord<D> record) {
         List<RecordUpdate<K, D>> made = new ArrayList<>(1);
         listener.guard(record.client(), () -> made.add(updates.inBucket(record)));
-        return made.isEmpty() ? updates.mention(record, false) : made.get(0);
+        return made.isEmpty() ? updates.reference(record, false) : made.get(0);
     }
 
     /**
@@ -186,7 +186,7 @@ final class Outbox<K, D> {
     /** The buckets that a digest to a peer leaves out. */
     Buckets busy(NodeId peer) {
         PeerSync<K, D> sync = peers.get(peer);
-        return sync == null || !node.keeps(Rule.BUSY_BUCKETS) ? Buckets.NONE : sync.busyForDigest();
+        return sync == null || !node.isEnabled(Rule.BUSY_BUCKETS) ? Buckets.NONE : sync.busyForDigest();
     }
 
     Sync<K, D> sync(long sequence, List<RecordUpdate<K, D>> changes) {
@@ -218,11 +218,11 @@ final class Outbox<K, D> {
     void remind(NodeId peer, long sequence, long factor) {
         Task task = new Task(peer, true);
         long waitMillis = node.sync().ackTimeout().toMillis() * factor;
-        long chanceMillis = factor == 1
+        long jitterMillis = factor == 1
                 ? 0
                 : node.ports().jitter().upTo(node.sync().ackTimeout().toMillis());
         tasks.cancel(task);
-        tasks.submit(task, Duration.ofMillis(waitMillis + chanceMillis), () -> {
+        tasks.submit(task, Duration.ofMillis(waitMillis + jitterMillis), () -> {
             PeerSync<K, D> sync = peers.get(peer);
             if (sync != null) {
                 sync.overdue(sequence);
@@ -253,7 +253,7 @@ final class Outbox<K, D> {
     }
 
     long freshTime() {
-        return stamps.fresh();
+        return versioning.fresh();
     }
 
     long nowMillis() {

@@ -1,7 +1,7 @@
 package io.registry.distro;
 
 import io.registry.distro.Orphans.Orphan;
-import io.registry.distro.Orphans.Why;
+import io.registry.distro.Orphans.Reason;
 import io.registry.distro.member.Member;
 import io.registry.distro.member.MemberTable;
 import io.registry.distro.message.DistroMessage.Orphaned;
@@ -34,7 +34,7 @@ final class Ownership<K, D> {
      * Deadlines of orphans reported by peers. Several peers may send the same record, and its chunks may arrive after
      * the deadline.
      */
-    private final Map<ClientId, Long> heardOf = new TreeMap<>();
+    private final Map<ClientId, Long> reportedOrphans = new TreeMap<>();
 
     private long minorityMillis = Long.MIN_VALUE / 2;
 
@@ -45,43 +45,43 @@ final class Ownership<K, D> {
     }
 
     /** Whether the sender, in its current incarnation, is the record's owner. */
-    boolean speaksFor(NodeId from, NodeId owner, long ownerIncarnation) {
+    boolean isOwner(NodeId from, NodeId owner, long ownerIncarnation) {
         return from.equals(owner) && ownerIncarnation == members.incarnation(from);
     }
 
     /** Whether the owner is up in the given incarnation. */
-    boolean isHeard(NodeId owner, long ownerIncarnation) {
+    boolean isOwnerUp(NodeId owner, long ownerIncarnation) {
         Member member = members.find(owner, node.nowMillis());
         return member != null && member.up() && member.incarnation() == ownerIncarnation;
     }
 
     /** Stores the deadline of an orphan that a peer reports during loading. The record follows. */
-    void hearOf(Orphaned orphan) {
-        heardOf.merge(orphan.client(), node.nowMillis() + orphan.leftMillis(), Math::max);
+    void learnOrphan(Orphaned orphan) {
+        reportedOrphans.merge(orphan.client(), node.nowMillis() + orphan.leftMillis(), Math::max);
     }
 
     /** Drops reports that expired so long ago that their records will no longer arrive. */
-    void forgetHearsay() {
-        if (!heardOf.isEmpty()) {
+    void pruneReportedOrphans() {
+        if (!reportedOrphans.isEmpty()) {
             long longOverMillis = node.nowMillis() - node.sync().loadDeadline().toMillis();
-            heardOf.values().removeIf(untilMillis -> untilMillis < longOverMillis);
+            reportedOrphans.values().removeIf(untilMillis -> untilMillis < longOverMillis);
         }
     }
 
     /** Whether a reported orphan expired before its record arrived. The sender has dropped it too by now. */
     boolean isOver(Orphan mark) {
-        return mark.why() == Why.HEARSAY && mark.deadlineMillis() < node.nowMillis() && mayForget();
+        return mark.reason() == Reason.REPORTED_BY_PEER && mark.deadlineMillis() < node.nowMillis() && mayForget();
     }
 
     /** Whether records may be expired. */
     boolean mayForget() {
-        lookForMajority();
+        checkMajority();
         long waitMillis = MAJORITY_SEEN * node.sync().memberDownAfter().toMillis();
-        return node.nowMillis() - minorityMillis >= waitMillis || !node.keeps(Rule.MAJORITY);
+        return node.nowMillis() - minorityMillis >= waitMillis || !node.isEnabled(Rule.MAJORITY);
     }
 
     /** Records the time if this node is in a minority. */
-    void lookForMajority() {
+    void checkMajority() {
         if (!members.seesMajority()) {
             minorityMillis = node.nowMillis();
         }
@@ -104,12 +104,12 @@ final class Ownership<K, D> {
     /** Returns the orphan mark for a received record; null if the owner is live. */
     @Nullable
     Orphan mark(NodeId from, DistroRecord<D> record) {
-        Long untilMillis = heardOf.get(record.client());
-        if (untilMillis == null || record.isTombstone() || speaksFor(from, record.owner(), record.ownerIncarnation())) {
-            heardOf.remove(record.client());
+        Long untilMillis = reportedOrphans.get(record.client());
+        if (untilMillis == null || record.isTombstone() || isOwner(from, record.owner(), record.ownerIncarnation())) {
+            reportedOrphans.remove(record.client());
             return mark(record);
         }
-        return new Orphan(record.client(), untilMillis, Why.HEARSAY);
+        return new Orphan(record.client(), untilMillis, Reason.REPORTED_BY_PEER);
     }
 
     private @Nullable Orphan mark(DistroRecord<D> record) {
@@ -136,7 +136,7 @@ final class Ownership<K, D> {
                         ? node.sync().beatExpiry()
                         : node.config().drainGrace())
                 .toMillis();
-        return new Orphan(record.client(), node.nowMillis() + graceMillis, Why.GIVEN_BACK);
+        return new Orphan(record.client(), node.nowMillis() + graceMillis, Reason.GIVEN_BACK);
     }
 
     /** Orphans the records of the owner's earlier incarnations. */
@@ -146,7 +146,7 @@ final class Ownership<K, D> {
             Orphan mark = replica.orphan(record.client());
             Orphan restarted = restarted(record);
             if (mark == null
-                    || ((mark.why() == Why.OWNER_SILENT || mark.why() == Why.HEARSAY)
+                    || ((mark.reason() == Reason.OWNER_DOWN || mark.reason() == Reason.REPORTED_BY_PEER)
                             && restarted.deadlineMillis() < mark.deadlineMillis())) {
                 replica.orphaned(restarted);
             }
@@ -154,7 +154,7 @@ final class Ownership<K, D> {
     }
 
     /** Orphans the records of an owner that is down or, if {@code member} is null, removed. */
-    void ownerSilent(NodeId owner, @Nullable Member member) {
+    void ownerDown(NodeId owner, @Nullable Member member) {
         for (DistroRecord<D> record : replica.living(each -> each.owner().equals(owner))) {
             if (replica.orphan(record.client()) == null) {
                 replica.orphaned(silent(record, member));
@@ -165,20 +165,22 @@ final class Ownership<K, D> {
     Orphan restarted(DistroRecord<D> record) {
         long graceMillis = record.kind() == ClientKind.BEAT
                 ? node.sync().beatExpiry().toMillis()
-                : node.keeps(Rule.RESTART_GRACE) ? node.config().drainGrace().toMillis() : 0;
-        return new Orphan(record.client(), node.nowMillis() + graceMillis, Why.OWNER_RESTARTED);
+                : node.isEnabled(Rule.RESTART_GRACE)
+                        ? node.config().drainGrace().toMillis()
+                        : 0;
+        return new Orphan(record.client(), node.nowMillis() + graceMillis, Reason.OWNER_RESTARTED);
     }
 
     Orphan silent(DistroRecord<D> record, @Nullable Member owner) {
-        long heardMillis = node.nowMillis() - (owner == null ? 0 : owner.silentMillis());
+        long lastSeenMillis = node.nowMillis() - (owner == null ? 0 : owner.silentMillis());
         if (record.kind() == ClientKind.BEAT) {
             long expiryMillis = node.sync().beatExpiry().toMillis();
-            return new Orphan(record.client(), heardMillis + expiryMillis, Why.OWNER_SILENT);
+            return new Orphan(record.client(), lastSeenMillis + expiryMillis, Reason.OWNER_DOWN);
         }
         boolean leaving = owner != null && owner.leaving();
         long leaseMillis = leaving
-                ? node.nowMillis() - heardMillis + node.config().drainGrace().toMillis()
+                ? node.nowMillis() - lastSeenMillis + node.config().drainGrace().toMillis()
                 : node.config().ownerLease().toMillis();
-        return new Orphan(record.client(), heardMillis + leaseMillis, Why.OWNER_SILENT);
+        return new Orphan(record.client(), lastSeenMillis + leaseMillis, Reason.OWNER_DOWN);
     }
 }

@@ -54,20 +54,20 @@ final class PeerSync<K, D> {
     private final NodeId peer;
     private final Outbox<K, D> outbox;
     private final Map<ClientId, Long> dirty = new LinkedHashMap<>();
-    private final Deque<RecordUpdate<K, D>> pieces = new ArrayDeque<>();
+    private final Deque<RecordUpdate<K, D>> chunks = new ArrayDeque<>();
     private final Deque<BucketPart<K, D>> parts = new ArrayDeque<>();
     private final Map<ClientId, Version> held = new TreeMap<>();
     private final Quarantine quarantine = new Quarantine();
     private final int[] busyDigests = new int[Buckets.COUNT];
     private Buckets wanted = Buckets.NONE;
     private boolean withOrphans;
-    private @Nullable UnderWay<K, D> underWay;
+    private @Nullable InFlight<K, D> inFlight;
     private boolean bucketsNext;
     private boolean scheduled;
     private long nextSequence = 1;
     private long lastSentMillis = Long.MIN_VALUE / 2;
 
-    private record UnderWay<K, D>(
+    private record InFlight<K, D>(
             DistroMessage<K, D> message,
             long sequence,
             List<RecordUpdate<K, D>> updates,
@@ -75,8 +75,8 @@ final class PeerSync<K, D> {
             int attempts,
             int sent) {
 
-        UnderWay<K, D> again(int attemptsNow) {
-            return new UnderWay<>(message, sequence, updates, sinceMillis, attemptsNow, sent + 1);
+        InFlight<K, D> again(int attemptsNow) {
+            return new InFlight<>(message, sequence, updates, sinceMillis, attemptsNow, sent + 1);
         }
     }
 
@@ -95,7 +95,7 @@ final class PeerSync<K, D> {
     void wants(Buckets buckets, boolean orphans) {
         wanted = wanted.and(buckets);
         withOrphans = orphans;
-        UnderWay<K, D> sent = underWay;
+        InFlight<K, D> sent = inFlight;
         if (sent != null
                 && outbox.nowMillis() - lastSentMillis
                         >= outbox.config().ackTimeout().toMillis()) {
@@ -106,7 +106,7 @@ final class PeerSync<K, D> {
     }
 
     void acknowledged(SyncAck<K, D> ack) {
-        UnderWay<K, D> sent = underWay;
+        InFlight<K, D> sent = inFlight;
         if (sent == null || sent.sequence() != ack.sequence()) {
             return;
         }
@@ -114,18 +114,18 @@ final class PeerSync<K, D> {
             failed(sent, true);
             return;
         }
-        underWay = null;
+        inFlight = null;
         quarantine.taken(clients(sent.updates().stream().filter(update -> !(update instanceof Reference))));
         for (RecordUpdate<K, D> update : sent.updates()) {
             holds(update);
         }
-        for (RecordRequest want : ack.wants()) {
-            if (want.held() == null) {
-                held.remove(want.client());
+        for (RecordRequest request : ack.wants()) {
+            if (request.held() == null) {
+                held.remove(request.client());
             } else {
-                held.put(want.client(), want.held());
+                held.put(request.client(), request.held());
             }
-            dirty.putIfAbsent(want.client(), outbox.nowMillis());
+            dirty.putIfAbsent(request.client(), outbox.nowMillis());
         }
         schedule();
     }
@@ -133,25 +133,25 @@ final class PeerSync<K, D> {
     /** Discards all state because the peer is down or has restarted. */
     void reset() {
         dirty.clear();
-        pieces.clear();
+        chunks.clear();
         parts.clear();
         held.clear();
         quarantine.reset();
         wanted = Buckets.NONE;
-        underWay = null;
+        inFlight = null;
         scheduled = false;
         outbox.cancel(peer);
     }
 
     /** Resends a message whose acknowledgement timed out. */
     void overdue(long sequence) {
-        UnderWay<K, D> sent = underWay;
+        InFlight<K, D> sent = inFlight;
         if (sent != null && sent.sequence() == sequence) {
             repeat(sent, sent.attempts() + 1);
         }
     }
 
-    private void repeat(UnderWay<K, D> sent, int attempts) {
+    private void repeat(InFlight<K, D> sent, int attempts) {
         if (sent.sent() >= SENT_MAX && !sent.updates().isEmpty()) {
             failed(sent, false);
         } else {
@@ -160,7 +160,7 @@ final class PeerSync<K, D> {
     }
 
     void unsendable(DistroMessage<K, D> message) {
-        UnderWay<K, D> sent = underWay;
+        InFlight<K, D> sent = inFlight;
         if (sent != null && sent.message() == message) {
             failed(sent, true);
         }
@@ -172,23 +172,23 @@ final class PeerSync<K, D> {
      *
      * @param certain true for a definite failure, false for a timeout
      */
-    private void failed(UnderWay<K, D> sent, boolean certain) {
-        underWay = null;
+    private void failed(InFlight<K, D> sent, boolean certain) {
+        inFlight = null;
         List<ClientId> clients = sent.message() instanceof BucketSync<K, D> buckets
-                ? mention(buckets)
+                ? sendAsReferences(buckets)
                 : clients(sent.updates().stream());
-        pieces.removeIf(piece -> clients.contains(piece.client()));
+        chunks.removeIf(chunk -> clients.contains(chunk.client()));
         clients.forEach(held::remove);
         if (!clients.isEmpty()) {
             RecordUpdate<K, D> first = sent.updates().get(0);
             boolean alone = clients(sent.updates().stream()).size() == 1;
-            blame(clients, certain && alone ? first.stamp() : null);
+            isolate(clients, certain && alone ? first.stamp() : null);
         }
         schedule();
     }
 
-    private void blame(List<ClientId> clients, @Nullable Version stamp) {
-        ClientId blamed = quarantine.failed(clients, stamp, outbox.nowMillis());
+    private void isolate(List<ClientId> clients, @Nullable Version version) {
+        ClientId blamed = quarantine.failed(clients, version, outbox.nowMillis());
         if (blamed != null) {
             outbox.setAside(peer, blamed);
         }
@@ -197,7 +197,7 @@ final class PeerSync<K, D> {
     /**
      * Requeues buckets with references for their live records; returns the tombstoned clients, which have no reference.
      */
-    private List<ClientId> mention(BucketSync<K, D> buckets) {
+    private List<ClientId> sendAsReferences(BucketSync<K, D> buckets) {
         List<ClientId> gone = new ArrayList<>();
         for (BucketPart<K, D> part : buckets.parts()) {
             Map<Boolean, List<RecordUpdate<K, D>>> whole = part.updates().stream()
@@ -205,7 +205,7 @@ final class PeerSync<K, D> {
                     .collect(Collectors.partitioningBy(PeerSync::isLiving));
             List<ClientId> living = clients(whole.getOrDefault(true, List.of()).stream());
             if (!living.isEmpty()) {
-                quarantine.mention(living);
+                quarantine.sendAsReferences(living);
                 wanted = wanted.with(part.bucket());
             }
             gone.addAll(clients(whole.getOrDefault(false, List.of()).stream()));
@@ -224,10 +224,10 @@ final class PeerSync<K, D> {
     /** Sends the next message unless one is in flight. */
     void flush() {
         scheduled = false;
-        if (underWay != null) {
+        if (inFlight != null) {
             return;
         }
-        boolean changes = !dirty.isEmpty() || !pieces.isEmpty();
+        boolean changes = !dirty.isEmpty() || !chunks.isEmpty();
         boolean buckets = !wanted.isEmpty() || !parts.isEmpty();
         List<ClientId> apart = quarantine.next(changes || buckets);
         if (apart != null) {
@@ -250,7 +250,7 @@ final class PeerSync<K, D> {
     int waiting() {
         return dirty.size()
                 + quarantine.waiting().size()
-                + (underWay == null ? 0 : underWay.updates().size());
+                + (inFlight == null ? 0 : inFlight.updates().size());
     }
 
     /** The number of quarantined records. */
@@ -260,7 +260,7 @@ final class PeerSync<K, D> {
 
     /** The age of the oldest unacknowledged change. */
     long lagMillis() {
-        long since = underWay == null ? Long.MAX_VALUE : underWay.sinceMillis();
+        long since = inFlight == null ? Long.MAX_VALUE : inFlight.sinceMillis();
         if (!dirty.isEmpty()) {
             since = Math.min(since, dirty.values().iterator().next());
         }
@@ -269,13 +269,13 @@ final class PeerSync<K, D> {
 
     /** Returns the buckets to exclude from the next digest because they have pending changes. */
     Buckets busyForDigest() {
-        List<ClientId> onTheirWay = new ArrayList<>(dirty.keySet());
-        onTheirWay.addAll(quarantine.waiting());
-        pieces.forEach(piece -> onTheirWay.add(piece.client()));
-        if (underWay != null) {
-            underWay.updates().forEach(update -> onTheirWay.add(update.client()));
+        List<ClientId> pending = new ArrayList<>(dirty.keySet());
+        pending.addAll(quarantine.waiting());
+        chunks.forEach(chunk -> pending.add(chunk.client()));
+        if (inFlight != null) {
+            inFlight.updates().forEach(update -> pending.add(update.client()));
         }
-        Buckets busy = Buckets.of(onTheirWay);
+        Buckets busy = Buckets.of(pending);
         for (int bucket = 0; bucket < Buckets.COUNT; bucket++) {
             busyDigests[bucket] = busy.has(bucket) ? busyDigests[bucket] + 1 : 0;
             if (busyDigests[bucket] > BUSY_DIGESTS_MAX) {
@@ -293,12 +293,12 @@ final class PeerSync<K, D> {
      */
     private void sendChanges(Iterator<ClientId> changed, Predicate<ClientId> elsewhere) {
         Batch batch = new Batch();
-        while (!pieces.isEmpty() && batch.takes(pieces.getFirst())) {
-            pieces.removeFirst();
+        while (!chunks.isEmpty() && batch.takes(chunks.getFirst())) {
+            chunks.removeFirst();
         }
         long sinceMillis =
                 dirty.isEmpty() ? outbox.nowMillis() : dirty.values().iterator().next();
-        while (pieces.isEmpty() && changed.hasNext()) {
+        while (chunks.isEmpty() && changed.hasNext()) {
             ClientId client = changed.next();
             DistroRecord<D> record = outbox.known(client);
             if (record == null || quarantine.holds(record, outbox.nowMillis()) || elsewhere.test(client)) {
@@ -308,7 +308,7 @@ final class PeerSync<K, D> {
             List<RecordUpdate<K, D>> updates = outbox.updatesOf(record, held.get(client));
             if (updates.isEmpty()) {
                 changed.remove();
-                blame(List.of(client), record.version());
+                isolate(List.of(client), record.version());
                 continue;
             }
             if (!batch.takes(updates.get(0))) {
@@ -316,14 +316,14 @@ final class PeerSync<K, D> {
             }
             changed.remove();
             for (RecordUpdate<K, D> update : updates.subList(1, updates.size())) {
-                if (!pieces.isEmpty() || !batch.takes(update)) {
-                    pieces.addLast(update);
+                if (!chunks.isEmpty() || !batch.takes(update)) {
+                    chunks.addLast(update);
                 }
             }
         }
         if (!batch.updates.isEmpty()) {
             long sequence = nextSequence++;
-            send(new UnderWay<>(outbox.sync(sequence, batch.updates), sequence, batch.updates, sinceMillis, 0, 1));
+            send(new InFlight<>(outbox.sync(sequence, batch.updates), sequence, batch.updates, sinceMillis, 0, 1));
         }
     }
 
@@ -356,7 +356,7 @@ final class PeerSync<K, D> {
         if (!sent.isEmpty() || !empty.isEmpty()) {
             long sequence = nextSequence++;
             BucketSync<K, D> message = outbox.bucketSync(sequence, asOf, empty, sent);
-            send(new UnderWay<>(message, sequence, batch.updates, outbox.nowMillis(), 0, 1));
+            send(new InFlight<>(message, sequence, batch.updates, outbox.nowMillis(), 0, 1));
         }
     }
 
@@ -369,8 +369,8 @@ final class PeerSync<K, D> {
         return -1;
     }
 
-    private void send(UnderWay<K, D> message) {
-        underWay = message;
+    private void send(InFlight<K, D> message) {
+        inFlight = message;
         lastSentMillis = outbox.nowMillis();
         long factor = Math.min(1L << Math.min(message.attempts(), 10), BACK_OFF_MAX);
         // Schedule the timeout first, so that a failed send is retried too.
@@ -380,9 +380,9 @@ final class PeerSync<K, D> {
 
     private void schedule() {
         if (!scheduled
-                && underWay == null
+                && inFlight == null
                 && (!dirty.isEmpty()
-                        || !pieces.isEmpty()
+                        || !chunks.isEmpty()
                         || !wanted.isEmpty()
                         || !parts.isEmpty()
                         || !quarantine.waiting().isEmpty())) {
@@ -394,8 +394,8 @@ final class PeerSync<K, D> {
 
     private void holds(RecordUpdate<K, D> update) {
         boolean whole = update instanceof Whole<K, D> record && outbox.updates().isLarge(record.record());
-        boolean lastPiece = update instanceof Chunk<K, D> piece && piece.index() == piece.count() - 1;
-        if (whole || lastPiece) {
+        boolean lastChunk = update instanceof Chunk<K, D> chunk && chunk.index() == chunk.count() - 1;
+        if (whole || lastChunk) {
             held.put(update.client(), update.stamp());
         } else if (update instanceof Whole<K, D>) {
             held.remove(update.client());

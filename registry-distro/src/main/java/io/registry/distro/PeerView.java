@@ -23,7 +23,7 @@ final class PeerView<K, D> {
     /** A bucket is requested after this many consecutive mismatches. A single digest may predate a change. */
     private static final int DIFFERENCES = 2;
 
-    private final long patienceMillis;
+    private final long retryMillis;
     private final int[] differences = new int[Buckets.COUNT];
     private final long[] differsSince = new long[Buckets.COUNT];
     private final Map<Integer, Arriving> arriving = new TreeMap<>();
@@ -46,11 +46,11 @@ final class PeerView<K, D> {
     /**
      * Creates the state for a new peer.
      *
-     * @param patienceMillis the time without progress after which a request is repeated
+     * @param retryMillis the time without progress after which a request is repeated
      * @param toLoad whether all of the peer's buckets must be loaded
      */
-    PeerView(long patienceMillis, boolean toLoad) {
-        this.patienceMillis = patienceMillis;
+    PeerView(long retryMillis, boolean toLoad) {
+        this.retryMillis = retryMillis;
         this.unloaded = toLoad ? Buckets.ALL : Buckets.NONE;
     }
 
@@ -81,7 +81,7 @@ final class PeerView<K, D> {
                 }
             }
         }
-        if (nowMillis - askedMillis >= patienceMillis) {
+        if (nowMillis - askedMillis >= retryMillis) {
             asked = Buckets.NONE;
         }
         for (int bucket = 0; bucket < Buckets.COUNT; bucket++) {

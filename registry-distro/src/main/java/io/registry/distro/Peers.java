@@ -1,7 +1,7 @@
 package io.registry.distro;
 
 import io.registry.distro.Orphans.Orphan;
-import io.registry.distro.Orphans.Why;
+import io.registry.distro.Orphans.Reason;
 import io.registry.distro.member.Member;
 import io.registry.distro.member.MemberTable;
 import io.registry.distro.member.Responsibility;
@@ -46,16 +46,16 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
     private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
 
     private final LocalNode<K, D> node;
-    private final Versioning stamps;
+    private final Versioning versioning;
     private final Replica<K, D> replica;
     private final MemberTable members;
-    private final Ownership<K, D> voices;
+    private final Ownership<K, D> ownership;
     private final Outbox<K, D> outbox;
     private final Receiver<K, D> receiver;
-    private final Bootstrap<D> loading;
+    private final Bootstrap<D> bootstrap;
     private final GuardedListener<K, D> listener;
     private final Map<NodeId, PeerView<K, D>> views = new TreeMap<>();
-    private List<NodeId> taking;
+    private List<NodeId> candidates;
     private boolean leaving;
     private boolean running;
 
@@ -64,27 +64,27 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
 
     Peers(
             LocalNode<K, D> node,
-            Versioning stamps,
+            Versioning versioning,
             Replica<K, D> replica,
             MemberTable members,
-            Ownership<K, D> voices,
+            Ownership<K, D> ownership,
             Outbox<K, D> outbox,
-            Bootstrap<D> loading,
+            Bootstrap<D> bootstrap,
             GuardedListener<K, D> listener) {
         this.node = node;
-        this.stamps = stamps;
+        this.versioning = versioning;
         this.replica = replica;
         this.members = members;
-        this.voices = voices;
+        this.ownership = ownership;
         this.outbox = outbox;
-        this.receiver = new Receiver<>(node, stamps, replica, voices, outbox, listener);
-        this.loading = loading;
+        this.receiver = new Receiver<>(node, versioning, replica, ownership, outbox, listener);
+        this.bootstrap = bootstrap;
         this.listener = listener;
-        this.taking = List.of(node.id());
+        this.candidates = List.of(node.id());
     }
 
     void start(Collection<NodeId> configured) {
-        loading.start(now());
+        bootstrap.start(now());
         configure(configured);
         running = true;
         tick();
@@ -97,7 +97,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
 
     void leave() {
         leaving = true;
-        chooseTaking();
+        updateCandidates();
         if (running) {
             members.others().forEach(this::sendDigest);
         }
@@ -108,40 +108,40 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         for (NodeId gone : members.configure(configured, now())) {
             outbox.close(gone);
             views.remove(gone);
-            receiver.forgetPieces(gone);
-            voices.ownerSilent(gone, null);
+            receiver.dropChunks(gone);
+            ownership.ownerDown(gone, null);
         }
         for (NodeId other : members.others()) {
             views.computeIfAbsent(
-                    other, id -> new PeerView<>(node.sync().ackTimeout().toMillis(), !loading.isReady()));
+                    other, id -> new PeerView<>(node.sync().ackTimeout().toMillis(), !bootstrap.isReady()));
         }
-        chooseTaking();
+        updateCandidates();
         if (running && !ticking) {
             tick();
         }
     }
 
     boolean isReady() {
-        return loading.isReady();
+        return bootstrap.isReady();
     }
 
     /** Returns the node that should own a heartbeat client; this node if no other takes clients. */
     NodeId responsibleFor(String address) {
-        return taking.size() == 1 ? taking.get(0) : Responsibility.among(taking, address);
+        return candidates.size() == 1 ? candidates.get(0) : Responsibility.among(candidates, address);
     }
 
     boolean mayForget() {
-        return voices.mayForget();
+        return ownership.mayForget();
     }
 
     /** Whether the process paused and the node has not reloaded yet. Thread-safe. */
     boolean isBehind() {
-        return ticking && loading.isBehind();
+        return ticking && bootstrap.isBehind();
     }
 
     /** Reloads from the peers after a process pause, because the local records may be stale. */
-    void lookWhetherStoodStill() {
-        if (!running || !loading.hasStoodStill()) {
+    void checkForPause() {
+        if (!running || !bootstrap.hasPaused()) {
             return;
         }
         List<NodeId> up = members.others().stream().filter(members::isUp).toList();
@@ -149,12 +149,12 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
                 "this process stood still, and asks those first that were up: millis={} members={}",
                 node.ports().clock().standstill().millis(),
                 up);
-        loading.startAgain(now(), !up.isEmpty() && node.keeps(Rule.LOAD_AFTER_STANDSTILL));
-        if (loading.isReady()) {
+        bootstrap.startAgain(now(), !up.isEmpty() && node.isEnabled(Rule.LOAD_AFTER_STANDSTILL));
+        if (bootstrap.isReady()) {
             listener.ready();
             return;
         }
-        chooseTaking();
+        updateCandidates();
         for (NodeId peer : up) {
             sendDigest(peer);
             ask(peer, view(peer).loadAgain(now()));
@@ -165,16 +165,16 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         if (!running) {
             return;
         }
-        lookWhetherStoodStill();
+        checkForPause();
         NodeId from = message.sender();
-        switch (members.heard(from, message.incarnation(), now())) {
+        switch (members.onMessage(from, message.incarnation(), now())) {
             case STALE -> {
                 return;
             }
             case RESTARTED -> {
                 outbox.close(from);
-                receiver.forgetPieces(from);
-                voices.ownerRestarted(from, message.incarnation());
+                receiver.dropChunks(from);
+                ownership.ownerRestarted(from, message.incarnation());
                 opened(from);
             }
             case RETURNED -> {
@@ -182,13 +182,13 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
                         replica.living(each -> each.owner().equals(from))) {
                     Orphan mark = replica.orphan(record.client());
                     if (mark != null
-                            && mark.why() == Why.OWNER_SILENT
+                            && mark.reason() == Reason.OWNER_DOWN
                             && record.ownerIncarnation() == message.incarnation()) {
-                        replica.spokenFor(record.client());
+                        replica.clearOrphan(record.client());
                     }
                 }
                 opened(from);
-                outbox.tellOfTombstones(from);
+                outbox.resendTombstones(from);
             }
             case KNOWN -> {}
         }
@@ -196,9 +196,9 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
     }
 
     /** Requests buckets from all members that are up, and returns those members. */
-    List<NodeId> askAgain(Buckets buckets) {
+    List<NodeId> requestResync(Buckets buckets) {
         List<NodeId> asked = new ArrayList<>();
-        for (Member member : members.pictures(now())) {
+        for (Member member : members.snapshots(now())) {
             if (running && member.up() && !buckets.isEmpty()) {
                 ask(member.id(), buckets);
                 asked.add(member.id());
@@ -210,24 +210,24 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
     @Override
     public void digest(Digest<K, D> digest) {
         NodeId from = digest.sender();
-        stamps.heardClock(from, digest.clock());
-        if (members.says(from, digest.state(), digest.leaving())) {
-            chooseTaking();
-            tellMember(from);
+        versioning.observeClock(from, digest.clock());
+        if (members.updateState(from, digest.state(), digest.leaving())) {
+            updateCandidates();
+            notifyMemberChanged(from);
         }
         PeerView<K, D> view = view(from);
         Buckets ask = view.compare(digest, replica.sums(from, digest.incarnation()), now());
         if (!ask.isEmpty()) {
             ask(from, ask);
         }
-        lookWhetherReady();
+        checkReady();
     }
 
     @Override
     public void resync(Resync<K, D> resync) {
         PeerSync<K, D> sync = outbox.to(resync.sender());
         if (sync != null) {
-            sync.wants(resync.buckets(), resync.orphans() && node.keeps(Rule.ORPHANS_TO_LOADING));
+            sync.wants(resync.buckets(), resync.orphans() && node.isEnabled(Rule.ORPHANS_TO_LOADING));
         }
     }
 
@@ -247,8 +247,8 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
                 Orphaned orphan = orphans.get(update.client());
                 if (orphan == null) {
                     take(view, from, update, true, wants);
-                } else if (isNews(update)) {
-                    voices.hearOf(orphan);
+                } else if (acceptsOrphan(update)) {
+                    ownership.learnOrphan(orphan);
                     take(view, from, update, true, wants);
                 }
             }
@@ -258,7 +258,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
             }
         }
         acknowledge(from, sync.incarnation(), sync.sequence(), wants);
-        lookWhetherReady();
+        checkReady();
     }
 
     @Override
@@ -269,7 +269,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
             take(view, sync.sender(), update, false, wants);
         }
         acknowledge(sync.sender(), sync.incarnation(), sync.sequence(), wants);
-        lookWhetherReady();
+        checkReady();
     }
 
     @Override
@@ -280,12 +280,12 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         }
     }
 
-    List<DistroStatus.Peer> pictures() {
-        List<DistroStatus.Peer> pictures = new ArrayList<>();
-        for (Member member : members.pictures(now())) {
+    List<DistroStatus.Peer> snapshots() {
+        List<DistroStatus.Peer> snapshots = new ArrayList<>();
+        for (Member member : members.snapshots(now())) {
             PeerView<K, D> view = view(member.id());
             PeerSync<K, D> sync = outbox.to(member.id());
-            pictures.add(new DistroStatus.Peer(
+            snapshots.add(new DistroStatus.Peer(
                     member,
                     sync == null ? 0 : sync.waiting(),
                     sync == null ? 0 : sync.lagMillis(),
@@ -294,11 +294,11 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
                     view.toLoad(),
                     sync == null ? 0 : sync.setAside()));
         }
-        return pictures;
+        return snapshots;
     }
 
     NodeState state() {
-        return loading.state(now());
+        return bootstrap.state(now());
     }
 
     boolean isLeaving() {
@@ -312,27 +312,27 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
     /** Applies an update. A failure affects neither other updates nor the acknowledgement. */
     private void take(
             PeerView<K, D> view, NodeId from, RecordUpdate<K, D> update, boolean ofBucket, List<RecordRequest> wants) {
-        listener.guard(update.client(), () -> takeIn(view, from, update, ofBucket, wants));
+        listener.guard(update.client(), () -> applyUpdate(view, from, update, ofBucket, wants));
     }
 
-    private void takeIn(
+    private void applyUpdate(
             PeerView<K, D> view, NodeId from, RecordUpdate<K, D> update, boolean ofBucket, List<RecordRequest> wants) {
-        RecordRequest want = receiver.take(from, update, ofBucket);
-        if (want != null) {
-            wants.add(want);
+        RecordRequest request = receiver.take(from, update, ofBucket);
+        if (request != null) {
+            wants.add(request);
         }
-        if (want != null
-                && update instanceof Reference<K, D> mention
-                && voices.speaksFor(from, mention.owner(), mention.ownerIncarnation())) {
+        if (request != null
+                && update instanceof Reference<K, D> reference
+                && ownership.isOwner(from, reference.owner(), reference.ownerIncarnation())) {
             view.awaits(update.client());
         } else if (replica.store().known(update.client()) != null
-                || (update instanceof Reference<K, D> mention && mention.setAside())) {
+                || (update instanceof Reference<K, D> reference && reference.setAside())) {
             view.came(update.client());
         }
     }
 
     private void omitted(NodeId owner, long ofIncarnation, int bucket, long asOf, Set<ClientId> listed) {
-        if (!node.keeps(Rule.OMISSION)) {
+        if (!node.isEnabled(Rule.OMISSION)) {
             return;
         }
         for (DistroRecord<D> record : List.copyOf(replica.store().records(bucket))) {
@@ -343,20 +343,20 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
     }
 
     /** Whether to accept an orphan from a peer: only during loading, and only if its owner may not send it. */
-    private boolean isNews(RecordUpdate<K, D> update) {
-        if (loading.isReady()) {
+    private boolean acceptsOrphan(RecordUpdate<K, D> update) {
+        if (bootstrap.isReady()) {
             return false;
         }
         if (update instanceof Whole<K, D> whole) {
             DistroRecord<D> record = whole.record();
-            return record.kind() == ClientKind.BEAT || !voices.isHeard(record.owner(), record.ownerIncarnation());
+            return record.kind() == ClientKind.BEAT || !ownership.isOwnerUp(record.owner(), record.ownerIncarnation());
         }
-        return update instanceof Reference<K, D> mention
-                && !voices.isHeard(mention.owner(), mention.ownerIncarnation());
+        return update instanceof Reference<K, D> reference
+                && !ownership.isOwnerUp(reference.owner(), reference.ownerIncarnation());
     }
 
     private void ask(NodeId peer, Buckets buckets) {
-        node.ports().transport().send(peer, new Resync<>(node.id(), node.incarnation(), buckets, !loading.isReady()));
+        node.ports().transport().send(peer, new Resync<>(node.id(), node.incarnation(), buckets, !bootstrap.isReady()));
     }
 
     private void acknowledge(NodeId to, long ofIncarnation, long sequence, List<RecordRequest> wants) {
@@ -368,8 +368,8 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
     private void opened(NodeId peer) {
         outbox.open(peer);
         view(peer).reset();
-        chooseTaking();
-        tellMember(peer);
+        updateCandidates();
+        notifyMemberChanged(peer);
         // Send at once, so that the two nodes need not wait for the next digest interval.
         sendDigest(peer);
     }
@@ -384,22 +384,22 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         if (!running) {
             return;
         }
-        lookWhetherStoodStill();
+        checkForPause();
         List<Member> downs = members.downs(now());
         for (Member down : downs) {
             outbox.close(down.id());
             view(down.id()).reset();
-            receiver.forgetPieces(down.id());
-            voices.ownerSilent(down.id(), down);
-            chooseTaking();
+            receiver.dropChunks(down.id());
+            ownership.ownerDown(down.id(), down);
+            updateCandidates();
             listener.memberChanged(down);
         }
         if (!downs.isEmpty()) {
             loadAgain();
         }
-        voices.lookForMajority();
-        lookWhetherReady();
-        voices.forgetHearsay();
+        ownership.checkMajority();
+        checkReady();
+        ownership.pruneReportedOrphans();
         members.others().forEach(this::sendDigest);
     }
 
@@ -411,40 +411,40 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
                         new Digest<>(
                                 node.id(),
                                 node.incarnation(),
-                                loading.state(now()),
+                                bootstrap.state(now()),
                                 leaving,
-                                stamps.now(),
+                                versioning.now(),
                                 replica.sums(node.id(), node.incarnation()),
                                 // Exclude all buckets after a pause, or peers would fetch records that ended during it.
-                                loading.isAgain() ? Buckets.ALL : outbox.busy(to)));
+                                bootstrap.isReloading() ? Buckets.ALL : outbox.busy(to)));
     }
 
-    private void lookWhetherReady() {
-        if (loading.isReady()) {
+    private void checkReady() {
+        if (bootstrap.isReady()) {
             return;
         }
-        List<Member> pictures = members.pictures(now());
-        boolean allHeard = pictures.stream().allMatch(this::isHeardSinceLoading);
-        if (!allHeard && loading.givesUpNow(now())) {
+        List<Member> snapshots = members.snapshots(now());
+        boolean allPeersSeen = snapshots.stream().allMatch(this::isSeenSinceLoading);
+        if (!allPeersSeen && bootstrap.givesUpNow(now())) {
             loadAgain();
         }
-        boolean settledPeer = pictures.stream().anyMatch(member -> member.up() && member.state() == NodeState.SETTLED);
-        boolean loaded = pictures.stream()
+        boolean settledPeer = snapshots.stream().anyMatch(member -> member.up() && member.state() == NodeState.SETTLED);
+        boolean loaded = snapshots.stream()
                 .filter(Member::up)
                 .allMatch(member -> view(member.id()).isLoaded());
-        for (SavedRecord<D> kept : loading.restoreNow(now(), allHeard, settledPeer)) {
-            listener.guard(kept.record().client(), () -> restore(kept));
+        for (SavedRecord<D> saved : bootstrap.restoreNow(now(), allPeersSeen, settledPeer)) {
+            listener.guard(saved.record().client(), () -> restore(saved));
         }
-        if (loading.readyNow(now(), allHeard, settledPeer, loaded || !node.keeps(Rule.LOAD_BEFORE_READY))) {
-            chooseTaking();
+        if (bootstrap.readyNow(now(), allPeersSeen, settledPeer, loaded || !node.isEnabled(Rule.LOAD_BEFORE_READY))) {
+            updateCandidates();
             listener.ready();
             members.others().forEach(this::sendDigest);
         }
     }
 
     /** A member that was down before the pause is not awaited. */
-    private boolean isHeardSinceLoading(Member member) {
-        return member.up() ? member.silentMillis() <= now() - loading.startMillis() : loading.isAgain();
+    private boolean isSeenSinceLoading(Member member) {
+        return member.up() ? member.silentMillis() <= now() - bootstrap.startMillis() : bootstrap.isReloading();
     }
 
     /**
@@ -452,40 +452,43 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
      * include its records as orphans.
      */
     private void loadAgain() {
-        if (loading.isReady() || !node.keeps(Rule.ORPHANS_TO_LOADING)) {
+        if (bootstrap.isReady() || !node.isEnabled(Rule.ORPHANS_TO_LOADING)) {
             return;
         }
-        for (Member member : members.pictures(now())) {
+        for (Member member : members.snapshots(now())) {
             if (member.up()) {
                 ask(member.id(), view(member.id()).loadAgain(now()));
             }
         }
     }
 
-    private void restore(SavedRecord<D> kept) {
-        Duration lease = kept.lease();
-        if (lease.isNegative() || lease.isZero() || kept.record().isTombstone() || !stamps.believe(kept.record())) {
+    private void restore(SavedRecord<D> saved) {
+        Duration lease = saved.lease();
+        if (lease.isNegative()
+                || lease.isZero()
+                || saved.record().isTombstone()
+                || !versioning.accept(saved.record())) {
             return;
         }
         long leaseMillis = Math.min(lease.toMillis(), node.config().ownerLease().toMillis());
-        Orphan orphan = new Orphan(kept.record().client(), now() + leaseMillis, Why.RESTORED);
-        replica.apply(kept.record(), null, Cause.RESTORED, orphan);
+        Orphan orphan = new Orphan(saved.record().client(), now() + leaseMillis, Reason.RESTORED);
+        replica.apply(saved.record(), null, Cause.RESTORED, orphan);
     }
 
-    private void chooseTaking() {
+    private void updateCandidates() {
         List<NodeId> nodes = new ArrayList<>();
-        for (Member member : members.pictures(now())) {
+        for (Member member : members.snapshots(now())) {
             if (member.isTakingClients()) {
                 nodes.add(member.id());
             }
         }
-        if ((loading.isReady() && !leaving) || nodes.isEmpty()) {
+        if ((bootstrap.isReady() && !leaving) || nodes.isEmpty()) {
             nodes.add(node.id());
         }
-        taking = nodes;
+        candidates = nodes;
     }
 
-    private void tellMember(NodeId node) {
+    private void notifyMemberChanged(NodeId node) {
         Member member = members.find(node, now());
         if (member != null) {
             listener.memberChanged(member);

@@ -35,48 +35,48 @@ final class Quarantine {
      * The quarantine period; the failure may be transient. It doubles with each timeout, because timeouts delay other
      * records.
      */
-    private static final long ASIDE_MILLIS = 10_000;
+    private static final long QUARANTINE_MILLIS = 10_000;
 
-    private static final int SILENCES_MAX = 6;
+    private static final int TIMEOUTS_MAX = 6;
 
     private final Deque<List<ClientId>> groups = new ArrayDeque<>();
     private final Set<ClientId> inGroups = new TreeSet<>();
-    private final Set<ClientId> mentioned = new TreeSet<>();
+    private final Set<ClientId> referenceOnly = new TreeSet<>();
     private final Map<ClientId, Long> failedAlone = new TreeMap<>();
-    private final Map<ClientId, Aside> aside = new TreeMap<>();
+    private final Map<ClientId, Quarantined> quarantined = new TreeMap<>();
     private long acknowledged;
 
     /**
      * A quarantined record.
      *
-     * @param stamp the rejected version; null after a timeout, which blocks all versions
-     * @param silences how often a timeout has quarantined the record
+     * @param version the rejected version; null after a timeout, which blocks all versions
+     * @param timeouts how often a timeout has quarantined the record
      */
-    private record Aside(@Nullable Version stamp, long untilMillis, int silences) {}
+    private record Quarantined(@Nullable Version version, long untilMillis, int timeouts) {}
 
     /** Whether the record must not be sent now. */
     boolean holds(DistroRecord<?> record, long nowMillis) {
-        Aside known = aside.get(record.client());
+        Quarantined known = quarantined.get(record.client());
         if (known == null) {
             return false;
         }
-        boolean tried = known.stamp() == null || known.stamp().equals(record.version());
+        boolean tried = known.version() == null || known.version().equals(record.version());
         return tried && nowMillis < known.untilMillis();
     }
 
     /** Whether buckets carry only a reference to the record, because it is quarantined or its bucket failed. */
-    boolean isOnlyMentioned(ClientId client) {
-        return mentioned.contains(client) || aside.containsKey(client);
+    boolean isReferenceOnly(ClientId client) {
+        return referenceOnly.contains(client) || quarantined.containsKey(client);
     }
 
     /** Marks the live records of a failed bucket to be sent as references. */
-    void mention(Collection<ClientId> clients) {
-        mentioned.addAll(clients);
+    void sendAsReferences(Collection<ClientId> clients) {
+        referenceOnly.addAll(clients);
     }
 
     /** Whether the record must be sent separately after an earlier failure; if so, queues it. */
     boolean takesOver(ClientId client) {
-        if (aside.containsKey(client) && !inGroups.contains(client)) {
+        if (quarantined.containsKey(client) && !inGroups.contains(client)) {
             sendApart(List.of(client));
         }
         return inGroups.contains(client);
@@ -116,16 +116,16 @@ final class Quarantine {
     }
 
     int size() {
-        return aside.size();
+        return quarantined.size();
     }
 
     /** Releases records that the peer has acknowledged. */
     void taken(Collection<ClientId> clients) {
         acknowledged++;
         for (ClientId client : clients) {
-            mentioned.remove(client);
+            referenceOnly.remove(client);
             failedAlone.remove(client);
-            aside.remove(client);
+            quarantined.remove(client);
         }
     }
 
@@ -133,11 +133,11 @@ final class Quarantine {
      * Handles a failed message.
      *
      * @param clients the clients in the message, at least one
-     * @param stamp the version of its only record; null after a timeout or for several records
+     * @param version the version of its only record; null after a timeout or for several records
      * @return the newly quarantined client, or null
      */
     @Nullable
-    ClientId failed(List<ClientId> clients, @Nullable Version stamp, long nowMillis) {
+    ClientId failed(List<ClientId> clients, @Nullable Version version, long nowMillis) {
         if (clients.size() > 1) {
             int each = (clients.size() + PARTS - 1) / PARTS;
             for (int to = clients.size(); to > 0; to -= each) {
@@ -146,7 +146,7 @@ final class Quarantine {
             return null;
         }
         ClientId client = clients.get(0);
-        if (stamp == null) {
+        if (version == null) {
             Long since = failedAlone.putIfAbsent(client, acknowledged);
             if (since == null || since == acknowledged) {
                 groups.addLast(clients);
@@ -155,9 +155,9 @@ final class Quarantine {
             }
         }
         failedAlone.remove(client);
-        Aside before = aside.get(client);
-        int silences = stamp != null ? 0 : before == null ? 1 : Math.min(before.silences() + 1, SILENCES_MAX);
-        aside.put(client, new Aside(stamp, nowMillis + (ASIDE_MILLIS << silences), silences));
+        Quarantined before = quarantined.get(client);
+        int timeouts = version != null ? 0 : before == null ? 1 : Math.min(before.timeouts() + 1, TIMEOUTS_MAX);
+        quarantined.put(client, new Quarantined(version, nowMillis + (QUARANTINE_MILLIS << timeouts), timeouts));
         return before == null ? client : null;
     }
 
@@ -165,8 +165,8 @@ final class Quarantine {
     void reset() {
         groups.clear();
         inGroups.clear();
-        mentioned.clear();
+        referenceOnly.clear();
         failedAlone.clear();
-        aside.clear();
+        quarantined.clear();
     }
 }

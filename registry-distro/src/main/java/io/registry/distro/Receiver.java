@@ -1,7 +1,7 @@
 package io.registry.distro;
 
 import io.registry.distro.Orphans.Orphan;
-import io.registry.distro.Orphans.Why;
+import io.registry.distro.Orphans.Reason;
 import io.registry.distro.message.DistroMessage.RecordRequest;
 import io.registry.distro.message.RecordUpdate;
 import io.registry.distro.message.RecordUpdate.Chunk;
@@ -29,27 +29,27 @@ import org.jspecify.annotations.Nullable;
 final class Receiver<K, D> {
 
     private final LocalNode<K, D> node;
-    private final Versioning stamps;
+    private final Versioning versioning;
     private final Replica<K, D> replica;
-    private final Ownership<K, D> voices;
+    private final Ownership<K, D> ownership;
     private final Outbox<K, D> outbox;
     private final DistroListener<K, D> listener;
-    private final ChunkAssembler<K, D> pieces;
+    private final ChunkAssembler<K, D> chunks;
 
     Receiver(
             LocalNode<K, D> node,
-            Versioning stamps,
+            Versioning versioning,
             Replica<K, D> replica,
-            Ownership<K, D> voices,
+            Ownership<K, D> ownership,
             Outbox<K, D> outbox,
             DistroListener<K, D> listener) {
         this.node = node;
-        this.stamps = stamps;
+        this.versioning = versioning;
         this.replica = replica;
-        this.voices = voices;
+        this.ownership = ownership;
         this.outbox = outbox;
         this.listener = listener;
-        this.pieces = new ChunkAssembler<>(node.keeps(Rule.PIECES_OF_ONE_WRITE));
+        this.chunks = new ChunkAssembler<>(node.isEnabled(Rule.CHUNKS_OF_ONE_WRITE));
     }
 
     /** Applies an update; returns a request for the record if the update is insufficient, otherwise null. */
@@ -59,12 +59,12 @@ final class Receiver<K, D> {
             receive(from, whole.record(), null, ofBucket);
             return null;
         }
-        if (update instanceof Chunk<K, D> piece) {
-            return takePiece(from, piece);
+        if (update instanceof Chunk<K, D> chunk) {
+            return receiveChunk(from, chunk);
         }
-        Reference<K, D> mention = (Reference<K, D>) update;
-        RecordRequest want = takeMention(from, mention);
-        return mention.setAside() ? null : want;
+        Reference<K, D> reference = (Reference<K, D>) update;
+        RecordRequest request = receiveReference(from, reference);
+        return reference.setAside() ? null : request;
     }
 
     /**
@@ -74,28 +74,28 @@ final class Receiver<K, D> {
      * @param ofBucket whether the record came in a bucket, which includes unchanged records
      */
     void receive(NodeId from, DistroRecord<D> record, @Nullable Collection<K> changedKeys, boolean ofBucket) {
-        if (!stamps.believe(record)) {
+        if (!versioning.accept(record)) {
             return;
         }
         DistroRecord<D> known = replica.store().known(record.client());
         int order = known == null ? 1 : record.version().compareTo(known.version());
-        if (order > 0 || (order < 0 && !node.keeps(Rule.GREATER_STAMP_WINS))) {
-            if (known != null && isToBeDefended(known, record)) {
-                defend(known, record);
+        if (order > 0 || (order < 0 && !node.isEnabled(Rule.GREATER_VERSION_WINS))) {
+            if (known != null && shouldRefute(known, record)) {
+                refute(known, record);
                 return;
             }
             if (known != null && isContested(known, record)) {
                 contest(known, record);
                 return;
             }
-            Orphan mark = voices.mark(from, record);
-            if (mark != null && voices.isOver(mark)) {
+            Orphan mark = ownership.mark(from, record);
+            if (mark != null && ownership.isOver(mark)) {
                 return;
             }
             outbox.foreign(record.client());
-            Cause cause = mark != null && mark.why() == Why.HEARSAY ? Cause.RESTORED : record.cause();
+            Cause cause = mark != null && mark.reason() == Reason.REPORTED_BY_PEER ? Cause.RESTORED : record.cause();
             replica.overwrite(record, changedKeys, cause, mark);
-            if (record.isTombstone() && !node.keeps(Rule.TOMBSTONES)) {
+            if (record.isTombstone() && !node.isEnabled(Rule.TOMBSTONES)) {
                 replica.store().forgetTombstone(record.client());
             }
         } else if (order == 0) {
@@ -113,32 +113,32 @@ final class Receiver<K, D> {
         if (known == null
                 || known.data() == null
                 || data == null
-                || !voices.speaksFor(from, record.owner(), record.ownerIncarnation())) {
+                || !ownership.isOwner(from, record.owner(), record.ownerIncarnation())) {
             return;
         }
         if (node.data().contentSum(known.data()) != node.data().contentSum(data)) {
             replica.overwrite(record, null, record.cause(), null);
         }
-        replica.spokenFor(record.client());
+        replica.clearOrphan(record.client());
     }
 
     /**
      * Handles a stale record.
      *
      * @param different whether it is a live record with different content
-     * @param kept whether it is a tombstone in a bucket; all nodes retain those, so it needs no reply
+     * @param bucketTombstone whether it is a tombstone in a bucket; all nodes retain those, so it needs no reply
      */
-    private void answerOlder(NodeId from, DistroRecord<D> known, boolean different, boolean kept) {
+    private void answerOlder(NodeId from, DistroRecord<D> known, boolean different, boolean bucketTombstone) {
         if (known.kind() != ClientKind.BEAT) {
             return;
         }
-        if (node.keeps(Rule.HAND_BACK) && !kept) {
+        if (node.isEnabled(Rule.HAND_BACK) && !bucketTombstone) {
             PeerSync<K, D> sync = outbox.to(from);
             if (sync != null) {
                 sync.changed(known.client());
             }
         }
-        if (node.keeps(Rule.CONTENT_IN_DOUBT) && different && node.owns(known)) {
+        if (node.isEnabled(Rule.CONTENT_IN_DOUBT) && different && node.owns(known)) {
             listener.onConflict(known.client());
         }
     }
@@ -147,31 +147,31 @@ final class Receiver<K, D> {
         return known.data() != null && node.data().contentSum(known.data()) != sum;
     }
 
-    private @Nullable RecordRequest takePiece(NodeId from, Chunk<K, D> piece) {
-        DistroRecord<D> known = replica.store().known(piece.client());
-        if (known != null && !piece.stamp().isAfter(known.version())) {
-            if (!piece.stamp().equals(known.version())) {
-                answerOlder(from, known, differs(known, piece.sum()), false);
+    private @Nullable RecordRequest receiveChunk(NodeId from, Chunk<K, D> chunk) {
+        DistroRecord<D> known = replica.store().known(chunk.client());
+        if (known != null && !chunk.stamp().isAfter(known.version())) {
+            if (!chunk.stamp().equals(known.version())) {
+                answerOlder(from, known, differs(known, chunk.sum()), false);
                 return null;
             }
             if (known.data() == null) {
                 return null;
             }
-            if (node.data().contentSum(known.data()) == piece.sum()) {
-                if (voices.speaksFor(from, piece.owner(), piece.ownerIncarnation())) {
-                    replica.spokenFor(piece.client());
+            if (node.data().contentSum(known.data()) == chunk.sum()) {
+                if (ownership.isOwner(from, chunk.owner(), chunk.ownerIncarnation())) {
+                    replica.clearOrphan(chunk.client());
                 }
                 return null;
             }
         }
-        Iterable<Chunk<K, D>> all = pieces.add(piece, node.nowMillis());
+        Iterable<Chunk<K, D>> all = chunks.add(chunk, node.nowMillis());
         if (all == null) {
             return null;
         }
         D before = null;
-        if (piece.base() != null) {
-            if (node.keeps(Rule.DELTA_BASE) && !holdsBase(known, piece, piece.base())) {
-                return new RecordRequest(piece.client(), heldOf(known, piece.owner(), piece.ownerIncarnation()));
+        if (chunk.base() != null) {
+            if (node.isEnabled(Rule.DELTA_BASE) && !holdsBase(known, chunk, chunk.base())) {
+                return new RecordRequest(chunk.client(), heldOf(known, chunk.owner(), chunk.ownerIncarnation()));
             }
             before = known == null ? null : known.data();
         }
@@ -183,53 +183,53 @@ final class Receiver<K, D> {
             keys.addAll(port.keys(each.puts()));
             keys.addAll(each.removed());
         }
-        if (after == null || (node.keeps(Rule.DELTA_SUM) && port.contentSum(after) != piece.sum())) {
-            return new RecordRequest(piece.client(), null);
+        if (after == null || (node.isEnabled(Rule.DELTA_SUM) && port.contentSum(after) != chunk.sum())) {
+            return new RecordRequest(chunk.client(), null);
         }
         Collection<K> changed = before == null ? null : port.changed(port.only(before, keys), port.only(after, keys));
         receive(
                 from,
                 new DistroRecord<>(
-                        piece.client(),
-                        piece.kind(),
-                        piece.owner(),
-                        piece.ownerIncarnation(),
-                        piece.stamp(),
+                        chunk.client(),
+                        chunk.kind(),
+                        chunk.owner(),
+                        chunk.ownerIncarnation(),
+                        chunk.stamp(),
                         after,
-                        piece.cause()),
+                        chunk.cause()),
                 changed,
                 false);
         return null;
     }
 
     /** Whether a delta applies: the stored record has the same owner and incarnation, and at least the base version. */
-    private static boolean holdsBase(@Nullable DistroRecord<?> known, Chunk<?, ?> piece, Version base) {
+    private static boolean holdsBase(@Nullable DistroRecord<?> known, Chunk<?, ?> chunk, Version base) {
         return known != null
                 && !known.isTombstone()
-                && known.isOwnedBy(piece.owner(), piece.ownerIncarnation())
+                && known.isOwnedBy(chunk.owner(), chunk.ownerIncarnation())
                 && !base.isAfter(known.version());
     }
 
-    private @Nullable RecordRequest takeMention(NodeId from, Reference<K, D> mention) {
-        DistroRecord<D> known = replica.store().known(mention.client());
+    private @Nullable RecordRequest receiveReference(NodeId from, Reference<K, D> reference) {
+        DistroRecord<D> known = replica.store().known(reference.client());
         if (known != null) {
-            int order = mention.stamp().compareTo(known.version());
-            boolean same = known.data() != null && node.data().contentSum(known.data()) == mention.sum();
+            int order = reference.stamp().compareTo(known.version());
+            boolean same = known.data() != null && node.data().contentSum(known.data()) == reference.sum();
             if (order == 0 && same) {
-                if (voices.speaksFor(from, mention.owner(), mention.ownerIncarnation())) {
-                    replica.spokenFor(mention.client());
+                if (ownership.isOwner(from, reference.owner(), reference.ownerIncarnation())) {
+                    replica.clearOrphan(reference.client());
                 }
                 return null;
             }
             if (order < 0) {
-                answerOlder(from, known, differs(known, mention.sum()), false);
+                answerOlder(from, known, differs(known, reference.sum()), false);
                 return null;
             }
             if (order == 0) {
-                return new RecordRequest(mention.client(), null);
+                return new RecordRequest(reference.client(), null);
             }
         }
-        return new RecordRequest(mention.client(), heldOf(known, mention.owner(), mention.ownerIncarnation()));
+        return new RecordRequest(reference.client(), heldOf(known, reference.owner(), reference.ownerIncarnation()));
     }
 
     private static @Nullable Version heldOf(@Nullable DistroRecord<?> known, NodeId owner, long ownerIncarnation) {
@@ -238,12 +238,12 @@ final class Receiver<K, D> {
                 : null;
     }
 
-    void forgetPieces(NodeId owner) {
-        pieces.drop(owner);
+    void dropChunks(NodeId owner) {
+        chunks.drop(owner);
     }
 
-    private boolean isToBeDefended(DistroRecord<D> known, DistroRecord<D> record) {
-        return node.keeps(Rule.DEFENCE)
+    private boolean shouldRefute(DistroRecord<D> known, DistroRecord<D> record) {
+        return node.isEnabled(Rule.DEFENCE)
                 && (record.cause() == Cause.SILENCE || record.cause() == Cause.OMITTED)
                 && !known.isTombstone()
                 && known.kind() == ClientKind.BEAT
@@ -255,7 +255,7 @@ final class Receiver<K, D> {
      * Rewrites the record of a live client that another node expired. That node may have seen a newer registration; in
      * that case a conflict is reported.
      */
-    private void defend(DistroRecord<D> known, DistroRecord<D> tombstone) {
+    private void refute(DistroRecord<D> known, DistroRecord<D> tombstone) {
         boolean laterContent =
                 tombstone.version().contentTime() > known.version().contentTime();
         DistroRecord<D> again = new DistroRecord<>(
@@ -263,12 +263,12 @@ final class Receiver<K, D> {
                 known.kind(),
                 node.id(),
                 node.incarnation(),
-                stamps.heard(laterContent ? tombstone : known),
+                versioning.renewal(laterContent ? tombstone : known),
                 known.data(),
                 Cause.HEARD);
         replica.apply(again, List.of(), Cause.HEARD, null);
         outbox.written(known, again, List.of());
-        if (laterContent && node.keeps(Rule.CONTENT_IN_DOUBT)) {
+        if (laterContent && node.isEnabled(Rule.CONTENT_IN_DOUBT)) {
             listener.onConflict(known.client());
         }
     }
@@ -278,7 +278,7 @@ final class Receiver<K, D> {
      * client must decide.
      */
     private boolean isContested(DistroRecord<D> known, DistroRecord<D> record) {
-        return node.keeps(Rule.CONTENT_IN_DOUBT)
+        return node.isEnabled(Rule.CONTENT_IN_DOUBT)
                 && known.kind() == ClientKind.BEAT
                 && node.owns(known)
                 && known.data() != null
@@ -299,7 +299,7 @@ final class Receiver<K, D> {
                 known.kind(),
                 node.id(),
                 node.incarnation(),
-                stamps.heard(record),
+                versioning.renewal(record),
                 record.data(),
                 Cause.HEARD);
         replica.apply(taken, null, Cause.HEARD, null);
@@ -314,7 +314,7 @@ final class Receiver<K, D> {
             return;
         }
         if (record.kind() == ClientKind.CONNECTION) {
-            Version stamp = new Version(asOf, asOf, 0, record.owner(), record.ownerIncarnation());
+            Version version = new Version(asOf, asOf, 0, record.owner(), record.ownerIncarnation());
             outbox.foreign(client);
             replica.apply(
                     new DistroRecord<>(
@@ -322,7 +322,7 @@ final class Receiver<K, D> {
                             record.kind(),
                             record.owner(),
                             record.ownerIncarnation(),
-                            stamp,
+                            version,
                             null,
                             Cause.OMITTED),
                     null,
@@ -330,7 +330,7 @@ final class Receiver<K, D> {
                     null);
         } else if (replica.orphan(client) == null) {
             long deadlineMillis = node.nowMillis() + node.sync().beatExpiry().toMillis();
-            replica.orphaned(new Orphan(client, deadlineMillis, Why.OMITTED));
+            replica.orphaned(new Orphan(client, deadlineMillis, Reason.OMITTED));
         }
     }
 }

@@ -81,7 +81,7 @@ final class Replica<K, D> {
         arm();
     }
 
-    void spokenFor(ClientId client) {
+    void clearOrphan(ClientId client) {
         if (orphans.find(client) != null) {
             uncount(client);
             orphans.clear(client);
@@ -198,7 +198,7 @@ final class Replica<K, D> {
                         && due.equals(orphans.find(due.client()))) {
                     // Otherwise it would be due again at once and block the other orphans.
                     long laterMillis = nowMillis + node.sync().memberDownAfter().toMillis();
-                    orphaned(new Orphan(due.client(), laterMillis, due.why()));
+                    orphaned(new Orphan(due.client(), laterMillis, due.reason()));
                 }
             }
         } finally {

@@ -6,11 +6,11 @@ package io.registry.distro;
  */
 enum Rule {
     /** The record with the greater version wins. */
-    GREATER_STAMP_WINS,
+    GREATER_VERSION_WINS,
     /** A removal leaves a tombstone for a while. */
     TOMBSTONES,
     /** A timeout does not advance the times of a version. */
-    LAPSES_ARE_NO_EVIDENCE,
+    TIMEOUTS_DO_NOT_RENEW,
     /** A node answers a stale heartbeat record with its newer one. */
     HAND_BACK,
     /** A node refutes the expiry of a client whose heartbeats it receives. */
@@ -32,7 +32,7 @@ enum Rule {
     /** The result of a delta is verified against its checksum. */
     DELTA_SUM,
     /** Only chunks of the same write are assembled. */
-    PIECES_OF_ONE_WRITE,
+    CHUNKS_OF_ONE_WRITE,
     /** A node becomes ready only after loading its peers' records. */
     LOAD_BEFORE_READY,
     /** A loading node receives orphans too. */

@@ -55,24 +55,24 @@ final class Updates<K, D> {
         if (held != null && record.version().isAfter(held)) {
             Collection<K> keys = logs.since(record.client(), held);
             if (keys != null && keys.size() * 2 < port.size(data)) {
-                return pieces(record, data, held, keys);
+                return chunks(record, data, held, keys);
             }
         }
         int bytes = bytes(record, Integer.MAX_VALUE);
         return bytes <= config.batchBytesMax()
                 ? List.of(new Whole<>(record))
-                : pieces(record, data, null, port.keys(data));
+                : chunks(record, data, null, port.keys(data));
     }
 
     /** Returns a record's bucket entry: the whole record, or a reference if it is large. */
     RecordUpdate<K, D> inBucket(DistroRecord<D> record) {
         return isLarge(record) && bytes(record, config.batchBytesMax() / 4) > config.batchBytesMax() / 4
-                ? mention(record, false)
+                ? reference(record, false)
                 : new Whole<>(record);
     }
 
     /** Returns a reference to a live record. */
-    RecordUpdate<K, D> mention(DistroRecord<D> record, boolean setAside) {
+    RecordUpdate<K, D> reference(DistroRecord<D> record, boolean setAside) {
         return new Reference<>(
                 record.client(),
                 record.owner(),
@@ -87,10 +87,10 @@ final class Updates<K, D> {
         if (update instanceof Whole<K, D> whole) {
             return bytes(whole.record(), Integer.MAX_VALUE);
         }
-        if (update instanceof Chunk<K, D> piece) {
-            int bytes = FRAME_BYTES + piece.removed().size() * FRAME_BYTES;
-            for (K key : port.keys(piece.puts())) {
-                bytes += port.bytes(piece.puts(), key);
+        if (update instanceof Chunk<K, D> chunk) {
+            int bytes = FRAME_BYTES + chunk.removed().size() * FRAME_BYTES;
+            for (K key : port.keys(chunk.puts())) {
+                bytes += port.bytes(chunk.puts(), key);
             }
             return bytes;
         }
@@ -140,12 +140,12 @@ final class Updates<K, D> {
         return bytes;
     }
 
-    private List<RecordUpdate<K, D>> pieces(
+    private List<RecordUpdate<K, D>> chunks(
             DistroRecord<D> record, D data, @Nullable Version base, Collection<K> keys) {
         // If only the version changed, send one empty chunk.
         List<List<K>> groups =
                 keys.isEmpty() ? List.of(List.of()) : messages(keys, key -> port.bytes(data, key), FRAME_BYTES);
-        List<RecordUpdate<K, D>> pieces = new ArrayList<>();
+        List<RecordUpdate<K, D>> chunks = new ArrayList<>();
         for (List<K> part : groups) {
             D puts = port.only(data, part);
             Collection<K> there = port.keys(puts);
@@ -157,7 +157,7 @@ final class Updates<K, D> {
                     }
                 }
             }
-            pieces.add(new Chunk<>(
+            chunks.add(new Chunk<>(
                     record.client(),
                     record.kind(),
                     record.owner(),
@@ -165,12 +165,12 @@ final class Updates<K, D> {
                     record.version(),
                     record.cause(),
                     base,
-                    pieces.size(),
+                    chunks.size(),
                     groups.size(),
                     puts,
                     removed,
                     port.contentSum(data)));
         }
-        return pieces;
+        return chunks;
     }
 }

@@ -19,7 +19,7 @@ final class Versioning {
     private static final Logger log = LoggerFactory.getLogger(Versioning.class);
 
     /** Far more timeouts than any client has. Larger counts are corrupt and could overflow. */
-    private static final int LAPSES_BELIEVED = 1 << 30;
+    private static final int TIMEOUTS_MAX = 1 << 30;
 
     private final NodeId self;
     private final long incarnation;
@@ -35,34 +35,34 @@ final class Versioning {
     }
 
     /** A content write advances both times. */
-    Version told(@Nullable DistroRecord<?> known) {
+    Version contentWrite(@Nullable DistroRecord<?> known) {
         long now = clock.next(floor(known));
         return new Version(now, now, 0, self, incarnation);
     }
 
     /** A renewal keeps the content time. */
-    Version heard(@Nullable DistroRecord<?> known) {
-        long told = known == null ? 0 : known.version().contentTime();
-        return new Version(told, clock.next(floor(known)), 0, self, incarnation);
+    Version renewal(@Nullable DistroRecord<?> known) {
+        long contentTime = known == null ? 0 : known.version().contentTime();
+        return new Version(contentTime, clock.next(floor(known)), 0, self, incarnation);
     }
 
     /** A timeout keeps both times. */
-    Version lapsed(DistroRecord<?> known) {
-        Version stamp = known.version();
-        return new Version(stamp.contentTime(), stamp.renewedTime(), stamp.timeouts() + 1, self, incarnation);
+    Version timeout(DistroRecord<?> known) {
+        Version version = known.version();
+        return new Version(version.contentTime(), version.renewedTime(), version.timeouts() + 1, self, incarnation);
     }
 
     /**
      * Advances the clock to a received version. Returns false, to reject the record, only for an impossible version.
      */
-    boolean believe(DistroRecord<?> record) {
-        Version stamp = record.version();
-        if (!clock.believes(stamp.latest()) || stamp.timeouts() > LAPSES_BELIEVED) {
-            log.warn("record refused, its stamp is beyond any clock: client={} stamp={}", record.client(), stamp);
+    boolean accept(DistroRecord<?> record) {
+        Version version = record.version();
+        if (!clock.isPlausible(version.latest()) || version.timeouts() > TIMEOUTS_MAX) {
+            log.warn("record refused, its stamp is beyond any clock: client={} stamp={}", record.client(), version);
             return false;
         }
-        clock.seen(stamp.latest());
-        noteDrift(stamp.writer());
+        clock.seen(version.latest());
+        noteDrift(version.writer());
         return true;
     }
 
@@ -77,8 +77,8 @@ final class Versioning {
     }
 
     /** Advances the clock to a peer's hybrid time, unless that time is impossible. */
-    void heardClock(NodeId node, long hybrid) {
-        if (clock.believes(hybrid)) {
+    void observeClock(NodeId node, long hybrid) {
+        if (clock.isPlausible(hybrid)) {
             clock.seen(hybrid);
             noteDrift(node);
         }

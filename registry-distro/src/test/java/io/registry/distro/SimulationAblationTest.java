@@ -24,7 +24,7 @@ class SimulationAblationTest {
     @ParameterizedTest
     @EnumSource(
             value = Rule.class,
-            names = {"GREATER_STAMP_WINS", "TOMBSTONES"})
+            names = {"GREATER_VERSION_WINS", "TOMBSTONES"})
     void anyFewRunsObjectWithout(Rule rule) {
         Totals totals = Totals.of(new Simulation(without(rule)), 0, 20);
 
@@ -43,11 +43,11 @@ class SimulationAblationTest {
 
     @Test
     void withPiecesOfSeveralWritesAndNoSumContentIsTorn() {
-        Protocols careless = without(Rule.PIECES_OF_ONE_WRITE, Rule.DELTA_SUM);
+        Protocols careless = without(Rule.CHUNKS_OF_ONE_WRITE, Rule.DELTA_SUM);
 
         assertThat(Totals.of(new Simulation(careless), 20, 40).failures())
                 .anyMatch(report -> report.contains("what nobody wrote"));
-        assertThat(Totals.of(new Simulation(without(Rule.PIECES_OF_ONE_WRITE)), 20, 40)
+        assertThat(Totals.of(new Simulation(without(Rule.CHUNKS_OF_ONE_WRITE)), 20, 40)
                         .failedSeeds())
                 .isEmpty();
     }
@@ -63,7 +63,7 @@ class SimulationAblationTest {
     void livingInstancesVanishWhenSilenceIsAsGoodAsEvidence() {
         bothWays(
                 without(Rule.DEFENCE),
-                without(Rule.DEFENCE, Rule.LAPSES_ARE_NO_EVIDENCE),
+                without(Rule.DEFENCE, Rule.TIMEOUTS_DO_NOT_RENEW),
                 SimulationAblationTest::anInstanceMovesDuringAPartition);
     }
 

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
         description = "Serves HTTP from instances that come and go; CallByNameConsumer calls them. Ends with Ctrl-C.")
 final class CallByNameProvider implements Callable<Integer> {
 
-    private static final Duration TELL_MAX = Duration.ofSeconds(2);
+    private static final Duration ACK_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration LAST_CALLS = Duration.ofMillis(500);
 
     @Mixin
@@ -98,7 +98,7 @@ final class CallByNameProvider implements Callable<Integer> {
     /** Deregisters and waits for all consumers before closing the port. */
     private void go(NamingService naming, Collection<Serving> leaving) throws InterruptedException {
         for (Serving each : leaving) {
-            Departure departure = naming.deregisterAndAwait(service, each.instance(), TELL_MAX);
+            Departure departure = naming.deregisterAndAwait(service, each.instance(), ACK_TIMEOUT);
             System.out.println("  gone " + each.instance().address()
                     + (departure.complete() ? "" : ", unknown to " + departure.missing()));
         }

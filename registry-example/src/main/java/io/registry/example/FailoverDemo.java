@@ -39,7 +39,7 @@ final class FailoverDemo implements Callable<Integer> {
     private int waitSeconds = 120;
 
     /** Written by the listener's thread. */
-    private final AtomicInteger saidToBeGone = new AtomicInteger();
+    private final AtomicInteger removals = new AtomicInteger();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -52,32 +52,32 @@ final class FailoverDemo implements Callable<Integer> {
             provider.registerInstance(service, "127.0.0.1", 9101);
             provider.registerInstance(service, "127.0.0.1", 9102);
             consumer.subscribe(
-                    service, change -> saidToBeGone.addAndGet(change.removed().size()));
+                    service, change -> removals.addAndGet(change.removed().size()));
             Path namespace = files.resolve("public");
             expect("a list of two", SOON, () -> ports(consumer).equals(List.of(9101, 9102)));
             expect(
                     "the service's file below " + namespace,
                     SOON,
-                    () -> kept(namespace)
+                    () -> cacheFile(namespace)
                             .filter(file -> read(file).contains("9102"))
                             .isPresent());
-            Path kept = kept(namespace).orElseThrow();
-            System.out.println("the consumer knows " + ports(consumer) + " and keeps that in " + kept);
+            Path cacheFile = cacheFile(namespace).orElseThrow();
+            System.out.println("the consumer knows " + ports(consumer) + " and keeps that in " + cacheFile);
 
-            Duration patience = Duration.ofSeconds(waitSeconds);
+            Duration timeout = Duration.ofSeconds(waitSeconds);
             System.out.println("NOW STOP THE SERVER (within " + waitSeconds + " s)");
-            expect("the server to stop", patience, () -> consumer.status().state() != ClientStatus.State.CONNECTED);
-            whileAway(consumer, options, namespace, kept);
+            expect("the server to stop", timeout, () -> consumer.status().state() != ClientStatus.State.CONNECTED);
+            whileAway(consumer, options, namespace, cacheFile);
 
             System.out.println("NOW START THE SERVER AGAIN (within " + waitSeconds + " s)");
             expect(
                     "the server to start",
-                    patience,
+                    timeout,
                     () -> consumer.status().healthy() && provider.status().healthy());
             expect("the list as it was", SOON, () -> ports(consumer).equals(List.of(9101, 9102)));
             System.out.println(
                     "connected again: the provider is registered and the consumer subscribed, without a call");
-            System.out.println("done; instances that the listener was told are gone meanwhile: " + saidToBeGone);
+            System.out.println("done; instances that the listener was told are gone meanwhile: " + removals);
             return ExitCode.OK;
         } catch (NotSeenException e) {
             System.err.println(e.getMessage());
@@ -85,7 +85,7 @@ final class FailoverDemo implements Callable<Integer> {
         }
     }
 
-    private void whileAway(NamingService consumer, RegistryClient options, Path namespace, Path kept)
+    private void whileAway(NamingService consumer, RegistryClient options, Path namespace, Path cacheFile)
             throws IOException, InterruptedException, NotSeenException {
         System.out.println("the server is away: " + consumer.status().problems());
         System.out.println("  from memory, the consumer knows " + ports(consumer) + " and chooses "
@@ -97,7 +97,8 @@ final class FailoverDemo implements Callable<Integer> {
 
         // An operator overrides the list with a file in the cache's format, plus the switch file.
         Path failover = Files.createDirectories(namespace.resolve("failover"));
-        Files.writeString(failover.resolve(kept.getFileName()), read(kept).replace("9102", "9199"));
+        Files.writeString(
+                failover.resolve(cacheFile.getFileName()), read(cacheFile).replace("9102", "9199"));
         Files.writeString(failover.resolve(SWITCH), "1");
         expect("the failover file", SOON, () -> ports(consumer).contains(9199));
         System.out.println("  with failover switched on, the consumer knows " + ports(consumer));
@@ -114,7 +115,7 @@ final class FailoverDemo implements Callable<Integer> {
     }
 
     /** The cache has a directory for each registry, and a file for each service in it. */
-    private Optional<Path> kept(Path namespace) {
+    private Optional<Path> cacheFile(Path namespace) {
         try (Stream<Path> below = Files.walk(namespace)) {
             return below.filter(file -> file.endsWith("DEFAULT_GROUP%40%40" + service))
                     .findFirst();

@@ -50,7 +50,7 @@ final class Load implements AutoCloseable {
             NamingService subscriber = connect(servers, cache, "load-subscriber-" + i);
             subscribers.add(subscriber);
             for (int s = 0; s < options.services; s++) {
-                subscriber.subscribe(service(s), this::told);
+                subscriber.subscribe(service(s), this::onChange);
             }
         }
         for (int c = 0; c < options.clients; c++) {
@@ -123,7 +123,7 @@ final class Load implements AutoCloseable {
     }
 
     /** Coalesced changes to one instance count once, measured from the last. */
-    private void told(ServiceChange change) {
+    private void onChange(ServiceChange change) {
         long now = System.nanoTime();
         for (List<Instance> each : List.of(change.added(), change.modified())) {
             for (Instance instance : each) {

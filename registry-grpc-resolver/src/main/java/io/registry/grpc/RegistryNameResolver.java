@@ -153,15 +153,16 @@ final class RegistryNameResolver extends NameResolver {
                 shown = number;
                 warn(addresses.unusable());
                 resolved = !addresses.groups().isEmpty();
-                tell(
+                publish(
                         resolved
                                 ? StatusOr.fromValue(addresses.groups())
-                                : StatusOr.fromStatus(Status.UNAVAILABLE.withDescription(nobody(addresses))));
+                                : StatusOr.fromStatus(
+                                        Status.UNAVAILABLE.withDescription(noInstancesMessage(addresses))));
             }
         });
     }
 
-    private String nobody(Addresses addresses) {
+    private String noInstancesMessage(Addresses addresses) {
         return "no usable instance of " + target.shown()
                 + (addresses.unusable().isEmpty() ? "" : ", not usable: " + addresses.unusable());
     }
@@ -177,12 +178,12 @@ final class RegistryNameResolver extends NameResolver {
     private void failed(Status status) {
         context.execute(() -> {
             if (!resolved) {
-                tell(StatusOr.fromStatus(status));
+                publish(StatusOr.fromStatus(status));
             }
         });
     }
 
-    private void tell(StatusOr<List<EquivalentAddressGroup>> outcome) {
+    private void publish(StatusOr<List<EquivalentAddressGroup>> outcome) {
         Listener2 to = listener;
         if (to == null || over) {
             return;

@@ -24,7 +24,7 @@ final class AttendedServer {
     }
 
     private static void attend(WorkDirectory directory) {
-        if (heard() == STOP) {
+        if (readCommand() == STOP) {
             System.exit(0);
         }
         directory.delete();
@@ -32,7 +32,7 @@ final class AttendedServer {
     }
 
     /** Returns the next input byte, or -1 if the test process has ended. */
-    private static int heard() {
+    private static int readCommand() {
         try {
             return System.in.read();
         } catch (IOException e) {

@@ -219,7 +219,7 @@ final class ServerProcess {
         long deadline = System.nanoTime() + START_MAX.toNanos();
         try {
             while (!launched.process().waitFor(POLL.toMillis(), TimeUnit.MILLISECONDS)) {
-                if (saysReady(launched.port())) {
+                if (isReady(launched.port())) {
                     return null;
                 }
                 if (System.nanoTime() - deadline > 0) {
@@ -234,14 +234,14 @@ final class ServerProcess {
         }
     }
 
-    private static boolean saysReady(int port) {
+    private static boolean isReady(int port) {
         URI readiness = URI.create("http://127.0.0.1:" + port + "/nacos/actuator/health/readiness");
         try {
-            HttpURLConnection question = (HttpURLConnection) readiness.toURL().openConnection(Proxy.NO_PROXY);
-            question.setConnectTimeout((int) ANSWER_MAX.toMillis());
-            question.setReadTimeout((int) ANSWER_MAX.toMillis());
-            question.setRequestProperty("Connection", "close");
-            return question.getResponseCode() == HttpURLConnection.HTTP_OK;
+            HttpURLConnection request = (HttpURLConnection) readiness.toURL().openConnection(Proxy.NO_PROXY);
+            request.setConnectTimeout((int) ANSWER_MAX.toMillis());
+            request.setReadTimeout((int) ANSWER_MAX.toMillis());
+            request.setRequestProperty("Connection", "close");
+            return request.getResponseCode() == HttpURLConnection.HTTP_OK;
         } catch (IOException e) {
             return false;
         }

@@ -34,7 +34,7 @@ final class Heartbeat implements SmartLifecycle, DisposableBean {
     private static final Duration GATHER = Duration.ofMillis(200);
 
     /** The event interval if fuzzy watches are unavailable. */
-    private static final Duration UNTOLD = Duration.ofSeconds(10);
+    private static final Duration FALLBACK_INTERVAL = Duration.ofSeconds(10);
 
     private final NamingService naming;
     private final String group;
@@ -76,7 +76,10 @@ final class Heartbeat implements SmartLifecycle, DisposableBean {
             Outcome.of(naming.fuzzyWatch("*", group, ofServices), (services, failure) -> {
                 if (Failures.isRefusal(failure)) {
                     thread.scheduleWithFixedDelay(
-                            this::changed, UNTOLD.toMillis(), UNTOLD.toMillis(), TimeUnit.MILLISECONDS);
+                            this::changed,
+                            FALLBACK_INTERVAL.toMillis(),
+                            FALLBACK_INTERVAL.toMillis(),
+                            TimeUnit.MILLISECONDS);
                 }
             });
         }

@@ -41,15 +41,15 @@ public final class TokenSource {
 
     private static final Duration STILL_REFUSED_LAST = Duration.ofMinutes(30);
     private static final int ALLOWED_MAX = 3;
-    private static final Duration ABOUT_RIGHTS = Duration.ofMinutes(10);
+    private static final Duration BACKOFF_AFTER = Duration.ofMinutes(10);
 
     /** The maximum number of denied subjects to track. */
     private static final int REFUSED_MAX = 1000;
 
     /** A starting server may answer requests shortly before it answers logins. */
-    private static final Duration UNHEARD_RETRY = Duration.ofSeconds(1);
+    private static final Duration UNREACHABLE_RETRY = Duration.ofSeconds(1);
 
-    private static final int UNHEARD_RETRIES = 3;
+    private static final int UNREACHABLE_RETRIES = 3;
 
     /** A token is renewed after this share of its lifetime. */
     private static final int LIFE_PERCENT = 90;
@@ -80,10 +80,10 @@ public final class TokenSource {
     private ClientLoop.Timer waited = () -> {};
 
     /** Whether the last login reached no server. */
-    private boolean unheard;
+    private boolean unreachable;
 
     /** The remaining quick retries of a login that reached no server. */
-    private int retries = UNHEARD_RETRIES;
+    private int retries = UNREACHABLE_RETRIES;
 
     /** A token bucket for immediate logins after denials, and its last refill time. */
     private int allowed = ALLOWED_MAX;
@@ -208,31 +208,31 @@ public final class TokenSource {
             await();
             return true;
         }
-        if (unheard && retries > 0) {
+        if (unreachable && retries > 0) {
             // The last login reached no server, but a server has just responded.
             retries--;
             await();
-            later(Duration.ofMillis(Math.max(0, lastMillis + UNHEARD_RETRY.toMillis() - loop.nowMillis())));
+            later(Duration.ofMillis(Math.max(0, lastMillis + UNREACHABLE_RETRY.toMillis() - loop.nowMillis())));
             return true;
         }
         if (refused.isEmpty()) {
             refusedMillis = loop.nowMillis();
         }
         Long before = refused.get(subject);
-        boolean news = before == null && refused.size() < REFUSED_MAX;
-        if (news || before != null) {
+        boolean firstDenial = before == null && refused.size() < REFUSED_MAX;
+        if (firstDenial || before != null) {
             refused.put(subject, loop.nowMillis());
         }
-        if (!news && loop.nowMillis() - refusedMillis > ABOUT_RIGHTS.toMillis()) {
+        if (!firstDenial && loop.nowMillis() - refusedMillis > BACKOFF_AFTER.toMillis()) {
             Duration twice = stillRefused.multipliedBy(2);
             stillRefused = twice.compareTo(STILL_REFUSED_LAST) < 0 ? twice : STILL_REFUSED_LAST;
         }
         // A first denial suggests an expired token; a denial right after a login does not. After a while the
         // permissions may have been granted and the token may have expired.
         boolean rested = loop.nowMillis() - (before == null ? lastMillis : before) >= RETRY.toMillis();
-        boolean atOnce = news ? rested || mayLogin() : rested && mayLogin();
+        boolean atOnce = firstDenial ? rested || mayLogin() : rested && mayLogin();
         if (!atOnce) {
-            notLaterThan(news ? RETRY : stillRefused);
+            notLaterThan(firstDenial ? RETRY : stillRefused);
             return false;
         }
         await();
@@ -271,9 +271,9 @@ public final class TokenSource {
                 (answer, failure) -> {
                     running = false;
                     lastMillis = loop.nowMillis();
-                    unheard = failure != null;
-                    if (!unheard) {
-                        retries = UNHEARD_RETRIES;
+                    unreachable = failure != null;
+                    if (!unreachable) {
+                        retries = UNREACHABLE_RETRIES;
                     }
                     if (failure != null) {
                         failed(failure.toString(), RETRY);

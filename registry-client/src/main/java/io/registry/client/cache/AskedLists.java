@@ -27,14 +27,14 @@ public final class AskedLists {
      * A cached result.
      *
      * @param entries its weight towards the limit
-     * @param wholeMillis when a server last confirmed all its instances
+     * @param confirmedMillis when a server last confirmed all its instances
      */
-    private record Asked(int entries, long wholeMillis) {}
+    private record CachedResult(int entries, long confirmedMillis) {}
 
     private final ClientLoop loop;
     private final String namespace;
     private final ServiceCache last;
-    private final Map<ServiceKey, Asked> asked = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<ServiceKey, CachedResult> results = new LinkedHashMap<>(16, 0.75f, true);
     private int entries;
 
     public AskedLists(ClientLoop loop, String namespace) {
@@ -49,27 +49,28 @@ public final class AskedLists {
     public WireService completed(Witness witness, WireService answer) {
         ServiceKey key = new ServiceKey(namespace, answer.group(), answer.name());
         long now = loop.nowMillis();
-        Asked before = asked.get(key);
-        if (before != null && now - before.wholeMillis > REMEMBERED.toMillis()) {
+        CachedResult before = results.get(key);
+        if (before != null && now - before.confirmedMillis > REMEMBERED.toMillis()) {
             forget(key, before);
             before = null;
         }
         last.told(witness, answer, false);
         ServiceView view = last.view(key);
         WireService completed = view == null ? answer : answer.withHosts(view.hosts());
-        long whole = before != null && last.isInDoubt(key) ? before.wholeMillis : now;
-        Asked next = new Asked(1 + completed.hosts().size(), whole);
-        asked.put(key, next);
+        long whole = before != null && last.isInDoubt(key) ? before.confirmedMillis : now;
+        CachedResult next = new CachedResult(1 + completed.hosts().size(), whole);
+        results.put(key, next);
         entries += next.entries - (before == null ? 0 : before.entries);
         while (entries > ENTRIES_MAX) {
-            Map.Entry<ServiceKey, Asked> eldest = asked.entrySet().iterator().next();
+            Map.Entry<ServiceKey, CachedResult> eldest =
+                    results.entrySet().iterator().next();
             forget(eldest.getKey(), eldest.getValue());
         }
         return completed;
     }
 
-    private void forget(ServiceKey key, Asked what) {
-        asked.remove(key);
+    private void forget(ServiceKey key, CachedResult what) {
+        results.remove(key);
         last.remove(key);
         entries -= what.entries;
     }

@@ -50,7 +50,7 @@ public final class Failover {
     public void start() {
         if (!closed) {
             runtime.loop().after(INTERVAL, this::start);
-            runtime.files().execute(this::look);
+            runtime.files().execute(this::reload);
         }
     }
 
@@ -63,7 +63,7 @@ public final class Failover {
         return on ? services.get(service) : null;
     }
 
-    private void look() {
+    private void reload() {
         boolean now = isOn();
         if (now) {
             services = read();

@@ -41,15 +41,16 @@ public final class ServiceCache implements KnownHosts {
      *
      * @param service the source's latest list
      * @param emptyOnPurpose whether it reported that all instances deregistered, and has listed none since
-     * @param unmentioned previously known instances that it has not listed
+     * @param unconfirmed previously known instances that it has not listed
      */
-    private record Doubt(Witness witness, WireService service, boolean emptyOnPurpose, HostList unmentioned) {}
+    private record DeferredRemoval(
+            Witness witness, WireService service, boolean emptyOnPurpose, HostList unconfirmed) {}
 
     private final String namespace;
     private final boolean emptyProtection;
     private final Consumer<ServiceView> changes;
     private final Map<ServiceKey, ServiceView> views = new ConcurrentHashMap<>();
-    private final Map<ServiceKey, Doubt> doubts = new LinkedHashMap<>();
+    private final Map<ServiceKey, DeferredRemoval> deferredRemovals = new LinkedHashMap<>();
 
     /**
      * Creates an empty cache.
@@ -78,7 +79,7 @@ public final class ServiceCache implements KnownHosts {
     }
 
     public void remove(ServiceKey service) {
-        doubts.remove(service);
+        deferredRemovals.remove(service);
         views.remove(service);
     }
 
@@ -94,7 +95,7 @@ public final class ServiceCache implements KnownHosts {
         if (olderBy(before, witness, service) > 0) {
             log.debug("older than what is known: service={}", key(service));
         } else {
-            take(witness, service, false);
+            apply(witness, service, false);
         }
     }
 
@@ -112,36 +113,36 @@ public final class ServiceCache implements KnownHosts {
             log.debug("older than what is known: service={}", key(service));
             return false;
         }
-        take(witness, service, emptyOnPurpose);
+        apply(witness, service, emptyOnPurpose);
         return true;
     }
 
     /**
      * Applies the response to a verification query, unless the view has changed meanwhile.
      *
-     * @param doubted the view at the time of the query
+     * @param expected the view at the time of the query
      */
-    public void verified(Witness witness, ServiceView doubted, WireService service) {
-        if (views.get(key(service)) == doubted) {
-            take(witness, service, false);
+    public void verified(Witness witness, ServiceView expected, WireService service) {
+        if (views.get(key(service)) == expected) {
+            apply(witness, service, false);
         }
     }
 
     /** Whether the service retains instances that a server on probation has not listed. */
     public boolean isInDoubt(ServiceKey service) {
-        return doubts.containsKey(service);
+        return deferredRemovals.containsKey(service);
     }
 
     /** Removes the instances that a source has not listed by the end of its probation. */
     public void believe(Witness witness) {
         int services = 0;
         int instances = 0;
-        for (Map.Entry<ServiceKey, Doubt> each : List.copyOf(doubts.entrySet())) {
-            Doubt doubt = each.getValue();
-            if (doubt.witness == witness) {
+        for (Map.Entry<ServiceKey, DeferredRemoval> each : List.copyOf(deferredRemovals.entrySet())) {
+            DeferredRemoval deferred = each.getValue();
+            if (deferred.witness == witness) {
                 services++;
-                instances += doubt.unmentioned.size();
-                take(witness, doubt.service, doubt.emptyOnPurpose);
+                instances += deferred.unconfirmed.size();
+                apply(witness, deferred.service, deferred.emptyOnPurpose);
             }
         }
         if (services > 0) {
@@ -155,17 +156,17 @@ public final class ServiceCache implements KnownHosts {
                 : before.info().referenceMillis() - service.lastRefTime();
     }
 
-    private void take(Witness witness, WireService service, boolean emptyOnPurpose) {
+    private void apply(Witness witness, WireService service, boolean emptyOnPurpose) {
         ServiceKey key = key(service);
         ServiceView before = views.get(key);
-        HostList unmentioned = before == null ? HostList.EMPTY : unmentioned(witness, key, before, service);
+        HostList unconfirmed = before == null ? HostList.EMPTY : unconfirmed(witness, key, before, service);
         HostList hosts =
-                unmentioned.size() == 0 ? service.hosts() : service.hosts().and(unmentioned);
-        Doubt doubt = unmentioned.size() == 0 ? doubts.remove(key) : doubts.get(key);
+                unconfirmed.size() == 0 ? service.hosts() : service.hosts().and(unconfirmed);
+        DeferredRemoval deferred = unconfirmed.size() == 0 ? deferredRemovals.remove(key) : deferredRemovals.get(key);
         boolean onPurpose = emptyOnPurpose
-                || doubt != null
-                        && doubt.witness == witness
-                        && doubt.emptyOnPurpose
+                || deferred != null
+                        && deferred.witness == witness
+                        && deferred.emptyOnPurpose
                         && service.hosts().size() == 0;
         if (before != null && emptyProtection && !onPurpose && !service.allIps() && !hasUsable(hosts)) {
             log.warn(
@@ -174,8 +175,9 @@ public final class ServiceCache implements KnownHosts {
                     before.instances().size());
             return;
         }
-        if (unmentioned.size() > 0 && doubts.put(key, new Doubt(witness, service, onPurpose, unmentioned)) == null) {
-            log.debug("not mentioned by a new server, kept for now: service={} instances={}", key, unmentioned.size());
+        if (unconfirmed.size() > 0
+                && deferredRemovals.put(key, new DeferredRemoval(witness, service, onPurpose, unconfirmed)) == null) {
+            log.debug("not mentioned by a new server, kept for now: service={} instances={}", key, unconfirmed.size());
         }
         ServiceView same = before != null && before.hosts() == hosts ? before : null;
         ServiceView view = new ServiceView(
@@ -187,20 +189,20 @@ public final class ServiceCache implements KnownHosts {
     }
 
     /** Returns the previously known instances that a source on probation has never listed. */
-    private HostList unmentioned(Witness witness, ServiceKey key, ServiceView before, WireService service) {
+    private HostList unconfirmed(Witness witness, ServiceKey key, ServiceView before, WireService service) {
         HostList others;
         if (before.witness() == witness) {
-            Doubt doubt = doubts.get(key);
-            others = doubt == null ? HostList.EMPTY : doubt.unmentioned;
+            DeferredRemoval deferred = deferredRemovals.get(key);
+            others = deferred == null ? HostList.EMPTY : deferred.unconfirmed;
         } else {
             others = before.fromServer() ? before.hosts() : HostList.EMPTY;
         }
         if (others.size() == 0 || !witness.isNew()) {
             return HostList.EMPTY;
         }
-        Set<InstanceKey> mentioned = new HashSet<>();
-        service.hosts().instances().forEach(instance -> mentioned.add(instance.key()));
-        return others.filtered(instance -> !mentioned.contains(instance.key()));
+        Set<InstanceKey> listed = new HashSet<>();
+        service.hosts().instances().forEach(instance -> listed.add(instance.key()));
+        return others.filtered(instance -> !listed.contains(instance.key()));
     }
 
     private ServiceKey key(WireService service) {

@@ -18,9 +18,9 @@ public final class StreamViews {
 
     private record Topic(String group, String name, String clusters) {}
 
-    private record Shown(ViewRevision revision, HostList hosts) {}
+    private record Base(ViewRevision revision, HostList hosts) {}
 
-    private final Map<Topic, Shown> shown = new HashMap<>();
+    private final Map<Topic, Base> shown = new HashMap<>();
 
     public StreamViews() {}
 
@@ -35,7 +35,7 @@ public final class StreamViews {
         if (revision == null) {
             shown.remove(topic);
         } else {
-            shown.put(topic, new Shown(revision, service.hosts()));
+            shown.put(topic, new Base(revision, service.hosts()));
         }
     }
 
@@ -48,7 +48,7 @@ public final class StreamViews {
     public @Nullable WireService changed(ServerPush.NotifyChange change) {
         WireService service = change.service();
         Topic topic = topic(service);
-        Shown before = shown.remove(topic);
+        Base before = shown.remove(topic);
         if (before == null || !before.revision.equals(change.base())) {
             return null;
         }
@@ -56,7 +56,7 @@ public final class StreamViews {
         if (hosts == null) {
             return null;
         }
-        shown.put(topic, new Shown(change.base().at(change.revision()), hosts));
+        shown.put(topic, new Base(change.base().at(change.revision()), hosts));
         return service.withHosts(hosts);
     }
 

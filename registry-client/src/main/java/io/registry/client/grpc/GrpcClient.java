@@ -60,7 +60,7 @@ public final class GrpcClient {
     private static final Duration SETUP_SETTLE = Duration.ofMillis(100);
 
     /** A connection that ends sooner counts as a failed attempt for backoff. */
-    private static final Duration LASTS = Duration.ofSeconds(5);
+    private static final Duration STABLE_AFTER = Duration.ofSeconds(5);
 
     /** A connection is lost after this many consecutive unanswered health checks. */
     private static final int HEALTH_ATTEMPTS = 3;
@@ -196,7 +196,7 @@ public final class GrpcClient {
 
     /** Reconnects at once after a stable connection, otherwise with backoff. */
     private void connectNext(@Nullable ServerAddress preferred) {
-        if (loop.nowMillis() - connectedMillis >= LASTS.toMillis()) {
+        if (loop.nowMillis() - connectedMillis >= STABLE_AFTER.toMillis()) {
             failures = 0;
             connect(preferred);
         } else {
@@ -370,7 +370,7 @@ public final class GrpcClient {
         if (connection != current) {
             return;
         }
-        long idle = loop.nowMillis() - connection.heardMillis();
+        long idle = loop.nowMillis() - connection.lastReceivedMillis();
         long left = config.idleMax().toMillis() - idle;
         // Reschedule first, so that a failure below does not stop the timer.
         loop.after(Duration.ofMillis(left > 0 ? left : config.idleMax().toMillis()), () -> watch(connection));

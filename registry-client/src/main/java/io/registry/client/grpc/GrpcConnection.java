@@ -53,7 +53,7 @@ public final class GrpcConnection {
     private @Nullable ClientCall<OutboundEnvelope, Envelope> stream;
     private Map<String, Boolean> abilities = Map.of();
     private String id = "";
-    private long heardMillis;
+    private long lastReceivedMillis;
     private boolean closed;
     private Witness witness;
 
@@ -64,7 +64,7 @@ public final class GrpcConnection {
         this.listener = listener;
         this.channel = channel;
         this.counters = counters;
-        this.heardMillis = loop.nowMillis();
+        this.lastReceivedMillis = loop.nowMillis();
         this.witness = new Witness(loop, SILENCE_MAX);
     }
 
@@ -109,8 +109,8 @@ public final class GrpcConnection {
         witness = new Witness(loop, SILENCE_MAX);
     }
 
-    private void heard() {
-        heardMillis = loop.nowMillis();
+    private void onReceived() {
+        lastReceivedMillis = loop.nowMillis();
         witness.heard();
     }
 
@@ -123,8 +123,8 @@ public final class GrpcConnection {
     }
 
     /** Returns the loop time of the last message from the server. */
-    long heardMillis() {
-        return heardMillis;
+    long lastReceivedMillis() {
+        return lastReceivedMillis;
     }
 
     /**
@@ -156,7 +156,7 @@ public final class GrpcConnection {
                     public void onClose(Status status, Metadata trailers) {
                         timer.cancel();
                         if (status.isOk() && answer != null && answer.defect() == null) {
-                            heard();
+                            onReceived();
                             counters.answered(loop.nowNanos() - startNanos);
                             result.complete(answer);
                         } else {
@@ -197,7 +197,7 @@ public final class GrpcConnection {
                 new ClientCall.Listener<>() {
                     @Override
                     public void onMessage(Envelope message) {
-                        heard();
+                        onReceived();
                         if (!closed) {
                             listener.received(GrpcConnection.this, message);
                         }

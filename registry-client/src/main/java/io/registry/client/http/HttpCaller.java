@@ -52,7 +52,7 @@ public final class HttpCaller {
         LAST
     }
 
-    private record Waiting(
+    private record QueuedCall(
             String method, String pathAndQuery, @Nullable String form, CompletableFuture<HttpAnswer> result) {}
 
     private final ClientLoop loop;
@@ -63,8 +63,8 @@ public final class HttpCaller {
     private final int singleServerAttempts;
     private final ClientCounters counters;
     private final @Nullable TlsContexts tls;
-    private final Queue<Waiting> first = new ArrayDeque<>();
-    private final Queue<Waiting> last = new ArrayDeque<>();
+    private final Queue<QueuedCall> first = new ArrayDeque<>();
+    private final Queue<QueuedCall> last = new ArrayDeque<>();
 
     /** Probation state by process id, or by address for servers that send no id. */
     private final Map<String, Witness> witnesses = new LinkedHashMap<>(16, 0.75f, true) {
@@ -119,8 +119,8 @@ public final class HttpCaller {
      */
     public CompletableFuture<HttpAnswer> call(
             Turn turn, String method, String path, Map<String, String> query, @Nullable Map<String, String> form) {
-        Waiting call = new Waiting(
-                method, path + question(query), form == null ? null : encoded(form), new CompletableFuture<>());
+        QueuedCall call = new QueuedCall(
+                method, path + queryString(query), form == null ? null : encoded(form), new CompletableFuture<>());
         (turn == Turn.FIRST ? first : last).add(call);
         next();
         return call.result;
@@ -134,7 +134,7 @@ public final class HttpCaller {
     /**
      * Restarts a failed server's probation: it may return empty, or from a pause after which it expires live clients.
      */
-    private void doubt(ServerAddress server) {
+    private void resetProbation(ServerAddress server) {
         String process = processes.remove(server);
         if (process != null) {
             witnesses.remove(process);
@@ -160,7 +160,7 @@ public final class HttpCaller {
         }
         choosing = true;
         while (!calling && !(first.isEmpty() && last.isEmpty())) {
-            Waiting call = (first.isEmpty() ? last : first).remove();
+            QueuedCall call = (first.isEmpty() ? last : first).remove();
             if (!call.result.isDone()) {
                 calling = true;
                 int size = servers.all().size();
@@ -170,7 +170,7 @@ public final class HttpCaller {
         choosing = false;
     }
 
-    private void attempt(Waiting call, int left, IOException cause) {
+    private void attempt(QueuedCall call, int left, IOException cause) {
         ServerAddress server = walk.current();
         if (left == 0 || server == null || call.result.isDone()) {
             end(() -> call.result.completeExceptionally(cause));
@@ -183,7 +183,7 @@ public final class HttpCaller {
             timer.cancel();
             if (failure != null) {
                 counters.unanswered();
-                doubt(server);
+                resetProbation(server);
                 walk.next();
                 attempt(call, left - 1, new IOException(server + ": " + failure, failure));
                 return;
@@ -195,15 +195,15 @@ public final class HttpCaller {
                 end(() -> call.result.complete(answer));
                 return;
             }
-            doubt(server);
+            resetProbation(server);
             walk.next();
-            String said = server + " answered with status " + answer.status() + ": " + answer.text();
-            attempt(call, left - 1, new IOException(said));
+            String message = server + " answered with status " + answer.status() + ": " + answer.text();
+            attempt(call, left - 1, new IOException(message));
         });
     }
 
     /** Turns any exception or error into a failed future, so that the queue cannot stall. */
-    private CompletableFuture<HttpAnswer> send(ServerAddress server, Waiting call) {
+    private CompletableFuture<HttpAnswer> send(ServerAddress server, QueuedCall call) {
         try {
             TlsContexts contexts = tls;
             return network.call(new HttpCall(
@@ -224,7 +224,7 @@ public final class HttpCaller {
         next();
     }
 
-    private static String question(Map<String, String> query) {
+    private static String queryString(Map<String, String> query) {
         return query.isEmpty() ? "" : "?" + encoded(query);
     }
 

@@ -50,10 +50,10 @@ public final class FuzzyWatches {
         private final List<Watching> watchers = new ArrayList<>();
 
         /** Services that a server on probation has listed. */
-        private final Set<String> mentioned = new HashSet<>();
+        private final Set<String> listed = new HashSet<>();
 
         /** Previously known services whose removal is deferred until the probation ends. */
-        private final Set<String> unmentioned = new LinkedHashSet<>();
+        private final Set<String> unconfirmed = new LinkedHashSet<>();
 
         private @Nullable Witness witness;
 
@@ -86,7 +86,7 @@ public final class FuzzyWatches {
         Watch there = watches.get(pattern);
         if (there != null) {
             there.watchers.add(watching);
-            there.entry.known().forEach(key -> tell(watching, key, true, true));
+            there.entry.known().forEach(key -> deliver(watching, key, true, true));
             if (there.entry.initialized()) {
                 watching.first.complete(services(there));
             }
@@ -102,10 +102,10 @@ public final class FuzzyWatches {
         redo.add(key, entry);
         Outcome.of(redo.changed(entry), (nothing, failure) -> {
             if (Failures.isRefusal(failure)) {
-                List<Watching> told = List.copyOf(watch.watchers);
+                List<Watching> rejected = List.copyOf(watch.watchers);
                 watch.watchers.clear();
                 endIfUnwatched(watch);
-                told.forEach(each -> each.first.completeExceptionally(failure));
+                rejected.forEach(each -> each.first.completeExceptionally(failure));
             }
         });
         repeatLater(pattern, watch);
@@ -135,7 +135,7 @@ public final class FuzzyWatches {
                 continue;
             }
             for (ServerPush.Change change : push.changes()) {
-                if ((!single || matches(watch, change.serviceKey())) && !isDoubted(watch, witness, change)) {
+                if ((!single || matches(watch, change.serviceKey())) && !defersRemoval(watch, witness, change)) {
                     apply(watch, change, !single);
                 }
             }
@@ -150,32 +150,32 @@ public final class FuzzyWatches {
     public void believe(Witness witness) {
         for (Watch watch : List.copyOf(watches.values())) {
             if (watch.witness == witness) {
-                for (String key : List.copyOf(watch.unmentioned)) {
+                for (String key : List.copyOf(watch.unconfirmed)) {
                     apply(watch, new ServerPush.Change(key, false), true);
                 }
-                watch.mentioned.clear();
+                watch.listed.clear();
             }
         }
     }
 
     /** A server that has just started knows no services yet, so it may remove only those that it has listed itself. */
-    private static boolean isDoubted(Watch watch, Witness witness, ServerPush.Change change) {
+    private static boolean defersRemoval(Watch watch, Witness witness, ServerPush.Change change) {
         if (!witness.isNew()) {
             return false;
         }
         if (watch.witness != witness) {
             watch.witness = witness;
-            watch.mentioned.clear();
-            watch.unmentioned.clear();
+            watch.listed.clear();
+            watch.unconfirmed.clear();
         }
         if (change.present()) {
-            watch.mentioned.add(change.serviceKey());
+            watch.listed.add(change.serviceKey());
             return false;
         }
-        if (watch.mentioned.contains(change.serviceKey())) {
+        if (watch.listed.contains(change.serviceKey())) {
             return false;
         }
-        watch.unmentioned.add(change.serviceKey());
+        watch.unconfirmed.add(change.serviceKey());
         return true;
     }
 
@@ -215,15 +215,15 @@ public final class FuzzyWatches {
     }
 
     private void apply(Watch watch, ServerPush.Change change, boolean initial) {
-        watch.unmentioned.remove(change.serviceKey());
+        watch.unconfirmed.remove(change.serviceKey());
         Set<String> known = watch.entry.known();
-        boolean news = change.present() ? known.add(change.serviceKey()) : known.remove(change.serviceKey());
-        if (news) {
-            watch.watchers.forEach(each -> tell(each, change.serviceKey(), change.present(), initial));
+        boolean modified = change.present() ? known.add(change.serviceKey()) : known.remove(change.serviceKey());
+        if (modified) {
+            watch.watchers.forEach(each -> deliver(each, change.serviceKey(), change.present(), initial));
         }
     }
 
-    private static void tell(Watching watching, String key, boolean present, boolean initial) {
+    private static void deliver(Watching watching, String key, boolean present, boolean initial) {
         FuzzyWatchEvent event = new FuzzyWatchEvent(parse(key), present, initial);
         try {
             watching.executor.execute(() -> {

@@ -32,7 +32,7 @@ final class Subscription {
     private static final Duration DROPPED_AFTER = Duration.ofMinutes(1);
 
     private static final int IDLE = 0;
-    private static final int TELLING = -1;
+    private static final int DELIVERING = -1;
 
     private final Object owner;
     private final ServiceKey service;
@@ -43,7 +43,7 @@ final class Subscription {
     private final Duration afterFailure;
     private final AtomicReference<@Nullable List<Instance>> next = new AtomicReference<>();
 
-    /** The number of the queued task, {@link #TELLING} or {@link #IDLE}. */
+    /** The number of the queued task, {@link #DELIVERING} or {@link #IDLE}. */
     private final AtomicInteger state = new AtomicInteger();
 
     private final AtomicInteger calls = new AtomicInteger();
@@ -56,7 +56,7 @@ final class Subscription {
     private volatile boolean ended;
 
     /** Written by one call at a time. */
-    private List<Instance> told = List.of();
+    private List<Instance> delivered = List.of();
 
     Subscription(
             Object owner,
@@ -93,14 +93,14 @@ final class Subscription {
     }
 
     private void run(int call) {
-        if (!state.compareAndSet(call, TELLING)) {
+        if (!state.compareAndSet(call, DELIVERING)) {
             // This task started too late and has been replaced.
             return;
         }
         failing = false;
         List<Instance> instances = next.getAndSet(null);
         if (instances != null && !ended) {
-            tell(instances);
+            deliver(instances);
         }
         state.set(IDLE);
         schedule();
@@ -151,10 +151,10 @@ final class Subscription {
         });
     }
 
-    private void tell(List<Instance> instances) {
+    private void deliver(List<Instance> instances) {
         try {
-            ServiceChange change = Difference.between(service, told, selector.select(instances));
-            told = change.instances();
+            ServiceChange change = Difference.between(service, delivered, selector.select(instances));
+            delivered = change.instances();
             if (!change.isEmpty()) {
                 listener.onChange(change);
             }

@@ -72,13 +72,13 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
     private final RedoService redo;
     private final TokenSource tokens;
     private final ServiceCache cache;
-    private final AskedLists questions;
+    private final AskedLists queryCache;
     private final String namespace;
 
     /** A request that waits for a connection or a token. */
-    private record Waiting(RequestPayload request, CompletableFuture<Envelope> answer) {}
+    private record PendingRequest(RequestPayload request, CompletableFuture<Envelope> answer) {}
 
-    private final List<Waiting> waiting = new ArrayList<>();
+    private final List<PendingRequest> waiting = new ArrayList<>();
 
     public NamingGrpcClientProxy(
             ClientLoop loop,
@@ -86,14 +86,14 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
             RedoService redo,
             TokenSource tokens,
             ServiceCache cache,
-            AskedLists questions,
+            AskedLists queryCache,
             String namespace) {
         this.loop = loop;
         this.client = client;
         this.redo = redo;
         this.tokens = tokens;
         this.cache = cache;
-        this.questions = questions;
+        this.queryCache = queryCache;
         this.namespace = namespace;
     }
 
@@ -105,11 +105,11 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
 
     /** Sends the requests that were waiting for a connection or a token. */
     public void resume() {
-        List<Waiting> now = List.copyOf(waiting);
+        List<PendingRequest> now = List.copyOf(waiting);
         waiting.clear();
-        for (Waiting each : now) {
+        for (PendingRequest each : now) {
             if (!each.answer.isDone()) {
-                ask(each);
+                send(each);
             }
         }
     }
@@ -203,7 +203,7 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
     }
 
     private CompletableFuture<Void> persistent(ServiceKey service, Instance instance, String operation) {
-        return ask(
+        return send(
                 new PersistentInstanceRequest(
                         namespace, service.name(), service.group(), operation, PublicationEntry.onWire(instance)),
                 answer -> null);
@@ -233,15 +233,15 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
 
     /** Queries a service whose cached view may be stale. */
     public void verify(GrpcConnection connection, ServiceKey service) {
-        ServiceView doubted = cache.view(service);
-        if (doubted == null) {
+        ServiceView cached = cache.view(service);
+        if (cached == null) {
             return;
         }
         Outcome.of(found(service), (found, failure) -> {
             if (failure != null) {
                 log.warn("no answer how a service is, its list may be old: service={} cause={}", service, failure);
             } else if (client.connection() == connection) {
-                cache.verified(connection.witness(), doubted, found);
+                cache.verified(connection.witness(), cached, found);
             }
         });
     }
@@ -259,14 +259,14 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
         CompletableFuture<WireService> answer = found(service);
         CompletableFuture<WireService> result = answer.thenApply(found -> {
             GrpcConnection connection = client.connection();
-            return connection == null ? found : questions.completed(connection.witness(), found);
+            return connection == null ? found : queryCache.completed(connection.witness(), found);
         });
         Outcome.givesUp(result, answer);
         return result;
     }
 
     private CompletableFuture<WireService> found(ServiceKey service) {
-        return ask(new ServiceQueryRequest(namespace, service.name(), service.group(), "", false), answer -> {
+        return send(new ServiceQueryRequest(namespace, service.name(), service.group(), "", false), answer -> {
             try {
                 WireService found = ServerDecoder.service(answer, cache).service();
                 if (found != null) {
@@ -281,7 +281,7 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
 
     @Override
     public CompletableFuture<ServicePage> services(int pageNo, int pageSize, String group) {
-        return ask(new ServiceListRequest(namespace, "", group, pageNo, pageSize), answer -> {
+        return send(new ServiceListRequest(namespace, "", group, pageNo, pageSize), answer -> {
             try {
                 ServerAnswer.Services read = ServerDecoder.services(answer);
                 return new ServicePage(read.count(), read.names());
@@ -344,9 +344,9 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
      * Sends a request once a connection and a token are available. The caller applies its own timeout and cancels the
      * result, which abandons the request.
      */
-    private <T> CompletableFuture<T> ask(RequestPayload request, Function<Envelope, T> reader) {
+    private <T> CompletableFuture<T> send(RequestPayload request, Function<Envelope, T> reader) {
         CompletableFuture<Envelope> answer = new CompletableFuture<>();
-        ask(new Waiting(request, answer));
+        send(new PendingRequest(request, answer));
         CompletableFuture<T> result = answer.thenApply(found -> {
             checked(found);
             return reader.apply(found);
@@ -355,23 +355,23 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
         return result;
     }
 
-    private void ask(Waiting question) {
+    private void send(PendingRequest pending) {
         if (client.connection() == null || tokens.isAwaited()) {
             waiting.removeIf(each -> each.answer.isDone());
-            waiting.add(question);
+            waiting.add(pending);
             return;
         }
         Map<String, String> headers = tokens.headers();
-        Outcome.of(client.request(question.request, headers), (answer, failure) -> {
+        Outcome.of(client.request(pending.request, headers), (answer, failure) -> {
             if (failure != null) {
-                question.answer.completeExceptionally(failure);
+                pending.answer.completeExceptionally(failure);
             } else if (!isDenied(answer)) {
-                tokens.granted(question.request);
-                question.answer.complete(answer);
-            } else if (tokens.denied(question.request, headers)) {
-                ask(question);
+                tokens.granted(pending.request);
+                pending.answer.complete(answer);
+            } else if (tokens.denied(pending.request, headers)) {
+                send(pending);
             } else {
-                question.answer.complete(answer);
+                pending.answer.complete(answer);
             }
         });
     }

@@ -78,7 +78,7 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
     private final ClientLoop loop;
     private final HttpNaming http;
     private final ServiceCache cache;
-    private final AskedLists questions;
+    private final AskedLists queryCache;
     private final ClientCounters counters;
     private final Map<InstanceOf, BeatingInstance> beating = new LinkedHashMap<>();
 
@@ -96,21 +96,21 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
             HttpCaller caller,
             TokenSource tokens,
             ServiceCache cache,
-            AskedLists questions,
+            AskedLists queryCache,
             String contextPath,
             String namespace,
             ClientCounters counters) {
         this.loop = loop;
         this.http = new HttpNaming(caller, tokens, contextPath, namespace);
         this.cache = cache;
-        this.questions = questions;
+        this.queryCache = queryCache;
         this.counters = counters;
     }
 
     /** Retries rejected requests, which may now succeed. */
     public void permissionsChanged() {
         beating.values().forEach(BeatingInstance::permissionsChanged);
-        polls.forEach(this::askAgain);
+        polls.forEach(this::retryRejected);
     }
 
     /** Stops all heartbeats and polls. */
@@ -228,7 +228,7 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
         if (there != null) {
             // Copy, so that one caller's cancellation does not affect the others.
             CompletableFuture<Void> answer = there.first.copy();
-            askAgain(service, there);
+            retryRejected(service, there);
             return answer;
         }
         Poll poll = new Poll();
@@ -239,7 +239,7 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
     }
 
     /** Retries a rejected poll at once, so that the caller gets a current result. */
-    private void askAgain(ServiceKey service, Poll poll) {
+    private void retryRejected(ServiceKey service, Poll poll) {
         ClientLoop.Timer next = poll.next;
         if (poll.refusal != null && next != null) {
             next.cancel();
@@ -315,7 +315,7 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
     public CompletableFuture<WireService> query(ServiceKey service) {
         CompletableFuture<WireService> asked = http.list(Turn.FIRST, service, cache);
         CompletableFuture<WireService> result =
-                asked.thenApply(found -> questions.completed(http.http().witness(), found));
+                asked.thenApply(found -> queryCache.completed(http.http().witness(), found));
         Outcome.givesUp(result, asked);
         return result;
     }

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 public final class Failures {
 
     /** Rejections, which an immediate retry would not fix. */
-    private static final Set<Integer> FOR_GOOD = Set.of(302, 400, 403, 404, 50_310, 50_311);
+    private static final Set<Integer> REJECTIONS = Set.of(302, 400, 403, 404, 50_310, 50_311);
 
     /** Transient failures. The client keeps the requested change and retries it. */
-    private static final Set<ErrorCode> PASSING = EnumSet.of(
+    private static final Set<ErrorCode> TRANSIENT = EnumSet.of(
             ErrorCode.UNREACHABLE,
             ErrorCode.OVERLOADED,
             ErrorCode.NOT_READY,
@@ -27,7 +27,7 @@ public final class Failures {
     private Failures() {}
 
     static boolean isForGood(Ack ack) {
-        return FOR_GOOD.contains(ack.errorCode());
+        return REJECTIONS.contains(ack.errorCode());
     }
 
     /** Whether the request is malformed or unsupported, and can never succeed. */
@@ -37,7 +37,7 @@ public final class Failures {
 
     /** Whether the server rejected the request. All other failures are transient. */
     public static boolean isRefusal(@Nullable Throwable failure) {
-        return failure instanceof RegistryException known && !PASSING.contains(known.code());
+        return failure instanceof RegistryException known && !TRANSIENT.contains(known.code());
     }
 
     public static boolean isDenied(Ack ack) {

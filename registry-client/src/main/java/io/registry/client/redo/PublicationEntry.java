@@ -47,7 +47,7 @@ public final class PublicationEntry extends RedoEntry {
     private Map<Object, Map<InstanceKey, Instance>> sentAndWanted = new LinkedHashMap<>();
 
     /** The last acknowledged content. */
-    private Map<Object, Map<InstanceKey, Instance>> good = Map.of();
+    private Map<Object, Map<InstanceKey, Instance>> lastAcknowledged = Map.of();
 
     /** The state to revert to if a change is rejected. */
     private Map<Object, Map<InstanceKey, Instance>> before = new LinkedHashMap<>();
@@ -55,10 +55,10 @@ public final class PublicationEntry extends RedoEntry {
     private @Nullable Instance last;
 
     /** The instances that a server may list, from any connection. */
-    private Map<InstanceKey, Instance> shown = Map.of();
+    private Map<InstanceKey, Instance> listed = Map.of();
 
     /** The instances that a server may have listed before the last request. */
-    private Map<InstanceKey, Instance> shownBefore = Map.of();
+    private Map<InstanceKey, Instance> listedBefore = Map.of();
 
     /** The last connection on which a registration may have taken effect. */
     private @Nullable GrpcConnection publishedOn;
@@ -127,15 +127,15 @@ public final class PublicationEntry extends RedoEntry {
         sent = Map.copyOf(owners);
         sentAndWanted = new LinkedHashMap<>(owners);
         Map<InstanceKey, Instance> all = all(owners);
-        shownBefore = shown;
+        listedBefore = listed;
         leftOver = publishedOn == sentOn ? null : leftOver(all);
         if (leftOver != null) {
             return request(InstanceRequest.DEREGISTER, leftOver);
         }
         if (!all.isEmpty()) {
             publishedOn = sentOn;
-            shown = new LinkedHashMap<>(shown);
-            shown.putAll(all);
+            listed = new LinkedHashMap<>(listed);
+            listed.putAll(all);
         }
         if (all.size() > 1) {
             return new BatchInstanceRequest(
@@ -168,7 +168,7 @@ public final class PublicationEntry extends RedoEntry {
     private @Nullable Instance leftOver(Map<InstanceKey, Instance> wanted) {
         Set<String> addresses = new HashSet<>();
         wanted.values().forEach(instance -> addresses.add(instance.address()));
-        List<Instance> all = shown.values().stream()
+        List<Instance> all = listed.values().stream()
                 .filter(instance -> !addresses.contains(instance.address()))
                 .toList();
         return all.isEmpty() || (!wanted.isEmpty() && all.size() > WAITED_FOR_MAX) ? null : all.get(0);
@@ -176,7 +176,7 @@ public final class PublicationEntry extends RedoEntry {
 
     @Override
     boolean outlivesItsConnection() {
-        return !shown.isEmpty();
+        return !listed.isEmpty();
     }
 
     @Override
@@ -184,16 +184,16 @@ public final class PublicationEntry extends RedoEntry {
         if (leftOver == null) {
             return false;
         }
-        shown = new LinkedHashMap<>(shown);
-        shown.remove(leftOver.key());
-        shownBefore = shown;
+        listed = new LinkedHashMap<>(listed);
+        listed.remove(leftOver.key());
+        listedBefore = listed;
         leftOver = null;
-        return !shown.isEmpty() || !sent.isEmpty();
+        return !listed.isEmpty() || !sent.isEmpty();
     }
 
     @Override
     void untaken() {
-        shown = shownBefore;
+        listed = listedBefore;
         if (sentOn == null) {
             publishedOn = null;
         }
@@ -201,8 +201,8 @@ public final class PublicationEntry extends RedoEntry {
 
     @Override
     void accepted(GrpcConnection connection, Envelope answer) {
-        good = sent;
-        shown = all(sent);
+        lastAcknowledged = sent;
+        listed = all(sent);
         stays();
     }
 
@@ -227,14 +227,14 @@ public final class PublicationEntry extends RedoEntry {
                 }
             }
         }
-        boolean news = !next.equals(owners);
+        boolean reverted = !next.equals(owners);
         owners = next;
-        return news;
+        return reverted;
     }
 
     @Override
     boolean isAcknowledged() {
-        return owners.equals(good);
+        return owners.equals(lastAcknowledged);
     }
 
     public static WireInstance onWire(Instance instance) {

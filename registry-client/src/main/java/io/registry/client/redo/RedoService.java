@@ -43,7 +43,7 @@ public final class RedoService {
     private static final int IN_FLIGHT_MAX = 128;
 
     /** How long a deregistration waits for a connection: as long as servers retain a lost connection's instances. */
-    private static final Duration SHOWN_WITHIN = Duration.ofMinutes(1);
+    private static final Duration SERVER_RETENTION = Duration.ofMinutes(1);
 
     private final ClientLoop loop;
     private final GrpcClient client;
@@ -144,7 +144,8 @@ public final class RedoService {
         GrpcConnection connection = client.connection();
         if (entry.unwanted() && (connection == null || entry.sentOn != connection)) {
             // The current connection has no state for this entry.
-            if (!entry.outlivesItsConnection() || loop.nowMillis() - entry.changedMillis >= SHOWN_WITHIN.toMillis()) {
+            if (!entry.outlivesItsConnection()
+                    || loop.nowMillis() - entry.changedMillis >= SERVER_RETENTION.toMillis()) {
                 remove(entry);
                 return;
             }
@@ -286,14 +287,18 @@ public final class RedoService {
     }
 
     private void refused(
-            RedoEntry entry, GrpcConnection connection, long version, boolean told, RegistryException failure) {
+            RedoEntry entry,
+            GrpcConnection connection,
+            long version,
+            boolean callerWaiting,
+            RegistryException failure) {
         boolean had = entry.acknowledgedOn == connection;
         if (!had && entry.unansweredOn != connection) {
             // The server has nothing to remove for this connection.
             entry.sentOn = null;
         }
         entry.untaken();
-        if (told && entry.revert()) {
+        if (callerWaiting && entry.revert()) {
             entry.changed();
             if (had && entry.isAcknowledged()) {
                 entry.acknowledged = entry.wanted;
@@ -301,12 +306,12 @@ public final class RedoService {
             drive(entry);
             return;
         }
-        if (!told) {
+        if (!callerWaiting) {
             entry.stays();
         }
         entry.refusedOn = connection;
         entry.refusedVersion = version;
-        if (entry.refusal() == null && !told) {
+        if (entry.refusal() == null && !callerWaiting) {
             log.warn("refused by the server, asked again later: {} cause={}", entry.subject(), failure.getMessage());
         }
         entry.refuse(failure.getMessage());

@@ -13,14 +13,14 @@ import java.time.Duration;
 public final class Witness {
 
     /** The most uptime credited per message. The server may have paused during a longer gap. */
-    private static final long PROOF_MILLIS_MAX = 3_000;
+    private static final long CREDIT_MILLIS_MAX = 3_000;
 
     private final ClientLoop loop;
     private final Duration silenceMax;
-    private long heardMillis;
+    private long lastReceivedMillis;
 
     /** The uptime credited so far. */
-    private long provenMillis;
+    private long uptimeMillis;
 
     /**
      * Starts a probation.
@@ -30,25 +30,25 @@ public final class Witness {
     public Witness(ClientLoop loop, Duration silenceMax) {
         this.loop = loop;
         this.silenceMax = silenceMax;
-        this.heardMillis = loop.nowMillis();
+        this.lastReceivedMillis = loop.nowMillis();
     }
 
     /** Records a message from the source. */
     public void heard() {
         long nowMillis = loop.nowMillis();
         if (isNew()) {
-            provenMillis = isSilent() ? 0 : provenMillis + Math.min(PROOF_MILLIS_MAX, nowMillis - heardMillis);
+            uptimeMillis = isSilent() ? 0 : uptimeMillis + Math.min(CREDIT_MILLIS_MAX, nowMillis - lastReceivedMillis);
         }
-        heardMillis = nowMillis;
+        lastReceivedMillis = nowMillis;
     }
 
     /** Whether the time since the last message exceeds the limit. */
     public boolean isSilent() {
-        return loop.nowMillis() - heardMillis > silenceMax.toMillis();
+        return loop.nowMillis() - lastReceivedMillis > silenceMax.toMillis();
     }
 
     /** Whether the source is on probation, so that its lists may be incomplete. */
     public boolean isNew() {
-        return provenMillis < loop.patience().newcomer().toMillis();
+        return uptimeMillis < loop.patience().newcomer().toMillis();
     }
 }

@@ -43,10 +43,10 @@ public final class TlsContexts {
     private static final char[] UNPROTECTED = new char[0];
 
     /** Both contexts and the file contents they were built from. */
-    private record Made(List<byte[]> contents, SSLContext http, SslContext grpc) {}
+    private record Loaded(List<byte[]> contents, SSLContext http, SslContext grpc) {}
 
     private final TlsFiles files;
-    private volatile @Nullable Made made;
+    private volatile @Nullable Loaded loaded;
 
     public TlsContexts(TlsFiles files) {
         this.files = files;
@@ -70,15 +70,15 @@ public final class TlsContexts {
         return current().grpc();
     }
 
-    private Made current() throws IOException {
+    private Loaded current() throws IOException {
         List<byte[]> contents = new ArrayList<>();
         for (Path file : Arrays.asList(files.trust(), files.certificate(), files.key())) {
             contents.add(file == null ? new byte[0] : read(file));
         }
-        Made present = made;
+        Loaded present = loaded;
         if (present == null || !same(present.contents(), contents)) {
             present = make(contents);
-            made = present;
+            loaded = present;
         }
         return present;
     }
@@ -92,7 +92,7 @@ public final class TlsContexts {
         return true;
     }
 
-    private Made make(List<byte[]> contents) throws IOException {
+    private Loaded make(List<byte[]> contents) throws IOException {
         try {
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             trust.init(files.trust() == null ? null : trusted(files.trust(), contents.get(0)));
@@ -107,7 +107,7 @@ public final class TlsContexts {
             if (keys != null) {
                 grpc.keyManager(keys);
             }
-            return new Made(contents, http, grpc.build());
+            return new Loaded(contents, http, grpc.build());
         } catch (GeneralSecurityException e) {
             throw new IOException("TLS: " + e.getMessage(), e);
         }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class MemberTable {
 
     /** Classifies the sender of a message. */
-    public enum Word {
+    public enum SenderStatus {
         /** An earlier incarnation or a non-member. The message must be ignored. */
         STALE,
         /** A member that was already up. */
@@ -31,14 +31,14 @@ public final class MemberTable {
 
     private static final class Entry {
         private long incarnation;
-        private long heardMillis;
+        private long lastSeenMillis;
         private boolean up;
         private long upSinceMillis;
         private NodeState state = NodeState.LOADING;
         private boolean leaving;
 
         Entry(long nowMillis) {
-            heardMillis = nowMillis;
+            lastSeenMillis = nowMillis;
         }
     }
 
@@ -71,30 +71,30 @@ public final class MemberTable {
     }
 
     /** Records that a message arrived from a node. */
-    public Word heard(NodeId node, long incarnation, long nowMillis) {
+    public SenderStatus onMessage(NodeId node, long incarnation, long nowMillis) {
         Entry entry = others.get(node);
         if (entry == null || incarnation < entry.incarnation) {
-            return Word.STALE;
+            return SenderStatus.STALE;
         }
-        entry.heardMillis = nowMillis;
+        entry.lastSeenMillis = nowMillis;
         if (incarnation > entry.incarnation) {
             entry.incarnation = incarnation;
             entry.state = NodeState.LOADING;
             entry.leaving = false;
             entry.up = true;
             entry.upSinceMillis = nowMillis;
-            return Word.RESTARTED;
+            return SenderStatus.RESTARTED;
         }
         if (entry.up) {
-            return Word.KNOWN;
+            return SenderStatus.KNOWN;
         }
         entry.up = true;
         entry.upSinceMillis = nowMillis;
-        return Word.RETURNED;
+        return SenderStatus.RETURNED;
     }
 
     /** Stores a member's reported state; returns whether it changed. */
-    public boolean says(NodeId node, NodeState state, boolean leaving) {
+    public boolean updateState(NodeId node, NodeState state, boolean leaving) {
         Entry entry = others.get(node);
         if (entry == null || (entry.state == state && entry.leaving == leaving)) {
             return false;
@@ -108,9 +108,9 @@ public final class MemberTable {
     public List<Member> downs(long nowMillis) {
         List<Member> downs = new ArrayList<>();
         others.forEach((node, entry) -> {
-            if (entry.up && nowMillis - entry.heardMillis > downAfterMillis) {
+            if (entry.up && nowMillis - entry.lastSeenMillis > downAfterMillis) {
                 entry.up = false;
-                downs.add(picture(node, entry, nowMillis));
+                downs.add(snapshot(node, entry, nowMillis));
             }
         });
         return downs;
@@ -149,17 +149,18 @@ public final class MemberTable {
 
     public @Nullable Member find(NodeId node, long nowMillis) {
         Entry entry = others.get(node);
-        return entry == null ? null : picture(node, entry, nowMillis);
+        return entry == null ? null : snapshot(node, entry, nowMillis);
     }
 
     /** Returns snapshots of the other members, in order. */
-    public List<Member> pictures(long nowMillis) {
-        List<Member> pictures = new ArrayList<>();
-        others.forEach((node, entry) -> pictures.add(picture(node, entry, nowMillis)));
-        return pictures;
+    public List<Member> snapshots(long nowMillis) {
+        List<Member> snapshots = new ArrayList<>();
+        others.forEach((node, entry) -> snapshots.add(snapshot(node, entry, nowMillis)));
+        return snapshots;
     }
 
-    private static Member picture(NodeId node, Entry entry, long nowMillis) {
-        return new Member(node, entry.incarnation, entry.up, entry.state, entry.leaving, nowMillis - entry.heardMillis);
+    private static Member snapshot(NodeId node, Entry entry, long nowMillis) {
+        return new Member(
+                node, entry.incarnation, entry.up, entry.state, entry.leaving, nowMillis - entry.lastSeenMillis);
     }
 }

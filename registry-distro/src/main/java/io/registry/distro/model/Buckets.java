@@ -84,8 +84,8 @@ public final class Buckets {
 
     public int size() {
         int size = 0;
-        for (long word : words) {
-            size += Long.bitCount(word);
+        for (long bits : words) {
+            size += Long.bitCount(bits);
         }
         return size;
     }

@@ -16,12 +16,12 @@ public final class HybridClock {
     private static final int COUNTER_BITS = 16;
 
     /** Ten years. This bound only prevents overflow: a wrong clock must not isolate a node. */
-    private static final long BELIEVED_AHEAD_MILLIS = 10L * 365 * 24 * 60 * 60 * 1000;
+    private static final long AHEAD_MILLIS_MAX = 10L * 365 * 24 * 60 * 60 * 1000;
 
     /**
      * 2026-01-01T00:00Z, a lower bound for the present, so that a node with a reset clock still accepts peers' times.
      */
-    private static final long EPOCH_OF_BELIEF_MILLIS = 1_767_225_600_000L;
+    private static final long EARLIEST_PRESENT_MILLIS = 1_767_225_600_000L;
 
     private final LongSupplier wallMillis;
     private long last;
@@ -57,9 +57,9 @@ public final class HybridClock {
     }
 
     /** Whether a time is plausible, even for a badly set clock. Other times must be rejected. */
-    public boolean believes(long hybrid) {
-        long reference = Math.max(wallMillis.getAsLong(), EPOCH_OF_BELIEF_MILLIS);
-        return millisOf(hybrid) <= reference + BELIEVED_AHEAD_MILLIS;
+    public boolean isPlausible(long hybrid) {
+        long reference = Math.max(wallMillis.getAsLong(), EARLIEST_PRESENT_MILLIS);
+        return millisOf(hybrid) <= reference + AHEAD_MILLIS_MAX;
     }
 
     /** Returns the hybrid clock in epoch milliseconds. It never decreases. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProcessClock implements DistroClock {
 
-    private static final Duration LOOK_EVERY = Duration.ofMillis(500);
+    private static final Duration READ_INTERVAL = Duration.ofMillis(500);
 
     /**
      * Shorter pauses are harmless: members send a digest every second and time out after 5 s, and SDK calls time out
@@ -29,18 +29,18 @@ public final class ProcessClock implements DistroClock {
      * The last stored reading.
      *
      * @param millis the machine's monotonic time
-     * @param leftOutMillis the total time excluded for pauses
+     * @param pausedMillis the total time excluded for pauses
      * @param last the last pause
      */
-    private record Seen(long millis, long wallMillis, long leftOutMillis, Standstill last) {
+    private record Reading(long millis, long wallMillis, long pausedMillis, Standstill last) {
 
         long processMillis(long nowMillis) {
-            return nowMillis - leftOutMillis;
+            return nowMillis - pausedMillis;
         }
     }
 
     private final DistroClock machine;
-    private volatile @Nullable Seen seen;
+    private volatile @Nullable Reading reading;
 
     public ProcessClock(DistroClock machine) {
         this.machine = machine;
@@ -48,13 +48,13 @@ public final class ProcessClock implements DistroClock {
 
     /** Starts detecting pauses. */
     public void start(DistroTimer timer) {
-        seen = new Seen(machine.monotonicMillis(), machine.wallMillis(), 0, Standstill.NONE);
-        lookLater(timer);
+        reading = new Reading(machine.monotonicMillis(), machine.wallMillis(), 0, Standstill.NONE);
+        scheduleReading(timer);
     }
 
-    private void lookLater(DistroTimer timer) {
-        timer.after(LOOK_EVERY, () -> {
-            lookLater(timer);
+    private void scheduleReading(DistroTimer timer) {
+        timer.after(READ_INTERVAL, () -> {
+            scheduleReading(timer);
             monotonicMillis();
         });
     }
@@ -68,13 +68,13 @@ public final class ProcessClock implements DistroClock {
     public long monotonicMillis() {
         while (true) {
             // Read the state before the time, or a preempted thread could see time go backwards.
-            Seen before = seen;
+            Reading before = reading;
             long nowMillis = machine.monotonicMillis();
             if (before == null) {
                 return nowMillis;
             }
-            Seen after = look(before, nowMillis, machine.wallMillis());
-            if (after.equals(before) || isReplaced(before, after)) {
+            Reading after = advance(before, nowMillis, machine.wallMillis());
+            if (after.equals(before) || compareAndSet(before, after)) {
                 return after.processMillis(nowMillis);
             }
         }
@@ -83,30 +83,30 @@ public final class ProcessClock implements DistroClock {
     @Override
     public Standstill standstill() {
         monotonicMillis();
-        Seen now = seen;
+        Reading now = reading;
         return now == null ? Standstill.NONE : now.last();
     }
 
     /** Compare-and-set of the stored reading. */
-    private synchronized boolean isReplaced(Seen before, Seen after) {
-        if (!before.equals(seen)) {
+    private synchronized boolean compareAndSet(Reading before, Reading after) {
+        if (!before.equals(reading)) {
             return false;
         }
-        seen = after;
+        reading = after;
         return true;
     }
 
-    private static Seen look(Seen before, long nowMillis, long wallMillis) {
+    private static Reading advance(Reading before, long nowMillis, long wallMillis) {
         long passedMillis = nowMillis - before.millis();
-        long stoodMillis = Math.max(passedMillis, wallMillis - before.wallMillis());
-        if (stoodMillis < STANDSTILL_MILLIS) {
+        long gapMillis = Math.max(passedMillis, wallMillis - before.wallMillis());
+        if (gapMillis < STANDSTILL_MILLIS) {
             return passedMillis < SOON_MILLIS
                     ? before
-                    : new Seen(nowMillis, wallMillis, before.leftOutMillis(), before.last());
+                    : new Reading(nowMillis, wallMillis, before.pausedMillis(), before.last());
         }
         // Callers may already have read a time up to SOON_MILLIS after the stored reading.
-        long leftOutMillis = before.leftOutMillis() + Math.max(0, passedMillis - SOON_MILLIS);
-        Standstill last = new Standstill(before.last().number() + 1, stoodMillis, nowMillis - leftOutMillis);
-        return new Seen(nowMillis, wallMillis, leftOutMillis, last);
+        long pausedMillis = before.pausedMillis() + Math.max(0, passedMillis - SOON_MILLIS);
+        Standstill last = new Standstill(before.last().number() + 1, gapMillis, nowMillis - pausedMillis);
+        return new Reading(nowMillis, wallMillis, pausedMillis, last);
     }
 }

@@ -54,13 +54,14 @@ public final class OwnedSums {
     }
 
     private static long sum(DistroRecord<?> record, long contentSum) {
-        Version stamp = record.version();
+        Version version = record.version();
         long sum = Checksum.of(
-                Checksum.of(record.client().value()), Checksum.of(stamp.writer().value()));
-        sum = Checksum.of(sum, stamp.contentTime());
-        sum = Checksum.of(sum, stamp.renewedTime());
-        sum = Checksum.of(sum, stamp.timeouts());
-        sum = Checksum.of(sum, stamp.writerIncarnation());
+                Checksum.of(record.client().value()),
+                Checksum.of(version.writer().value()));
+        sum = Checksum.of(sum, version.contentTime());
+        sum = Checksum.of(sum, version.renewedTime());
+        sum = Checksum.of(sum, version.timeouts());
+        sum = Checksum.of(sum, version.writerIncarnation());
         return Checksum.of(sum, contentSum);
     }
 }

@@ -32,9 +32,9 @@ public final class DelayTaskEngine<K> {
     private final DistroClock clock;
     private final WakeUp wakeUp;
     private final int tasksMax;
-    private final Map<K, Waiting<K>> byKey = new LinkedHashMap<>();
-    private final TreeSet<Waiting<K>> byTime =
-            new TreeSet<>(Comparator.comparingLong(Waiting<K>::dueMillis).thenComparingLong(Waiting<K>::sequence));
+    private final Map<K, Scheduled<K>> byKey = new LinkedHashMap<>();
+    private final TreeSet<Scheduled<K>> byTime =
+            new TreeSet<>(Comparator.comparingLong(Scheduled<K>::dueMillis).thenComparingLong(Scheduled<K>::sequence));
     private long nextSequence;
 
     public DelayTaskEngine(DistroClock clock, DistroTimer timer, int tasksMax) {
@@ -54,16 +54,16 @@ public final class DelayTaskEngine<K> {
      */
     public boolean submit(K key, Duration delay, DelayTask task) {
         long dueMillis = clock.monotonicMillis() + Math.max(0, delay.toMillis());
-        Waiting<K> waiting = byKey.get(key);
-        if (waiting == null) {
+        Scheduled<K> scheduled = byKey.get(key);
+        if (scheduled == null) {
             if (byKey.size() >= tasksMax) {
                 return false;
             }
-            put(new Waiting<>(key, dueMillis, nextSequence++, task));
+            put(new Scheduled<>(key, dueMillis, nextSequence++, task));
         } else {
-            DelayTask merged = waiting.task().merge(task);
-            byTime.remove(waiting);
-            put(new Waiting<>(key, Math.min(waiting.dueMillis(), dueMillis), waiting.sequence(), merged));
+            DelayTask merged = scheduled.task().merge(task);
+            byTime.remove(scheduled);
+            put(new Scheduled<>(key, Math.min(scheduled.dueMillis(), dueMillis), scheduled.sequence(), merged));
         }
         arm();
         return true;
@@ -71,11 +71,11 @@ public final class DelayTaskEngine<K> {
 
     /** Cancels the key's pending task; returns whether there was one. */
     public boolean cancel(K key) {
-        Waiting<K> waiting = byKey.remove(key);
-        if (waiting == null) {
+        Scheduled<K> scheduled = byKey.remove(key);
+        if (scheduled == null) {
             return false;
         }
-        byTime.remove(waiting);
+        byTime.remove(scheduled);
         arm();
         return true;
     }
@@ -88,9 +88,9 @@ public final class DelayTaskEngine<K> {
         return byKey.size();
     }
 
-    private void put(Waiting<K> waiting) {
-        byKey.put(waiting.key(), waiting);
-        byTime.add(waiting);
+    private void put(Scheduled<K> scheduled) {
+        byKey.put(scheduled.key(), scheduled);
+        byTime.add(scheduled);
     }
 
     private void runDue() {
@@ -98,7 +98,7 @@ public final class DelayTaskEngine<K> {
         long sequenceAtStart = nextSequence;
         try {
             for (int run = 0; run < TASKS_PER_TURN && !byTime.isEmpty(); run++) {
-                Waiting<K> first = byTime.first();
+                Scheduled<K> first = byTime.first();
                 if (first.dueMillis() > nowMillis || first.sequence() >= sequenceAtStart) {
                     break;
                 }
@@ -115,5 +115,5 @@ public final class DelayTaskEngine<K> {
         wakeUp.arm(byTime.isEmpty() ? WakeUp.NEVER : byTime.first().dueMillis());
     }
 
-    private record Waiting<K>(K key, long dueMillis, long sequence, DelayTask task) {}
+    private record Scheduled<K>(K key, long dueMillis, long sequence, DelayTask task) {}
 }

@@ -57,19 +57,19 @@ class HybridClockTest {
 
     @Test
     void clocksThatAreWrongAreBelievedAndAbsurdOnesAreNot() {
-        assertThat(clock.believes(
+        assertThat(clock.isPlausible(
                         HybridClock.hybridOf(NOW + Duration.ofDays(365).toMillis(), 0)))
                 .isTrue();
-        assertThat(clock.believes(
+        assertThat(clock.isPlausible(
                         HybridClock.hybridOf(NOW + Duration.ofDays(4_000).toMillis(), 0)))
                 .isFalse();
-        assertThat(clock.believes(Long.MAX_VALUE)).isFalse();
+        assertThat(clock.isPlausible(Long.MAX_VALUE)).isFalse();
     }
 
     @Test
     void aNodeWhoseOwnClockWasResetStillBelievesTheOthers() {
         wall.set(0);
 
-        assertThat(clock.believes(HybridClock.hybridOf(NOW, 0))).isTrue();
+        assertThat(clock.isPlausible(HybridClock.hybridOf(NOW, 0))).isTrue();
     }
 }
