@@ -124,7 +124,7 @@ final class ClientProperties {
                 if (name.startsWith(OWN)) {
                     throw ClientOptions.invalid(name, properties.getProperty(name, ""), "no such property exists");
                 }
-                log.debug("property without meaning here: {}", name);
+                log.debug("ignoring unknown property: {}", name);
                 continue;
             }
             apply(client, name, properties.getProperty(name));

@@ -311,7 +311,7 @@ final class DefaultNamingService implements NamingService {
     private <T> T await(Supplier<CompletableFuture<T>> task, Duration max) {
         checkOpen();
         if (core.loop().inLoop()) {
-            throw new RegistryException(ErrorCode.ILLEGAL_STATE, "a call that blocks, on the client's own loop");
+            throw new RegistryException(ErrorCode.ILLEGAL_STATE, "blocking call on the client's event loop");
         }
         CompletableFuture<T> result = core.loop().call(task);
         try {

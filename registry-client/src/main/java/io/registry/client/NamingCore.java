@@ -218,7 +218,7 @@ final class NamingCore {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            log.warn("the client is still at work and will end later", e);
+            log.warn("client close timed out, continuing in the background", e);
         }
     }
 

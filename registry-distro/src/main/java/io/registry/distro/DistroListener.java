@@ -51,6 +51,6 @@ public interface DistroListener<K, D> {
      */
     default void failed(@Nullable ClientId client, RuntimeException failure) {
         LoggerFactory.getLogger(DistroListener.class)
-                .error("a client's record could not be taken in or told of: client={}", client, failure);
+                .error("failed to apply or report a client record: client={}", client, failure);
     }
 }

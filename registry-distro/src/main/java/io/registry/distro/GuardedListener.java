@@ -57,7 +57,7 @@ record GuardedListener<K, D>(DistroListener<K, D> listener) implements DistroLis
             listener.failed(client, e);
             return false;
         } catch (StackOverflowError e) {
-            listener.failed(client, new IllegalStateException("what is done about a record goes too deep", e));
+            listener.failed(client, new IllegalStateException("stack overflow while processing a record", e));
             return false;
         }
     }

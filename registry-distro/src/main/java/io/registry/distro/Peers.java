@@ -146,7 +146,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         }
         List<NodeId> up = members.others().stream().filter(members::isUp).toList();
         LOG.warn(
-                "this process stood still, and asks those first that were up: millis={} members={}",
+                "process pause detected, reloading from members: millis={} members={}",
                 node.ports().clock().standstill().millis(),
                 up);
         bootstrap.startAgain(now(), !up.isEmpty() && node.isEnabled(Rule.LOAD_AFTER_STANDSTILL));

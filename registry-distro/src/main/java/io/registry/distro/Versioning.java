@@ -58,7 +58,7 @@ final class Versioning {
     boolean accept(DistroRecord<?> record) {
         Version version = record.version();
         if (!clock.isPlausible(version.latest()) || version.timeouts() > TIMEOUTS_MAX) {
-            log.warn("record refused, its stamp is beyond any clock: client={} stamp={}", record.client(), version);
+            log.warn("rejected record with an impossible version: client={} version={}", record.client(), version);
             return false;
         }
         clock.seen(version.latest());
@@ -96,7 +96,7 @@ final class Versioning {
         long aheadMillis = clock.driftMillis();
         boolean driftsNow = aheadMillis > driftAlarm.toMillis();
         if (driftsNow && !drifting) {
-            log.warn("clocks differ; order is kept, but check every node's: aheadMillis={} by={}", aheadMillis, writer);
+            log.warn("clock drift detected, check the members' clocks: aheadMillis={} by={}", aheadMillis, writer);
         } else if (!driftsNow && drifting) {
             log.info("clocks agree again: aheadMillis={}", aheadMillis);
         }

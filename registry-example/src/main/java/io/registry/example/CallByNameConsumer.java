@@ -56,7 +56,7 @@ final class CallByNameConsumer implements Callable<Integer> {
             System.out.println("looking for " + service);
             if (!Waiting.until(
                     FIRST_MAX, () -> !naming.selectInstances(service, true).isEmpty())) {
-                System.err.println("nobody serves " + service + ": start CallByNameProvider beside this");
+                System.err.println("no instance of " + service + ": start CallByNameProvider beside this");
                 return ExitCode.SOFTWARE;
             }
             System.out.println("calling it " + rate + " times a second for " + seconds + " s");
@@ -81,7 +81,7 @@ final class CallByNameConsumer implements Callable<Integer> {
 
     private void callOnce(NamingService naming) throws InterruptedException {
         calls++;
-        String target = "nobody";
+        String target = "(no instance)";
         try {
             // Served from the client's cache, which the server keeps current. No request is sent.
             Instance chosen = naming.selectOneHealthyInstance(service);

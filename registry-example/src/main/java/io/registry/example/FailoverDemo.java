@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 /** Shows discovery during a server outage: from memory, from the disk cache and from failover files. */
 @Command(
         name = "FailoverDemo",
-        description = "Shows what a consumer knows while the server is away. Says when to stop and start the server.")
+        description = "Shows what a consumer knows while the server is away. Prompts you to stop and start it.")
 final class FailoverDemo implements Callable<Integer> {
 
     private static final Duration SOON = Duration.ofSeconds(20);
@@ -77,7 +77,7 @@ final class FailoverDemo implements Callable<Integer> {
             expect("the list as it was", SOON, () -> ports(consumer).equals(List.of(9101, 9102)));
             System.out.println(
                     "connected again: the provider is registered and the consumer subscribed, without a call");
-            System.out.println("done; instances that the listener was told are gone meanwhile: " + removals);
+            System.out.println("done; instances reported as gone meanwhile: " + removals);
             return ExitCode.OK;
         } catch (NotSeenException e) {
             System.err.println(e.getMessage());

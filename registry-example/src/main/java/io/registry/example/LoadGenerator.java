@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 /** Applies a steady load, reports progress every second, and prints a latency summary. */
 @Command(
         name = "LoadGenerator",
-        description = "Registers, queries and subscribes at a steady rate, and tells the latencies.")
+        description = "Registers, queries and subscribes at a steady rate, and reports the latencies.")
 final class LoadGenerator implements Callable<Integer> {
 
     /** The time allowed for the last batched pushes to arrive. */

@@ -30,7 +30,7 @@ final class LoadOptions {
             description = "percent of the operations that query; the others register (default: ${DEFAULT-VALUE})")
     int queryPercent = 50;
 
-    @Option(names = "--workers", description = "operations under way at a time, at most (default: ${DEFAULT-VALUE})")
+    @Option(names = "--workers", description = "maximum concurrent operations (default: ${DEFAULT-VALUE})")
     int workers = 16;
 
     @Option(names = "--seconds", description = "how long (default: ${DEFAULT-VALUE})")

@@ -104,7 +104,7 @@ final class RegisterAndSubscribe implements Callable<Integer> {
         private static final long serialVersionUID = 1L;
 
         NotSeenException() {
-            super("the listener was told nothing for " + CHANGE_SECONDS_MAX + " s");
+            super("the listener received no event for " + CHANGE_SECONDS_MAX + " s");
         }
     }
 }

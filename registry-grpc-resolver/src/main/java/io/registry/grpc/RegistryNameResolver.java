@@ -99,9 +99,9 @@ final class RegistryNameResolver extends NameResolver {
                     try {
                         task.run();
                     } catch (Throwable e) { // a failure must not block later tasks
-                        log.warn("the registry was not asked: service={}", target.shown(), e);
+                        log.warn("registry call failed: service={}", target.shown(), e);
                         failed(Status.UNAVAILABLE
-                                .withDescription(target.shown() + ": the registry was not asked: " + e)
+                                .withDescription(target.shown() + ": registry call failed: " + e)
                                 .withCause(e));
                     }
                     return null;
@@ -169,7 +169,7 @@ final class RegistryNameResolver extends NameResolver {
 
     private void warn(List<String> now) {
         if (!now.equals(unusable) && !now.isEmpty()) {
-            log.warn("instances not called: service={} instances={}", target.shown(), now);
+            log.warn("skipping unusable instances: service={} instances={}", target.shown(), now);
         }
         unusable = now;
     }

@@ -101,7 +101,7 @@ final class Heartbeat implements SmartLifecycle, DisposableBean {
         try {
             events.publishEvent(new HeartbeatEvent(this, changes.incrementAndGet()));
         } catch (RuntimeException e) {
-            log.warn("a listener of the application could not deal with changed services", e);
+            log.warn("HeartbeatEvent listener failed", e);
         }
     }
 

@@ -97,7 +97,7 @@ public final class Registration implements SmartLifecycle {
             await(done);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RegistryException failure && !Failures.isRefusal(failure)) {
-                log.warn("not registered yet, and will be when a server takes it: cause={}", failure.getMessage());
+                log.warn("registration failed, retrying in the background: cause={}", failure.getMessage());
                 return;
             }
             registered = null;
@@ -158,7 +158,7 @@ public final class Registration implements SmartLifecycle {
             Departure departure = naming.deregisterAndAwait(service, group, leaving, settings.leaveTimeout());
             if (departure.certain() && !departure.complete()) {
                 log.warn(
-                        "left before every consumer knew: missing={} of={} {}",
+                        "not all consumers acknowledged the deregistration: missing={} of={} {}",
                         departure.missingCount(),
                         departure.subscribers(),
                         departure.missing());
@@ -167,7 +167,7 @@ public final class Registration implements SmartLifecycle {
                 linger();
             }
         } catch (RegistryException e) {
-            log.warn("not deregistered in order; the end of the connection does it: cause={}", e.getMessage());
+            log.warn("deregistration failed, relying on the disconnect: cause={}", e.getMessage());
         }
     }
 

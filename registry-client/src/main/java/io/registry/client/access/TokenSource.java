@@ -297,11 +297,11 @@ public final class TokenSource {
             token = read.getOrDefault(TOKEN, "");
             seconds = Long.parseLong(read.getOrDefault("tokenTtl", "0"));
         } catch (MalformedBodyException | NumberFormatException e) {
-            failed("an answer that cannot be read", RETRY);
+            failed("malformed response", RETRY);
             return;
         }
         if (token.isEmpty()) {
-            failed("an answer without a token", RETRY);
+            failed("response has no token", RETRY);
             return;
         }
         if (failed) {
@@ -319,7 +319,7 @@ public final class TokenSource {
 
     private void failed(String cause, Duration retry) {
         if (!failed) {
-            log.warn("cannot log in, requests go without a token until it works: user={} cause={}", user, cause);
+            log.warn("login failed, retrying in the background: user={} cause={}", user, cause);
             failed = true;
         }
         // Subtract up to 50% jitter, so that clients do not all retry at once after an outage.

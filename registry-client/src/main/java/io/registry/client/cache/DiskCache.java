@@ -148,7 +148,7 @@ public final class DiskCache {
                 services.add(ServerDecoder.httpService(Files.readAllBytes(file), KnownHosts.none()));
                 oldest = each.getValue().toInstant();
             } catch (MalformedBodyException | IOException e) {
-                log.warn("file of the cache passed over: file={} cause={}", file, e.getMessage());
+                log.warn("skipping unreadable cache file: file={} cause={}", file, e.getMessage());
             }
         }
         if (!services.isEmpty()) {
@@ -170,7 +170,7 @@ public final class DiskCache {
                 Files.createDirectories(directory);
                 Files.move(file, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             } catch (NoSuchFileException e) {
-                log.debug("another client was first: file={}", file);
+                log.debug("cache file already moved by another client: file={}", file);
             } catch (IOException e) {
                 failed(e);
             }
@@ -211,7 +211,7 @@ public final class DiskCache {
                     found.put(each, is.lastModifiedTime());
                 }
             } catch (NoSuchFileException e) {
-                log.debug("gone since, or somebody else's now: file={}", each);
+                log.debug("cache file was deleted or moved: file={}", each);
             } catch (IOException e) {
                 failed(e);
             }
@@ -269,7 +269,7 @@ public final class DiskCache {
     private void failed(Exception e) {
         if (!failed) {
             failed = true;
-            log.warn("the cache on disk does not work: directory={} cause={}", directory, e.toString());
+            log.warn("disk cache failed: directory={} cause={}", directory, e.toString());
         }
     }
 }

@@ -99,7 +99,7 @@ public final class Failover {
                             new ServiceKey(namespace, service.group(), service.name()),
                             service.hosts().instances());
                 } catch (MalformedBodyException | IOException e) {
-                    log.warn("failover file passed over: file={} cause={}", file, e.getMessage());
+                    log.warn("skipping unreadable failover file: file={} cause={}", file, e.getMessage());
                 }
             }
         } catch (IOException e) {

@@ -93,7 +93,7 @@ public final class ServiceCache implements KnownHosts {
     public void answered(Witness witness, WireService service) {
         ServiceView before = views.get(key(service));
         if (olderBy(before, witness, service) > 0) {
-            log.debug("older than what is known: service={}", key(service));
+            log.debug("ignoring stale list: service={}", key(service));
         } else {
             apply(witness, service, false);
         }
@@ -110,7 +110,7 @@ public final class ServiceCache implements KnownHosts {
         ServiceView before = views.get(key(service));
         long olderBy = olderBy(before, witness, service);
         if (olderBy > 0 && olderBy < OVERTAKEN_MILLIS_MAX) {
-            log.debug("older than what is known: service={}", key(service));
+            log.debug("ignoring stale list: service={}", key(service));
             return false;
         }
         apply(witness, service, emptyOnPurpose);
@@ -146,7 +146,10 @@ public final class ServiceCache implements KnownHosts {
             }
         }
         if (services > 0) {
-            log.info("gone since the last server: services={} instances={}", services, instances);
+            log.info(
+                    "removed instances that the new server did not confirm: services={} instances={}",
+                    services,
+                    instances);
         }
     }
 
@@ -170,14 +173,14 @@ public final class ServiceCache implements KnownHosts {
                         && service.hosts().size() == 0;
         if (before != null && emptyProtection && !onPurpose && !service.allIps() && !hasUsable(hosts)) {
             log.warn(
-                    "list without a usable instance not believed: service={} kept={}",
+                    "ignoring list without a usable instance: service={} kept={}",
                     key,
                     before.instances().size());
             return;
         }
         if (unconfirmed.size() > 0
                 && deferredRemovals.put(key, new DeferredRemoval(witness, service, onPurpose, unconfirmed)) == null) {
-            log.debug("not mentioned by a new server, kept for now: service={} instances={}", key, unconfirmed.size());
+            log.debug("retaining instances not yet confirmed: service={} instances={}", key, unconfirmed.size());
         }
         ServiceView same = before != null && before.hosts() == hosts ? before : null;
         ServiceView view = new ServiceView(

@@ -39,7 +39,7 @@ final class Destinations {
         }
         if (!last.isDone()) {
             // One lookup at a time, so that a hanging resolver blocks only one thread.
-            return CompletableFuture.failedFuture(new IllegalStateException("the last server is still looked up"));
+            return CompletableFuture.failedFuture(new IllegalStateException("the previous lookup is still running"));
         }
         CompletableFuture<InetSocketAddress> address = resolver.resolve(server, port);
         CompletableFuture<Destination> found = contexts == null

@@ -330,7 +330,7 @@ public final class GrpcClient {
         failures++;
         trouble = cause;
         if (failures == 1) {
-            log.warn("cannot connect, will go on trying: server={} cause={}", server, cause);
+            log.warn("cannot connect, retrying: server={} cause={}", server, cause);
         } else {
             log.debug("cannot connect: server={} attempt={} cause={}", server, failures, cause);
         }
@@ -398,7 +398,7 @@ public final class GrpcClient {
                             lost(connection, "health check refused: " + refusal);
                         }
                     } else if (++healthMisses >= HEALTH_ATTEMPTS) {
-                        lost(connection, "no sign of life: " + failure.getMessage());
+                        lost(connection, "health check failed: " + failure.getMessage());
                     } else {
                         checkHealth(connection);
                     }
@@ -431,7 +431,7 @@ public final class GrpcClient {
                     push.accept(new ServerRequests(connection));
                 }
             } catch (MalformedBodyException e) {
-                log.warn("message that cannot be read: type={} cause={}", message.type(), e.getMessage());
+                log.warn("malformed message: type={} cause={}", message.type(), e.getMessage());
             }
         }
 
@@ -474,7 +474,10 @@ public final class GrpcClient {
             if (connection == current) {
                 ServerAddress named =
                         push.serverIp().isEmpty() ? null : servers.find(push.serverIp(), push.serverPort());
-                log.info("sent away: server={} to={}", connection.server(), named == null ? "any other" : named);
+                log.info(
+                        "redirected by the server: server={} to={}",
+                        connection.server(),
+                        named == null ? "any other" : named);
                 switchTo(named);
             }
         }
@@ -494,7 +497,7 @@ public final class GrpcClient {
                 acknowledge("NotifySubscriberResponse", push);
             } else {
                 log.info(
-                        "change that does not fit, the whole is asked for: service={} base={}",
+                        "delta does not apply, requesting the full list: service={} base={}",
                         push.service().name(),
                         push.base());
                 Ack refusal = new Ack("NotifySubscriberResponse", Ack.FAILURE, 0, "base", push.requestId());

@@ -14,7 +14,7 @@ final class GrpcParts {
         if (!(failure instanceof LinkageError)) {
             return String.valueOf(failure.getMessage());
         }
-        return "the parts of gRPC do not fit each other: grpc-api " + version(ManagedChannel.class) + ", grpc-core "
+        return "incompatible gRPC artifacts: grpc-api " + version(ManagedChannel.class) + ", grpc-core "
                 + version(GrpcUtil.class) + ", grpc-netty-shaded " + version(NettyChannelBuilder.class)
                 + " (expected: one version of all, 1.63 or later, as grpc-bom sets it): " + failure;
     }

@@ -91,7 +91,7 @@ public final class EndpointList {
     }
 
     private void failed(String cause) {
-        log.warn("no list of servers: endpoint={} cause={}", url, cause);
+        log.warn("cannot fetch the server list: endpoint={} cause={}", url, cause);
     }
 
     public void close() {

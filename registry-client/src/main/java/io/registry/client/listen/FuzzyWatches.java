@@ -234,7 +234,7 @@ public final class FuzzyWatches {
                 }
             });
         } catch (Throwable e) { // the executor failed or could not start a thread
-            log.warn("watcher not called, its executor takes no work: event={}", event, e);
+            log.warn("watcher's executor rejected the event: event={}", event, e);
         }
     }
 

@@ -116,7 +116,7 @@ final class Subscription {
         } catch (Throwable e) { // the executor failed or could not start a thread
             if (!failing) {
                 failing = true;
-                log.warn("listener not called, its executor takes no work; tried again: service={}", service, e);
+                log.warn("listener's executor rejected the task, retrying: service={}", service, e);
             }
             state.compareAndSet(call, IDLE);
             retry();
@@ -144,7 +144,7 @@ final class Subscription {
         later.accept(DROPPED_AFTER, () -> {
             watched.set(false);
             if (state.compareAndSet(call, IDLE)) {
-                log.warn("listener not called for a minute, its executor gets another call: service={}", service);
+                log.warn("listener task did not start within a minute, resubmitting: service={}", service);
                 schedule();
             }
             watch();

@@ -221,11 +221,11 @@ final class BeatingInstance {
                 beatRefusal = null;
             }
             if (failure != null) {
-                log.debug("beat failed: {} cause={}", subject(), failure.getMessage());
+                log.debug("heartbeat failed: {} cause={}", subject(), failure.getMessage());
                 light = false;
                 if (Failures.isRefusal(failure)) {
                     if (beatRefusal == null) {
-                        log.warn("beats refused by the server: {} cause={}", subject(), failure.getMessage());
+                        log.warn("heartbeats rejected by the server: {} cause={}", subject(), failure.getMessage());
                     }
                     beatRefusal = failure.getMessage();
                 }
@@ -272,7 +272,7 @@ final class BeatingInstance {
             return;
         }
         if (refusal == null) {
-            log.warn("refused by the server, asked again later: {} cause={}", subject(), failure.getMessage());
+            log.warn("rejected by the server, will retry: {} cause={}", subject(), failure.getMessage());
         }
         refusal = failure.getMessage();
         againMillis = loop.nowMillis() + loop.patience().refused(refusals++).toMillis();

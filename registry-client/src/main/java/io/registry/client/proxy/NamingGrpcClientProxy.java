@@ -227,7 +227,7 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
                 cache.answered(connection.witness(), service);
             }
         } catch (MalformedBodyException e) {
-            log.warn("answer to a subscription that cannot be read: cause={}", e.getMessage());
+            log.warn("malformed subscribe response: cause={}", e.getMessage());
         }
     }
 
@@ -239,7 +239,7 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
         }
         Outcome.of(found(service), (found, failure) -> {
             if (failure != null) {
-                log.warn("no answer how a service is, its list may be old: service={} cause={}", service, failure);
+                log.warn("query failed, cached list may be stale: service={} cause={}", service, failure);
             } else if (client.connection() == connection) {
                 cache.verified(connection.witness(), cached, found);
             }
@@ -272,7 +272,7 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
                 if (found != null) {
                     return found;
                 }
-                throw new RegistryException(ErrorCode.INTERNAL, "an answer without a service");
+                throw new RegistryException(ErrorCode.INTERNAL, "response has no service");
             } catch (MalformedBodyException e) {
                 throw Failures.malformed(e);
             }

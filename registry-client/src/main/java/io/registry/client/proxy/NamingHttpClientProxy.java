@@ -290,7 +290,7 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
     private long refused(ServiceKey service, Poll poll, Throwable failure) {
         counters.refused();
         if (poll.refusal == null && poll.first.isDone()) {
-            log.warn("refused by the server, asked again later: {} cause={}", subject(service), failure.getMessage());
+            log.warn("rejected by the server, will retry: {} cause={}", subject(service), failure.getMessage());
         }
         poll.refusal = String.valueOf(failure.getMessage());
         return loop.patience().refused(poll.refusals++).toMillis();

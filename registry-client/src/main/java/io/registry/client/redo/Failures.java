@@ -66,6 +66,6 @@ public final class Failures {
     }
 
     public static RegistryException malformed(MalformedBodyException e) {
-        return new RegistryException(ErrorCode.INTERNAL, "an answer that cannot be read: " + e.getMessage());
+        return new RegistryException(ErrorCode.INTERNAL, "malformed response: " + e.getMessage());
     }
 }

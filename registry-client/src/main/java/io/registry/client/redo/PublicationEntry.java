@@ -217,7 +217,7 @@ public final class PublicationEntry extends RedoEntry {
         asked.addAll(sentAndWanted.keySet());
         Map<Object, Map<InstanceKey, Instance>> next = new LinkedHashMap<>(owners);
         for (Object owner : asked) {
-            // Whoever wants something else by now has not been answered yet.
+            // Keep a newer change, which the server has not answered yet.
             if (Objects.equals(owners.get(owner), sentAndWanted.get(owner))) {
                 Map<InstanceKey, Instance> had = before.get(owner);
                 if (had == null) {

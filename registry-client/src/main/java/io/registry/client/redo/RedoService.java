@@ -214,7 +214,7 @@ public final class RedoService {
         try {
             return client.request(entry.request(), headers);
         } catch (RuntimeException | Error e) {
-            log.error("a defect of the client: no request could be made: {}", entry.subject(), e);
+            log.error("client bug: cannot send request: {}", entry.subject(), e);
             return CompletableFuture.failedFuture(e);
         }
     }
@@ -245,7 +245,7 @@ public final class RedoService {
             entry.refusals = 0;
             tokens.granted(entry.subject());
             if (entry.refusal() != null) {
-                log.info("no longer refused: {}", entry.subject());
+                log.info("accepted after earlier rejection: {}", entry.subject());
                 entry.refuse(null);
             }
             entry.accepted(connection, answer);
@@ -312,7 +312,7 @@ public final class RedoService {
         entry.refusedOn = connection;
         entry.refusedVersion = version;
         if (entry.refusal() == null && !callerWaiting) {
-            log.warn("refused by the server, asked again later: {} cause={}", entry.subject(), failure.getMessage());
+            log.warn("rejected by the server, will retry: {} cause={}", entry.subject(), failure.getMessage());
         }
         entry.refuse(failure.getMessage());
         drive(entry);

@@ -73,7 +73,7 @@ public abstract class ClientLoop {
         try {
             submit(() -> run(task));
         } catch (RejectedExecutionException e) {
-            log.debug("dropped after the end", e);
+            log.debug("task dropped after shutdown", e);
         }
     }
 
@@ -120,7 +120,7 @@ public abstract class ClientLoop {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
-            log.error("a defect of the client: a task on its loop has failed", e);
+            log.error("client bug: event loop task failed", e);
         }
     }
 }

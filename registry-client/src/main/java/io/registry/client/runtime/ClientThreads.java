@@ -69,7 +69,7 @@ public final class ClientThreads implements ClientRuntime {
             if (!ended || !hasEnded(files, deadline) || !hasEnded(calls, deadline)) {
                 files.shutdownNow();
                 calls.shutdownNow();
-                log.warn("threads of the client are still at work and will end later");
+                log.warn("client threads did not stop in time and were interrupted");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

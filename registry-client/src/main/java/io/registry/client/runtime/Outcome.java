@@ -25,7 +25,7 @@ public final class Outcome {
             try {
                 handler.accept(value, failure instanceof CompletionException wrapped ? wrapped.getCause() : failure);
             } catch (RuntimeException | Error e) {
-                log.error("a defect of the client: an outcome could not be dealt with", e);
+                log.error("client bug: completion handler failed", e);
             }
         });
     }

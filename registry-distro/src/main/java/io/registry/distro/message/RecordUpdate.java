@@ -67,10 +67,10 @@ public sealed interface RecordUpdate<K, D> {
             removed = List.copyOf(removed);
             if (!cause.ofLife()) {
                 throw new IllegalArgumentException(
-                        "cause of client " + client + ": " + cause + " (expected: one of life, it is a piece)");
+                        "cause of client " + client + ": " + cause + " (expected: the cause of a live record)");
             }
             if (index < 0 || index >= count) {
-                throw new IllegalArgumentException("piece of client " + client + ": " + index + " of " + count
+                throw new IllegalArgumentException("chunk of client " + client + ": " + index + " of " + count
                         + " (expected: 0.." + (count - 1) + ")");
             }
         }

@@ -24,8 +24,8 @@ public record Version(long contentTime, long renewedTime, int timeouts, NodeId w
 
     public Version {
         if (contentTime < 0 || renewedTime < 0 || timeouts < 0) {
-            throw new IllegalArgumentException("stamp: told=" + contentTime + " heard=" + renewedTime + " lapse="
-                    + timeouts + " (expected: none below 0)");
+            throw new IllegalArgumentException("version: contentTime=" + contentTime + " renewedTime=" + renewedTime
+                    + " timeouts=" + timeouts + " (expected: none below 0)");
         }
     }
 

@@ -43,7 +43,7 @@ class VersionTest {
     void negativeTimesAreRefused() {
         assertThatThrownBy(() -> new Version(-1, 0, 0, A, 1))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("told=-1");
+                .hasMessageContaining("contentTime=-1");
     }
 
     @Test
