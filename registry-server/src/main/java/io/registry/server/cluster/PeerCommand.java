@@ -9,34 +9,11 @@ import io.registry.server.core.event.Origin;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** A request from one member to another. */
+/**
+ * A request from one member to another. A new kind needs a row in {@link PeerCommandCodec} and one in
+ * {@code PeerRequestHandler}.
+ */
 public sealed interface PeerCommand {
-
-    <R> R to(Handler<R> handler);
-
-    /** One method for each kind of command. */
-    interface Handler<R> {
-
-        R instance(OfInstance command);
-
-        R digest(Digest command);
-
-        R awaitSubscribers(AwaitSubscribers command);
-
-        R load(Load command);
-
-        R shed(Drain command);
-
-        R records(Records command);
-
-        R askAgain(AskAgain command);
-
-        R listSubscriptions(ListSubscriptions command);
-
-        R problems(Problems command);
-
-        R readsConfig(ReadsConfig command);
-    }
 
     /** An HTTP client's request about a heartbeat instance, for the member responsible for its address. */
     sealed interface OfInstance extends PeerCommand {
@@ -56,11 +33,6 @@ public sealed interface PeerCommand {
         /** Returns {@code ip:port}, which determines the responsible member. */
         default String address() {
             return ip() + ":" + port();
-        }
-
-        @Override
-        default <R> R to(Handler<R> handler) {
-            return handler.instance(this);
         }
     }
 
@@ -107,13 +79,7 @@ public sealed interface PeerCommand {
     }
 
     /** Requests the digest of a service. */
-    record Digest(ServiceKey service) implements PeerCommand {
-
-        @Override
-        public <R> R to(Handler<R> handler) {
-            return handler.digest(this);
-        }
-    }
+    record Digest(ServiceKey service) implements PeerCommand {}
 
     /**
      * Waits until the member has replicated a client's write and its subscribers have acknowledged it.
@@ -121,75 +87,27 @@ public sealed interface PeerCommand {
      * @param contentTime the hybrid time of the write, or of a later one by the same client; 0 if there is none
      */
     record AwaitSubscribers(ServiceKey service, ClientId writer, long contentTime, Duration timeout)
-            implements PeerCommand {
-
-        @Override
-        public <R> R to(Handler<R> handler) {
-            return handler.awaitSubscribers(this);
-        }
-    }
+            implements PeerCommand {}
 
     /** Requests the member's load. */
-    record Load() implements PeerCommand {
-
-        @Override
-        public <R> R to(Handler<R> handler) {
-            return handler.load(this);
-        }
-    }
+    record Load() implements PeerCommand {}
 
     /** Migrates all but {@code keep} clients at the rebalancing rate. The reply carries the member's load. */
-    record Drain(int keep) implements PeerCommand {
-
-        @Override
-        public <R> R to(Handler<R> handler) {
-            return handler.shed(this);
-        }
-    }
+    record Drain(int keep) implements PeerCommand {}
 
     /** Requests all bucket checksums of a service, and the individual records of the {@code wanted} buckets. */
-    record Records(ServiceKey service, Buckets wanted) implements PeerCommand {
-
-        @Override
-        public <R> R to(Handler<R> handler) {
-            return handler.records(this);
-        }
-    }
+    record Records(ServiceKey service, Buckets wanted) implements PeerCommand {}
 
     /** Makes the member fetch buckets from their owners again. The reply carries the number of owners asked. */
-    record AskAgain(Buckets buckets) implements PeerCommand {
-
-        @Override
-        public <R> R to(Handler<R> handler) {
-            return handler.askAgain(this);
-        }
-    }
+    record AskAgain(Buckets buckets) implements PeerCommand {}
 
     /** Requests a page of subscriptions. {@code after} is the last entry of the previous page, or null. */
     record ListSubscriptions(
-            SubscriptionFilter filter, @Nullable Subscription after) implements PeerCommand {
-
-        @Override
-        public <R> R to(Handler<R> handler) {
-            return handler.listSubscriptions(this);
-        }
-    }
+            SubscriptionFilter filter, @Nullable Subscription after) implements PeerCommand {}
 
     /** Requests the member's current problems. */
-    record Problems() implements PeerCommand {
-
-        @Override
-        public <R> R to(Handler<R> handler) {
-            return handler.problems(this);
-        }
-    }
+    record Problems() implements PeerCommand {}
 
     /** Probes whether the member can read configuration entries in the Raft log. Older versions reject the probe. */
-    record ReadsConfig() implements PeerCommand {
-
-        @Override
-        public <R> R to(Handler<R> handler) {
-            return handler.readsConfig(this);
-        }
-    }
+    record ReadsConfig() implements PeerCommand {}
 }

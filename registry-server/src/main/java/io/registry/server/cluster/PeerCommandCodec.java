@@ -4,8 +4,11 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
+import io.registry.distro.model.BucketSums;
+import io.registry.distro.model.Buckets;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.NodeId;
+import io.registry.distro.model.Version;
 import io.registry.server.codec.Codec;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.MessageReader;
@@ -15,23 +18,23 @@ import io.registry.server.core.persistent.ValueCodecs;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes commands and replies between members as defined in {@code forward.proto}. Thread-safe. */
 public final class PeerCommandCodec {
 
-    private static final int KIND_REGISTER = 0;
-    private static final int KIND_DEREGISTER = 1;
-    private static final int KIND_BEAT = 2;
-    private static final int KIND_DIGEST = 3;
-    private static final int KIND_AWAIT_SUBSCRIBERS = 4;
-    private static final int KIND_LOAD = 5;
-    private static final int KIND_SHED = 6;
-    private static final int KIND_RECORDS = 7;
-    private static final int KIND_ASK_AGAIN = 8;
-    private static final int KIND_LIST_SUBSCRIPTIONS = 9;
-    private static final int KIND_PROBLEMS = 10;
-    private static final int KIND_READS_CONFIG = 11;
+    /** The wire number of a kind of command, and the fields of {@code Command} that it uses after that number. */
+    private record Kind<C extends PeerCommand>(
+            int number, Class<C> type, BiConsumer<MessageWriter, C> writer, Function<MessageReader, C> reader) {
+
+        void write(MessageWriter out, PeerCommand command) {
+            out.int64(1, number);
+            writer.accept(out, type.cast(command));
+        }
+    }
 
     private static final Codec<PeerCommand> COMMAND =
             new Codec<>("Command", PeerCommandCodec::write, PeerCommandCodec::read);
@@ -55,7 +58,7 @@ public final class PeerCommandCodec {
             },
             in -> new PeerCommand.AwaitSubscribers(
                     in.message(1, ValueCodecs.SERVICE_KEY),
-                    writer(in.string(2)),
+                    new ClientId(id(in.string(2))),
                     in.int64(3),
                     Duration.ofMillis(in.int64(4))));
 
@@ -112,6 +115,91 @@ public final class PeerCommandCodec {
                     in.string(5),
                     in.int64(6)));
 
+    private static final Codec<Version> VERSION = new Codec<>(
+            "Stamp",
+            (out, stamp) -> {
+                out.int64(1, stamp.contentTime());
+                out.int64(2, stamp.renewedTime());
+                out.int64(3, stamp.timeouts());
+                out.string(4, stamp.writer().value());
+                out.int64(5, stamp.writerIncarnation());
+            },
+            in -> new Version(in.int64(1), in.int64(2), in.int32(3), new NodeId(id(in.string(4))), in.int64(5)));
+
+    private static final Codec<ServiceRecords.Entry> ENTRY = new Codec<>(
+            "Record",
+            (out, entry) -> {
+                out.string(1, entry.client().value());
+                out.string(2, entry.owner().value());
+                out.int64(3, entry.ownerIncarnation());
+                out.message(4, VERSION, entry.stamp());
+                out.fixed64(5, entry.sum());
+                out.int64(6, entry.instances());
+                out.bool(7, entry.orphan());
+            },
+            in -> new ServiceRecords.Entry(
+                    new ClientId(id(in.string(1))),
+                    new NodeId(id(in.string(2))),
+                    in.int64(3),
+                    in.message(4, VERSION),
+                    in.fixed64(5),
+                    in.int32(6),
+                    in.bool(7)));
+
+    private static final Codec<ServiceRecords> SERVICE_RECORDS = new Codec<>(
+            "ServiceRecords",
+            (out, records) -> {
+                out.repeatedFixed64(1, records.sums().toArray());
+                out.int64(2, records.count());
+                out.int64(3, records.orphans());
+                out.bool(4, records.hidden());
+                out.messages(5, ENTRY, records.entries());
+            },
+            in -> new ServiceRecords(
+                    sums(in.repeatedFixed64(1)), in.int32(2), in.int32(3), in.bool(4), in.messages(5, ENTRY)));
+
+    private static final Codec<Subscription> SUBSCRIPTION = new Codec<>(
+            "Subscription",
+            (out, subscription) -> {
+                out.string(1, subscription.client());
+                out.bool(2, subscription.connected());
+                out.message(3, ValueCodecs.SERVICE_KEY, subscription.service());
+                out.string(4, subscription.clusters());
+                out.string(5, subscription.ip());
+                out.int64(6, subscription.port());
+                out.string(7, subscription.agent());
+                out.string(8, subscription.app());
+            },
+            in -> new Subscription(
+                    in.string(1),
+                    in.bool(2),
+                    in.message(3, ValueCodecs.SERVICE_KEY),
+                    in.string(4),
+                    in.string(5),
+                    in.int32(6),
+                    in.string(7),
+                    in.string(8)));
+
+    private static final Codec<PeerCommand.ListSubscriptions> LIST_SUBSCRIPTIONS = new Codec<>(
+            "ListSubscriptions",
+            (out, command) -> {
+                out.string(1, command.filter().client());
+                out.optionalMessage(2, ValueCodecs.SERVICE_KEY, command.filter().service());
+                out.bool(3, command.filter().part());
+                out.optionalMessage(4, SUBSCRIPTION, command.after());
+            },
+            in -> new PeerCommand.ListSubscriptions(
+                    new SubscriptionFilter(in.string(1), in.optionalMessage(2, ValueCodecs.SERVICE_KEY), in.bool(3)),
+                    in.optionalMessage(4, SUBSCRIPTION)));
+
+    private static final Codec<Subscriptions> SUBSCRIPTIONS = new Codec<>(
+            "Subscriptions",
+            (out, subscriptions) -> {
+                out.messages(1, SUBSCRIPTION, subscriptions.entries());
+                out.bool(2, subscriptions.more());
+            },
+            in -> new Subscriptions(in.messages(1, SUBSCRIPTION), in.bool(2)));
+
     private static final Codec<PeerReply> REPLY = new Codec<>(
             "Reply",
             (out, reply) -> {
@@ -125,9 +213,9 @@ public final class PeerCommandCodec {
                 out.optionalMessage(8, SERVICE_DIGEST, reply.digest());
                 out.optionalMessage(9, SUBSCRIBER_ACKS, reply.acks());
                 out.optionalMessage(10, MEMBER_LOAD, reply.load());
-                out.optionalMessage(11, ServiceRecordsCodec.SERVICE_RECORDS, reply.records());
+                out.optionalMessage(11, SERVICE_RECORDS, reply.records());
                 out.int64(12, reply.asked());
-                out.optionalMessage(13, SubscriptionCodec.SUBSCRIPTIONS, reply.subscriptions());
+                out.optionalMessage(13, SUBSCRIPTIONS, reply.subscriptions());
                 out.messages(14, PROBLEM, reply.problems());
             },
             in -> new PeerReply(
@@ -141,10 +229,74 @@ public final class PeerCommandCodec {
                     in.optionalMessage(8, SERVICE_DIGEST),
                     in.optionalMessage(9, SUBSCRIBER_ACKS),
                     in.optionalMessage(10, MEMBER_LOAD),
-                    in.optionalMessage(11, ServiceRecordsCodec.SERVICE_RECORDS),
+                    in.optionalMessage(11, SERVICE_RECORDS),
                     in.int32(12),
-                    in.optionalMessage(13, SubscriptionCodec.SUBSCRIPTIONS),
+                    in.optionalMessage(13, SUBSCRIPTIONS),
                     in.messages(14, PROBLEM)));
+
+    private static final List<Kind<?>> KINDS = List.of(
+            new Kind<>(
+                    0,
+                    PeerCommand.Register.class,
+                    (out, command) -> writeInstance(out, command, command.instance()),
+                    in -> {
+                        ServiceKey service = readService(in);
+                        Instance instance = in.message(5, ValueCodecs.INSTANCE);
+                        return new PeerCommand.Register(readOrigin(in), service, instance);
+                    }),
+            new Kind<>(1, PeerCommand.Deregister.class, (out, command) -> writeInstance(out, command, null), in -> {
+                ServiceKey service = readService(in);
+                String ip = in.string(3);
+                int port = in.int32(4);
+                return new PeerCommand.Deregister(readOrigin(in), service, ip, port);
+            }),
+            new Kind<>(
+                    2,
+                    PeerCommand.Heartbeat.class,
+                    (out, command) -> writeInstance(out, command, command.full()),
+                    in -> {
+                        ServiceKey service = readService(in);
+                        String ip = in.string(3);
+                        int port = in.int32(4);
+                        Instance full = in.optionalMessage(5, ValueCodecs.INSTANCE);
+                        return new PeerCommand.Heartbeat(readOrigin(in), service, ip, port, full);
+                    }),
+            new Kind<>(
+                    3,
+                    PeerCommand.Digest.class,
+                    (out, command) -> out.message(2, ValueCodecs.SERVICE_KEY, command.service()),
+                    in -> new PeerCommand.Digest(readService(in))),
+            new Kind<>(
+                    4,
+                    PeerCommand.AwaitSubscribers.class,
+                    (out, command) -> out.message(6, AWAIT_SUBSCRIBERS, command),
+                    in -> in.message(6, AWAIT_SUBSCRIBERS)),
+            new Kind<>(5, PeerCommand.Load.class, (out, command) -> {}, in -> new PeerCommand.Load()),
+            new Kind<>(
+                    6,
+                    PeerCommand.Drain.class,
+                    (out, command) -> out.int64(7, command.keep()),
+                    in -> new PeerCommand.Drain(in.int32(7))),
+            new Kind<>(
+                    7,
+                    PeerCommand.Records.class,
+                    (out, command) -> {
+                        out.message(2, ValueCodecs.SERVICE_KEY, command.service());
+                        out.repeatedFixed64(9, command.wanted().words());
+                    },
+                    in -> new PeerCommand.Records(readService(in), buckets(in.repeatedFixed64(9)))),
+            new Kind<>(
+                    8,
+                    PeerCommand.AskAgain.class,
+                    (out, command) -> out.repeatedFixed64(9, command.buckets().words()),
+                    in -> new PeerCommand.AskAgain(buckets(in.repeatedFixed64(9)))),
+            new Kind<>(
+                    9,
+                    PeerCommand.ListSubscriptions.class,
+                    (out, command) -> out.message(11, LIST_SUBSCRIPTIONS, command),
+                    in -> in.message(11, LIST_SUBSCRIPTIONS)),
+            new Kind<>(10, PeerCommand.Problems.class, (out, command) -> {}, in -> new PeerCommand.Problems()),
+            new Kind<>(11, PeerCommand.ReadsConfig.class, (out, command) -> {}, in -> new PeerCommand.ReadsConfig()));
 
     private PeerCommandCodec() {}
 
@@ -186,123 +338,42 @@ public final class PeerCommandCodec {
     }
 
     private static void write(MessageWriter out, PeerCommand command) {
-        command.to(new Writing(out));
-    }
-
-    /** Writes the fields of each kind, and returns the writer. */
-    private record Writing(MessageWriter out) implements PeerCommand.Handler<MessageWriter> {
-
-        @Override
-        public MessageWriter instance(PeerCommand.OfInstance command) {
-            Instance instance = null;
-            int kind = KIND_DEREGISTER;
-            if (command instanceof PeerCommand.Register register) {
-                instance = register.instance();
-                kind = KIND_REGISTER;
-            } else if (command instanceof PeerCommand.Heartbeat beat) {
-                instance = beat.full();
-                kind = KIND_BEAT;
+        for (Kind<?> kind : KINDS) {
+            if (kind.type().isInstance(command)) {
+                kind.write(out, command);
+                return;
             }
-            out.int64(1, kind);
-            out.message(2, ValueCodecs.SERVICE_KEY, command.service());
-            out.string(3, command.ip());
-            out.int64(4, command.port());
-            out.optionalMessage(5, ValueCodecs.INSTANCE, instance);
-            out.message(10, ORIGIN, command.origin());
-            return out;
         }
-
-        @Override
-        public MessageWriter digest(PeerCommand.Digest command) {
-            out.int64(1, KIND_DIGEST);
-            out.message(2, ValueCodecs.SERVICE_KEY, command.service());
-            return out;
-        }
-
-        @Override
-        public MessageWriter awaitSubscribers(PeerCommand.AwaitSubscribers command) {
-            out.int64(1, KIND_AWAIT_SUBSCRIBERS);
-            out.message(6, AWAIT_SUBSCRIBERS, command);
-            return out;
-        }
-
-        @Override
-        public MessageWriter load(PeerCommand.Load command) {
-            out.int64(1, KIND_LOAD);
-            return out;
-        }
-
-        @Override
-        public MessageWriter shed(PeerCommand.Drain command) {
-            out.int64(1, KIND_SHED);
-            out.int64(7, command.keep());
-            return out;
-        }
-
-        @Override
-        public MessageWriter records(PeerCommand.Records command) {
-            out.int64(1, KIND_RECORDS);
-            out.message(2, ValueCodecs.SERVICE_KEY, command.service());
-            out.repeatedFixed64(9, command.wanted().words());
-            return out;
-        }
-
-        @Override
-        public MessageWriter askAgain(PeerCommand.AskAgain command) {
-            out.int64(1, KIND_ASK_AGAIN);
-            out.repeatedFixed64(9, command.buckets().words());
-            return out;
-        }
-
-        @Override
-        public MessageWriter listSubscriptions(PeerCommand.ListSubscriptions command) {
-            out.int64(1, KIND_LIST_SUBSCRIPTIONS);
-            out.message(11, SubscriptionCodec.LIST_SUBSCRIPTIONS, command);
-            return out;
-        }
-
-        @Override
-        public MessageWriter readsConfig(PeerCommand.ReadsConfig command) {
-            out.int64(1, KIND_READS_CONFIG);
-            return out;
-        }
-
-        @Override
-        public MessageWriter problems(PeerCommand.Problems command) {
-            out.int64(1, KIND_PROBLEMS);
-            return out;
-        }
+        throw new IllegalStateException("no wire number for " + command.getClass());
     }
 
     private static PeerCommand read(MessageReader in) {
-        int kind = in.int32(1);
-        ServiceKey service = in.optionalMessage(2, ValueCodecs.SERVICE_KEY);
-        String ip = in.string(3);
-        int port = in.int32(4);
-        Instance instance = in.optionalMessage(5, ValueCodecs.INSTANCE);
-        PeerCommand.AwaitSubscribers await = in.optionalMessage(6, AWAIT_SUBSCRIBERS);
-        int keep = in.int32(7);
-        long[] buckets = in.repeatedFixed64(9);
-        Origin given = in.optionalMessage(10, ORIGIN);
-        PeerCommand.ListSubscriptions list = in.optionalMessage(11, SubscriptionCodec.LIST_SUBSCRIPTIONS);
+        int number = in.int32(1);
+        for (Kind<?> kind : KINDS) {
+            if (kind.number() == number) {
+                return kind.reader().apply(in);
+            }
+        }
+        // Newer members recognize an older one by the start of this message.
+        throw new DecodeException("kind of command: " + number + " (expected: one that this server knows)");
+    }
+
+    private static void writeInstance(MessageWriter out, PeerCommand.OfInstance command, @Nullable Instance instance) {
+        out.message(2, ValueCodecs.SERVICE_KEY, command.service());
+        out.string(3, command.ip());
+        out.int64(4, command.port());
+        out.optionalMessage(5, ValueCodecs.INSTANCE, instance);
+        out.message(10, ORIGIN, command.origin());
+    }
+
+    private static ServiceKey readService(MessageReader in) {
+        return in.message(2, ValueCodecs.SERVICE_KEY);
+    }
+
+    private static Origin readOrigin(MessageReader in) {
+        Origin origin = in.optionalMessage(10, ORIGIN);
         // Older versions send no origin.
-        Origin origin = given == null ? Origin.of(Origin.Protocol.HTTP, "") : given;
-        return switch (kind) {
-            case KIND_REGISTER -> new PeerCommand.Register(origin, required(2, service), required(5, instance));
-            case KIND_DEREGISTER -> new PeerCommand.Deregister(origin, required(2, service), ip, port);
-            case KIND_BEAT -> new PeerCommand.Heartbeat(origin, required(2, service), ip, port, instance);
-            case KIND_DIGEST -> new PeerCommand.Digest(required(2, service));
-            case KIND_AWAIT_SUBSCRIBERS -> required(6, await);
-            case KIND_LOAD -> new PeerCommand.Load();
-            case KIND_SHED -> new PeerCommand.Drain(keep);
-            case KIND_RECORDS -> new PeerCommand.Records(required(2, service), ServiceRecordsCodec.buckets(buckets));
-            case KIND_ASK_AGAIN -> new PeerCommand.AskAgain(ServiceRecordsCodec.buckets(buckets));
-            case KIND_LIST_SUBSCRIPTIONS -> required(11, list);
-            case KIND_PROBLEMS -> new PeerCommand.Problems();
-            case KIND_READS_CONFIG -> new PeerCommand.ReadsConfig();
-            default ->
-                throw new DecodeException("kind of command: " + kind + " (expected: one that this server knows)");
-        };
+        return origin == null ? Origin.of(Origin.Protocol.HTTP, "") : origin;
     }
 
     private static Origin origin(MessageReader in) {
@@ -313,21 +384,30 @@ public final class PeerCommandCodec {
         return new Origin(protocol, address, user.isEmpty() ? null : user, via.isEmpty() ? null : new NodeId(via));
     }
 
-    private static ClientId writer(String id) {
-        if (id.isEmpty()) {
-            throw new DecodeException("writer: empty (expected: the id of a client)");
-        }
-        return new ClientId(id);
-    }
-
     private static byte[] utf8(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static <T> T required(int field, @Nullable T value) {
-        if (value == null) {
-            throw new DecodeException("field " + field + ": missing (expected: for this kind of command)");
+    private static Buckets buckets(long[] words) {
+        try {
+            return Buckets.ofWords(words);
+        } catch (IllegalArgumentException e) {
+            throw new DecodeException(String.valueOf(e.getMessage()));
         }
-        return value;
+    }
+
+    private static BucketSums sums(long[] sums) {
+        try {
+            return BucketSums.of(sums);
+        } catch (IllegalArgumentException e) {
+            throw new DecodeException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static String id(String text) {
+        if (text.isEmpty()) {
+            throw new DecodeException("id: empty (expected: of a client or a node)");
+        }
+        return text;
     }
 }

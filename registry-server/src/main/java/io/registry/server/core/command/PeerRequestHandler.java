@@ -14,10 +14,14 @@ import io.registry.server.cluster.ServiceDigests;
 import io.registry.server.cluster.ServiceRepair;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.core.event.Failures;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -27,7 +31,7 @@ import java.util.function.Supplier;
  */
 public final class PeerRequestHandler implements PeerCalls.Answers {
 
-    private final PeerCommand.Handler<CompletionStage<PeerReply>> handler;
+    private final Map<Class<?>, Function<PeerCommand, CompletionStage<PeerReply>>> handlers = new HashMap<>();
 
     public PeerRequestHandler(
             ResponsibleRouter router,
@@ -38,57 +42,34 @@ public final class PeerRequestHandler implements PeerCalls.Answers {
             ServiceRepair repair,
             SubscriberSearch search,
             Supplier<List<Problem>> problems) {
-        this.handler = new PeerCommand.Handler<>() {
-            @Override
-            public CompletionStage<PeerReply> instance(PeerCommand.OfInstance command) {
-                return router.runForwarded(command);
+        on(PeerCommand.Register.class, router::runForwarded);
+        on(PeerCommand.Deregister.class, router::runForwarded);
+        on(PeerCommand.Heartbeat.class, router::runForwarded);
+        on(PeerCommand.Digest.class, digest -> digests.here(digest.service()).thenApply(PeerReply::of));
+        on(PeerCommand.AwaitSubscribers.class, subscribers::here);
+        on(PeerCommand.Load.class, query -> CompletableFuture.completedFuture(PeerReply.of(loads.here())));
+        on(
+                PeerCommand.Drain.class,
+                drain -> rebalancer.drainTo(drain.keep(), null).thenApply(PeerReply::of));
+        on(
+                PeerCommand.Records.class,
+                query -> repair.here(query.service(), query.wanted()).thenApply(PeerReply::of));
+        on(
+                PeerCommand.AskAgain.class,
+                resync -> repair.askAgain(resync.buckets()).thenApply(PeerReply::asked));
+        on(PeerCommand.ListSubscriptions.class, search::here);
+        on(PeerCommand.Problems.class, query -> CompletableFuture.completedFuture(PeerReply.of(problems.get())));
+        on(PeerCommand.ReadsConfig.class, probe -> CompletableFuture.completedFuture(PeerReply.asked(0)));
+        // Java 17 has no exhaustive switch over types, so a missing row fails at startup instead.
+        for (Class<?> type : PeerCommand.class.getDeclaredClasses()) {
+            if (type.isRecord() && !handlers.containsKey(type)) {
+                throw new IllegalStateException("no handler for " + type);
             }
+        }
+    }
 
-            @Override
-            public CompletionStage<PeerReply> digest(PeerCommand.Digest command) {
-                return digests.here(command.service()).thenApply(PeerReply::of);
-            }
-
-            @Override
-            public CompletionStage<PeerReply> awaitSubscribers(PeerCommand.AwaitSubscribers command) {
-                return subscribers.here(command);
-            }
-
-            @Override
-            public CompletionStage<PeerReply> load(PeerCommand.Load command) {
-                return CompletableFuture.completedFuture(PeerReply.of(loads.here()));
-            }
-
-            @Override
-            public CompletionStage<PeerReply> shed(PeerCommand.Drain command) {
-                return rebalancer.drainTo(command.keep(), null).thenApply(PeerReply::of);
-            }
-
-            @Override
-            public CompletionStage<PeerReply> records(PeerCommand.Records command) {
-                return repair.here(command.service(), command.wanted()).thenApply(PeerReply::of);
-            }
-
-            @Override
-            public CompletionStage<PeerReply> askAgain(PeerCommand.AskAgain command) {
-                return repair.askAgain(command.buckets()).thenApply(PeerReply::asked);
-            }
-
-            @Override
-            public CompletionStage<PeerReply> listSubscriptions(PeerCommand.ListSubscriptions command) {
-                return search.here(command);
-            }
-
-            @Override
-            public CompletionStage<PeerReply> readsConfig(PeerCommand.ReadsConfig command) {
-                return CompletableFuture.completedFuture(PeerReply.asked(0));
-            }
-
-            @Override
-            public CompletionStage<PeerReply> problems(PeerCommand.Problems command) {
-                return CompletableFuture.completedFuture(PeerReply.of(problems.get()));
-            }
-        };
+    private <C extends PeerCommand> void on(Class<C> type, Function<C, CompletionStage<PeerReply>> handler) {
+        handlers.put(type, command -> handler.apply(type.cast(command)));
     }
 
     @Override
@@ -99,7 +80,8 @@ public final class PeerRequestHandler implements PeerCalls.Answers {
         } catch (DecodeException e) {
             throw new RegistryException(ErrorCode.UNSUPPORTED, String.valueOf(e.getMessage()));
         }
-        return command.to(handler).handle((reply, failure) -> {
+        var handler = Objects.requireNonNull(handlers.get(command.getClass()));
+        return handler.apply(command).handle((reply, failure) -> {
             if (failure == null) {
                 return PeerCommandCodec.encode(reply);
             }
