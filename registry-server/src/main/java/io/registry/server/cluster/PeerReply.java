@@ -32,6 +32,25 @@ public record PeerReply(
         problems = List.copyOf(problems);
     }
 
+    public static PeerReply ofInstance(
+            long contentTime, long renewedTime, int code, long intervalMillis, boolean light) {
+        return new PeerReply(
+                "",
+                "",
+                contentTime,
+                renewedTime,
+                code,
+                intervalMillis,
+                light,
+                null,
+                null,
+                null,
+                null,
+                0,
+                null,
+                List.of());
+    }
+
     public static PeerReply refused(String refusal, String message) {
         return new PeerReply(refusal, message, 0, 0, 0, 0, false, null, null, null, null, 0, null, List.of());
     }

@@ -13,11 +13,13 @@ import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.client.HeartbeatMonitor;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.client.Publication;
+import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.Switches;
 import io.registry.server.core.service.ServiceManager;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,48 +58,43 @@ final class HeartbeatOperator {
         monitor.setListener(new Expiration());
     }
 
-    /** A command and its encoded instance, if it has one. */
-    record Prepared(
-            PeerCommand.OfInstance command, @Nullable InstanceBytes bytes) {}
-
-    /** Validates and completes a local caller's registration. Any thread. */
-    PeerCommand.OfInstance accept(PeerCommand.OfInstance command) {
-        if (command instanceof PeerCommand.Register register) {
-            Instance accepted = acceptance.accept(register.instance(), register.service());
-            return new PeerCommand.Register(register.origin(), register.service(), accepted);
-        }
-        return command;
+    /** Validates a local caller's instance before it is routed. Any thread. */
+    PeerCommand.Register registration(Origin origin, ServiceKey service, Instance instance) {
+        return new PeerCommand.Register(origin, service, acceptance.accept(instance, service));
     }
 
-    /** Encodes what an accepted command carries. From any thread. */
-    Prepared prepare(PeerCommand.OfInstance command) {
-        InstanceBytes bytes = command instanceof PeerCommand.Register register
-                ? InstanceBytes.of(register.instance(), register.service())
-                : null;
-        return new Prepared(command, bytes);
-    }
-
-    HeartbeatResult run(Prepared prepared) {
-        loop.assertInLoop();
-        PeerCommand.OfInstance command = prepared.command();
+    /** Encodes a registered instance on the calling thread, and returns the work that must run on the loop. */
+    Supplier<HeartbeatResult> prepare(PeerCommand.OfInstance command) {
         ServiceKey service = command.service();
-        ClientId client = HeartbeatIds.of(service, command.ip(), command.port());
-        if (command instanceof PeerCommand.Heartbeat beat) {
-            return heartbeat(client, service, beat.ip(), beat.port(), beat.full());
+        if (command instanceof PeerCommand.Heartbeat heartbeat) {
+            return () -> heartbeat(service, command.ip(), command.port(), heartbeat.full());
         }
-        if (prepared.bytes() != null) {
-            ephemeral.publishHeartbeatInstance(client, service, prepared.bytes());
-            monitor.registered(client, service, command.ip(), command.port());
-        } else {
-            monitor.forget(client);
-            // Write a tombstone even for an unknown client: its registration may be in flight from another member.
-            distro.withdraw(client);
+        if (command instanceof PeerCommand.Register register) {
+            InstanceBytes instance = InstanceBytes.of(register.instance(), service);
+            return () -> register(service, command.ip(), command.port(), instance);
         }
+        return () -> deregister(HeartbeatIds.of(service, command.ip(), command.port()));
+    }
+
+    private HeartbeatResult register(ServiceKey service, String ip, int port, InstanceBytes instance) {
+        loop.assertInLoop();
+        ClientId client = HeartbeatIds.of(service, ip, port);
+        ephemeral.publishHeartbeatInstance(client, service, instance);
+        monitor.registered(client, service, ip, port);
         return DONE;
     }
 
-    private HeartbeatResult heartbeat(
-            ClientId client, ServiceKey service, String ip, int port, @Nullable Instance full) {
+    private HeartbeatResult deregister(ClientId client) {
+        loop.assertInLoop();
+        monitor.forget(client);
+        // Write a tombstone even for an unknown client: its registration may be in flight from another member.
+        distro.withdraw(client);
+        return DONE;
+    }
+
+    private HeartbeatResult heartbeat(ServiceKey service, String ip, int port, @Nullable Instance full) {
+        loop.assertInLoop();
+        ClientId client = HeartbeatIds.of(service, ip, port);
         Publication publication = ephemeral.data(client).about(service);
         if (publication == null) {
             return unknown(client, service, full);

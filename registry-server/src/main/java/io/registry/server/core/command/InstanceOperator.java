@@ -71,7 +71,7 @@ public final class InstanceOperator {
     /** Registers an instance, replacing the one at the same address. */
     public CompletionStage<@Nullable Void> register(Origin origin, ServiceKey service, Instance instance) {
         if (instance.ephemeral()) {
-            return done(router.run(heartbeats.accept(new PeerCommand.Register(origin, service, instance))));
+            return done(router.run(heartbeats.registration(origin, service, instance)));
         }
         Boolean ephemeral = services.ephemeral(service);
         if (ephemeral != null && ephemeral) {
@@ -127,8 +127,7 @@ public final class InstanceOperator {
     /** Processes a heartbeat. {@code full} is the instance that it carries; null for a light heartbeat. */
     public CompletionStage<HeartbeatResult> beat(
             Origin origin, ServiceKey service, String ip, int port, @Nullable Instance full) {
-        return router.run(heartbeats.accept(new PeerCommand.Heartbeat(origin, service, ip, port, full)))
-                .thenApply(reply -> new HeartbeatResult(reply.code(), reply.intervalMillis(), reply.light()));
+        return router.run(new PeerCommand.Heartbeat(origin, service, ip, port, full));
     }
 
     /**

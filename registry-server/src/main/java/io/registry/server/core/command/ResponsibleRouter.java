@@ -21,9 +21,9 @@ import io.registry.server.core.event.Failures;
 import io.registry.server.core.event.Origins;
 import io.registry.server.core.event.RegistryLoop;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +49,7 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
     private final PendingReplication waits;
 
     /** The local result, or the member to forward to. */
-    private record Turn(@Nullable PeerReply reply, NodeId node) {}
+    private record Turn(@Nullable HeartbeatResult result, NodeId node) {}
 
     ResponsibleRouter(
             NodeId self,
@@ -68,15 +68,15 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
     }
 
     /** Fails with a {@link RegistryException} if the command is rejected or the responsible member is unreachable. */
-    CompletionStage<PeerReply> run(PeerCommand.OfInstance command) {
-        HeartbeatOperator.Prepared prepared = heartbeats.prepare(command);
+    CompletionStage<HeartbeatResult> run(PeerCommand.OfInstance command) {
+        Supplier<HeartbeatResult> work = heartbeats.prepare(command);
         return loop.call(() -> {
                     NodeId node = distro.responsibleFor(command.address());
-                    return node.equals(self) ? new Turn(here(prepared), self) : new Turn(null, node);
+                    return new Turn(node.equals(self) ? origins.during(command.origin(), work) : null, node);
                 })
-                .thenCompose(turn -> turn.reply() == null
+                .thenCompose(turn -> turn.result() == null
                         ? forward(turn.node(), command)
-                        : CompletableFuture.completedFuture(turn.reply()));
+                        : CompletableFuture.completedFuture(turn.result()));
     }
 
     /** Returns the member that this node considers responsible for {@code ip:port}. */
@@ -89,38 +89,23 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
      * and the client may have superseded it.
      */
     CompletionStage<PeerReply> runForwarded(PeerCommand.OfInstance command) {
-        HeartbeatOperator.Prepared prepared = heartbeats.prepare(command);
+        Supplier<HeartbeatResult> work = heartbeats.prepare(command);
         return loop.call(() -> {
             if (distro.isBehind()) {
                 throw new RegistryException(ErrorCode.UNREACHABLE, "node " + self + " is catching up after a pause");
             }
-            return here(prepared);
+            HeartbeatResult result = origins.during(command.origin(), work);
+            DistroRecord<ClientData> known = distro.known(clientOf(command));
+            return PeerReply.ofInstance(
+                    known == null ? 0 : known.version().contentTime(),
+                    known == null ? 0 : known.version().renewedTime(),
+                    result.code(),
+                    result.intervalMillis(),
+                    result.light());
         });
     }
 
-    private PeerReply here(HeartbeatOperator.Prepared prepared) {
-        HeartbeatResult answer = origins.during(prepared.command().origin(), () -> heartbeats.run(prepared));
-        DistroRecord<ClientData> known = distro.known(clientOf(prepared.command()));
-        long contentTime = known == null ? 0 : known.version().contentTime();
-        long renewedTime = known == null ? 0 : known.version().renewedTime();
-        return new PeerReply(
-                "",
-                "",
-                contentTime,
-                renewedTime,
-                answer.code(),
-                answer.intervalMillis(),
-                answer.light(),
-                null,
-                null,
-                null,
-                null,
-                0,
-                null,
-                List.of());
-    }
-
-    private CompletionStage<PeerReply> forward(NodeId node, PeerCommand.OfInstance command) {
+    private CompletionStage<HeartbeatResult> forward(NodeId node, PeerCommand.OfInstance command) {
         return peers.ask(node, PeerCommandCodec.encode(command.through(self)), PeerCalls.DEADLINE)
                 .handle((bytes, failure) -> {
                     if (failure != null) {
@@ -128,7 +113,8 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
                     }
                     return reply(node, bytes);
                 })
-                .thenCompose(reply -> replicated(command, reply));
+                .thenCompose(reply -> replicated(command, reply))
+                .thenApply(reply -> new HeartbeatResult(reply.code(), reply.intervalMillis(), reply.light()));
     }
 
     private static PeerReply reply(NodeId node, byte[] bytes) {
