@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceDigests {
 
     private final RegistryLoop loop;
-    private final PublishedRecords records;
+    private final DistroProtocol<ServiceKey, ClientData> distro;
+    private final ServiceManager services;
     private final Membership membership;
     private final PeerCalls peers;
 
@@ -52,14 +53,15 @@ public final class ServiceDigests {
             Membership membership,
             PeerCalls peers) {
         this.loop = loop;
-        this.records = new PublishedRecords(distro, services);
+        this.distro = distro;
+        this.services = services;
         this.membership = membership;
         this.peers = peers;
     }
 
     /** Returns the local digest. An unknown service has the digest of an empty one. */
     public CompletableFuture<ServiceDigest> here(ServiceKey service) {
-        return loop.call(() -> ServiceDigest.of(service, records.of(service)));
+        return loop.call(() -> ServiceDigest.of(service, ServiceRecords.published(service, services, distro)));
     }
 
     /** Queries the other members in parallel; completes within {@link PeerCalls#DEADLINE}. */

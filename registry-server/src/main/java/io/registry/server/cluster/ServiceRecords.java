@@ -3,6 +3,7 @@ package io.registry.server.cluster;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
+import io.registry.distro.DistroProtocol;
 import io.registry.distro.model.BucketSums;
 import io.registry.distro.model.Buckets;
 import io.registry.distro.model.Checksum;
@@ -12,6 +13,7 @@ import io.registry.distro.model.NodeId;
 import io.registry.distro.model.Version;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.Publication;
+import io.registry.server.core.service.ServiceManager;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -116,5 +118,18 @@ public record ServiceRecords(BucketSums sums, int count, int orphans, boolean hi
         }
         entries.sort(Comparator.comparing(Entry::client));
         return new ServiceRecords(BucketSums.of(sums), count, orphans, hidden, entries);
+    }
+
+    /** Returns the local records that publish instances of a service. On the loop only. */
+    static List<DistroRecord<ClientData>> published(
+            ServiceKey service, ServiceManager services, DistroProtocol<ServiceKey, ClientData> distro) {
+        List<DistroRecord<ClientData>> records = new ArrayList<>();
+        for (ClientId client : services.publishers(service).keySet()) {
+            DistroRecord<ClientData> record = distro.record(client);
+            if (record != null) {
+                records.add(record);
+            }
+        }
+        return records;
     }
 }

@@ -36,7 +36,6 @@ public final class ServiceRepair {
     private final RegistryLoop loop;
     private final DistroProtocol<ServiceKey, ClientData> distro;
     private final ServiceManager services;
-    private final PublishedRecords records;
     private final Membership membership;
     private final PeerCalls peers;
 
@@ -70,7 +69,6 @@ public final class ServiceRepair {
         this.loop = loop;
         this.distro = distro;
         this.services = services;
-        this.records = new PublishedRecords(distro, services);
         this.membership = membership;
         this.peers = peers;
     }
@@ -79,7 +77,8 @@ public final class ServiceRepair {
     public CompletableFuture<ServiceRecords> here(ServiceKey service, Buckets wanted) {
         return loop.call(() -> {
             boolean hidden = !services.hidden(service).isEmpty();
-            return ServiceRecords.of(service, hidden, records.of(service), distro::isOrphan, wanted);
+            return ServiceRecords.of(
+                    service, hidden, ServiceRecords.published(service, services, distro), distro::isOrphan, wanted);
         });
     }
 

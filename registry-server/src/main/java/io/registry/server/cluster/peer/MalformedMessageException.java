@@ -3,7 +3,7 @@ package io.registry.server.cluster.peer;
 import java.util.OptionalLong;
 
 /** A message is corrupt or uses an unknown format. The stream remains usable. */
-public final class MalformedMessageException extends Exception {
+final class MalformedMessageException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
@@ -15,7 +15,7 @@ public final class MalformedMessageException extends Exception {
     }
 
     /** Returns the sequence number to acknowledge, if the message has a readable one. */
-    public OptionalLong sequence() {
+    OptionalLong sequence() {
         return sequence;
     }
 }

@@ -38,7 +38,6 @@ final class OutgoingStream {
     private final PeerCounters counters;
     private final SendQueue queue;
     private final OutgoingCalls calls;
-    private final OutgoingFrames frames;
 
     /** The failures since the last successful connect, so that each is logged once. */
     private final Set<String> causes = new HashSet<>();
@@ -60,7 +59,6 @@ final class OutgoingStream {
         this.counters = counters;
         this.queue = new SendQueue(port.config().limits().messagesMax(), counters);
         this.calls = new OutgoingCalls(peer, port.config().limits().callsMax(), port.thread(), counters);
-        this.frames = new OutgoingFrames(peer, port, counters, queue, calls);
     }
 
     /** Queues a message, or drops it if the stream is down or the queue is full. */
@@ -163,6 +161,55 @@ final class OutgoingStream {
         if (attempt != null && attempt.session != null) {
             attempt.pump();
         }
+    }
+
+    /** Returns the digest, else a call, else another message, else null. Skips messages that cannot be sent. */
+    private byte @Nullable [] nextFrame(Session session) {
+        while (true) {
+            DistroMessage<ServiceKey, ClientData> message = queue.pollDigest();
+            if (message == null) {
+                StreamCodecs.Call asked = calls.next();
+                if (asked != null) {
+                    return session.frame(Session.CALL, StreamCodecs.CALL, asked);
+                }
+                message = queue.pollOther();
+            }
+            if (message == null) {
+                return null;
+            }
+            byte[] frame = encode(message);
+            if (frame != null) {
+                return session.seal(Session.MESSAGE, frame);
+            }
+            port.unsendable().accept(peer, message);
+        }
+    }
+
+    private byte @Nullable [] encode(DistroMessage<ServiceKey, ClientData> message) {
+        byte[] frame;
+        try {
+            frame = port.codec().encode(Session.HEAD_BYTES, message, Session.EXTRA_BYTES - Session.HEAD_BYTES);
+        } catch (RuntimeException e) {
+            // A local bug: keep the stream open.
+            counters.malformed.increment();
+            if (port.log().open()) {
+                LOG.error("message not sent, as it cannot be encoded: peer={}", peer, e);
+            }
+            return null;
+        }
+        int max = port.config().limits().frameBytesMax();
+        if (frame.length <= max) {
+            return frame;
+        }
+        counters.tooLong.increment();
+        if (port.log().open()) {
+            LOG.error(
+                    "message not sent, as it is too long for a peer: peer={} bytes={} (expected: at most {})",
+                    peer,
+                    frame.length,
+                    max);
+        }
+        return null;
     }
 
     private void opened(Attempt attempt) {
@@ -324,7 +371,7 @@ final class OutgoingStream {
                 return;
             }
             while (stream.isReady()) {
-                byte[] frame = frames.next(known);
+                byte[] frame = nextFrame(known);
                 if (frame == null) {
                     return;
                 }

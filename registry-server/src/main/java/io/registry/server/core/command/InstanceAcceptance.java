@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p><b>Threading</b>: any thread.
  */
-public final class InstanceAcceptance {
+final class InstanceAcceptance {
 
     /** The low bits of a generated id, which count within one millisecond. */
     private static final int SEQUENCE_BITS = 22;
@@ -26,7 +26,7 @@ public final class InstanceAcceptance {
     private final InstanceInterner shared = new InstanceInterner();
     private final AtomicLong last = new AtomicLong();
 
-    public InstanceAcceptance(DistroClock clock, NodeLimits limits) {
+    InstanceAcceptance(DistroClock clock, NodeLimits limits) {
         this.clock = clock;
         this.limits = limits;
     }
@@ -36,7 +36,7 @@ public final class InstanceAcceptance {
      *
      * @throws RegistryException for an invalid address, oversized metadata or an unknown id generator
      */
-    public Instance accept(Instance instance, ServiceKey service) {
+    Instance accept(Instance instance, ServiceKey service) {
         Names.checkAddress(instance.ip());
         limits.checkMetadata(instance.metadata());
         String generator = instance.metadata()
