@@ -92,7 +92,8 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
         Supplier<HeartbeatResult> work = heartbeats.prepare(command);
         return loop.call(() -> {
             if (distro.isBehind()) {
-                throw new RegistryException(ErrorCode.UNREACHABLE, "node " + self + " is catching up after a pause");
+                throw new RegistryException(
+                        ErrorCode.UNREACHABLE, "node " + self + " stood still, and asks first what the others know");
             }
             HeartbeatResult result = origins.during(command.origin(), work);
             DistroRecord<ClientData> known = distro.known(clientOf(command));
