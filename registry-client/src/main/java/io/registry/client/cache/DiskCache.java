@@ -93,7 +93,11 @@ public final class DiskCache {
         dirty.put(ServiceFiles.name(view.info().service()), view);
         if (!scheduled) {
             scheduled = true;
-            runtime.loop().after(GATHER, this::flush);
+            runtime.loop().after(GATHER, () -> {
+                // Not in flush(): an early flush would let a second timer start beside this one.
+                scheduled = false;
+                flush();
+            });
         }
     }
 
@@ -125,7 +129,6 @@ public final class DiskCache {
 
     /** Starts writing all pending views. */
     public void flush() {
-        scheduled = false;
         Map<String, ServiceView> now = dirty;
         if (!now.isEmpty()) {
             runtime.files().execute(() -> write(now));

@@ -9,7 +9,11 @@ import io.registry.client.runtime.ClientRuntime;
 import io.registry.client.runtime.ClientThreads;
 import io.registry.client.server.ServerAddress;
 import io.registry.client.server.Witness;
+import io.registry.client.sim.SimRuntime;
 import io.registry.client.stub.Await;
+import io.registry.distro.sim.engine.Chance;
+import io.registry.distro.sim.engine.SimLoop;
+import io.registry.distro.sim.engine.SimProcess;
 import io.registry.proto.payload.HostList;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How files get old, and go. */
+/** When cache files are written and when they expire. */
 class DiskCacheTest {
 
     private static final Duration TOO_OLD = DiskCache.KEPT.plusDays(1);
@@ -93,6 +97,21 @@ class DiskCacheTest {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    @Test
+    void confirmingDoesNotStartASecondWriteTimer() {
+        SimLoop time = new SimLoop();
+        SimRuntime simulated =
+                new SimRuntime(time, new SimProcess(time), new Chance(1), loop -> ServiceCacheTest.NOWHERE);
+        DiskCache cache = new DiskCache(simulated, directory, "", List.of(ServerAddress.parse("127.0.0.1:8848")));
+        ServiceView busy = view("busy", true);
+
+        cache.save(busy);
+        cache.confirm(List.of(busy));
+        cache.save(busy);
+
+        assertThat(simulated.due()).isEqualTo(1);
     }
 
     @Test
