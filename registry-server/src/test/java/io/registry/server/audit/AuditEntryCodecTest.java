@@ -2,9 +2,12 @@ package io.registry.server.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.codec.Golden;
 import io.registry.server.codec.SchemaText;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.DynamicMessage;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.junit.jupiter.api.Test;
@@ -42,6 +45,32 @@ class AuditEntryCodecTest {
                 DynamicMessage.parseFrom(SchemaText.read("flight.proto").findMessageTypeByName("Entry"), content);
         SchemaText.assertNothingUnknown(message);
         assertThat(message.toByteArray()).isEqualTo(content);
+    }
+
+    @Test
+    void aFrameKeepsItsBytes() throws IOException {
+        byte[] frame = Golden.verified("audit.entry", frame(FULL));
+
+        assertThat(AuditEntryCodec.entry(ByteBuffer.wrap(frame), 0, frame.length))
+                .isEqualTo(FULL);
+    }
+
+    @Test
+    void kindsKeepTheirNumbersAndNames() {
+        assertThat(IntStream.rangeClosed(1, 11)
+                        .mapToObj(number -> AuditEntry.Kind.of(number).externalName()))
+                .containsExactly(
+                        "came",
+                        "changed",
+                        "gone",
+                        "held",
+                        "let-go",
+                        "operated",
+                        "refused",
+                        "started",
+                        "stopped",
+                        "dropped",
+                        "override-ended");
     }
 
     @Test

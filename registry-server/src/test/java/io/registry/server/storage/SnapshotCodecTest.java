@@ -11,6 +11,7 @@ import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.model.Version;
+import io.registry.server.codec.Golden;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.client.InstanceBytes;
@@ -26,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SnapshotCodecTest {
 
@@ -64,6 +67,28 @@ class SnapshotCodecTest {
                 .extracting(kept -> kept.record().client())
                 .containsExactlyElementsOf(
                         records.stream().map(kept -> kept.record().client()).toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSnapshotKeepsItsBytes(boolean connection) throws IOException {
+        Instance instance = new Instance("id", "127.0.1.1", 80, 2.5, false, true, true, "east", Map.of("zone", "日本"));
+        DistroRecord<ClientData> record = new DistroRecord<>(
+                new ClientId("client"),
+                connection ? ClientKind.CONNECTION : ClientKind.BEAT,
+                NODE,
+                2,
+                new Version(3, 4, 1, new NodeId("writer"), 5),
+                ClientData.EMPTY.with(SERVICE, InstanceBytes.of(instance, SERVICE)),
+                Cause.PUBLISHED);
+        List<SavedRecord<ClientData>> records = List.of(new SavedRecord<>(record, Duration.ofSeconds(6)));
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+        SnapshotCodec.encode(7, records, out);
+
+        String name = connection ? "snapshot.connection" : "snapshot.heartbeat";
+        assertThat(SnapshotCodec.decode(Golden.verified(name, out.toByteArray())))
+                .isEqualTo(records);
     }
 
     @Test

@@ -1,0 +1,98 @@
+package io.registry.server.core.persistent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.api.model.Instance;
+import io.registry.api.model.InstanceKey;
+import io.registry.api.model.ServiceKey;
+import io.registry.server.codec.Golden;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Pins Raft log entries and snapshots. Fields of one type have different values, so that a swap is detected. */
+class PersistentFormatTest {
+    private static final ServiceKey SERVICE = new ServiceKey("dev", "shop", "orders");
+    private static final InstanceKey INSTANCE = new InstanceKey("127.0.1.1", 8080, "east");
+    private static final OverrideTarget ADDRESS = OverrideTarget.address("127.0.1.2", 81);
+    private static final Map<String, String> PAIRS = new TreeMap<>(Map.of("a", "", "zone", "日本")).descendingMap();
+    private static final Permission PERMISSION = new Permission("reader", "dev:*:*", "r");
+    private static final ConfigKey CONFIG = new ConfigKey("dev", "shop", "app.yaml");
+
+    /** These build the state of the pinned snapshot. */
+    private static final List<PersistentCommand> WRITES = List.of(
+            new PersistentCommand.PutInstance(
+                    SERVICE,
+                    new Instance("id", "127.0.1.1", 8080, 2.5, false, true, false, "east", PAIRS, "shop@@orders")),
+            new PersistentCommand.SetHealth(SERVICE, "127.0.1.1", 8080, true),
+            new PersistentCommand.PutService(
+                    SERVICE, new ServiceMetadata(true, 0.3f, PAIRS, new Selector("label", "a = b"))),
+            new PersistentCommand.PutCluster(
+                    SERVICE,
+                    true,
+                    "east",
+                    new ClusterConfig(82, true, new HealthCheck(HealthCheck.Type.HTTP, "/up", "a:b", 204), PAIRS)),
+            new PersistentCommand.PutOverride(SERVICE, ADDRESS, new InstanceOverride(0.0, false, PAIRS, 11, 12)),
+            new PersistentCommand.PatchOverride(
+                    SERVICE, OverrideTarget.WHOLE_SERVICE, new InstancePatch(3.0, true, Map.of()), 13),
+            new PersistentCommand.MergeMetadata(SERVICE, List.of(INSTANCE), PAIRS, true, 14),
+            new PersistentCommand.PutNamespace(new Namespace("dev", "Development", "größer")),
+            new PersistentCommand.SetSwitch("pushEnabled", "false"),
+            new PersistentCommand.FoundAccess("nacos", "hash-1", new SigningKey("k1", "b25l", 15, 99)),
+            new PersistentCommand.PutUser("alice", "hash-2", ""),
+            new PersistentCommand.BindRole("reader", "alice"),
+            new PersistentCommand.Grant(PERMISSION),
+            new PersistentCommand.RotateKeys(new SigningKey("k2", "dHdv", 16, 0), 17),
+            new PersistentCommand.PutConfig(
+                    CONFIG, new ConfigEntry("a: b", "md5", "yaml", "key", "app", 18, 19, -20), "old-md5"));
+
+    /** The sample of a new command belongs here, where it does not change the pinned snapshot. */
+    private static final List<PersistentCommand> OTHERS = List.of(
+            new PersistentCommand.RemoveInstance(SERVICE, "127.0.1.1", 8080),
+            new PersistentCommand.RemoveService(SERVICE),
+            new PersistentCommand.DropOverrides(SERVICE, List.of(ADDRESS, OverrideTarget.incarnation(INSTANCE))),
+            new PersistentCommand.EndOverrides(SERVICE, List.of(new PersistentCommand.Ended(ADDRESS, 11))),
+            new PersistentCommand.RemoveNamespace("dev"),
+            new PersistentCommand.RemoveUser("alice"),
+            new PersistentCommand.UnbindRole("reader", "alice"),
+            new PersistentCommand.Revoke(PERMISSION),
+            new PersistentCommand.RemoveConfig(CONFIG));
+
+    static Stream<PersistentCommand> samples() {
+        return Stream.concat(WRITES.stream(), OTHERS.stream());
+    }
+
+    @Test
+    void everyCommandHasASample() {
+        assertThat(samples().<Class<?>>map(Object::getClass))
+                .containsExactlyInAnyOrder(PersistentCommand.class.getPermittedSubclasses());
+    }
+
+    @ParameterizedTest
+    @MethodSource("samples")
+    void aLogEntryKeepsItsBytes(PersistentCommand command) throws IOException {
+        byte[] bytes = Golden.verified("command." + command.getClass().getSimpleName(), CommandCodec.encode(command));
+
+        assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(command);
+    }
+
+    @Test
+    void aSnapshotKeepsItsBytes() throws IOException {
+        PersistentStore store = new PersistentStore();
+        WRITES.forEach(store::apply);
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+        StateCodec.write(store.state(), out);
+
+        byte[] bytes = Golden.verified("snapshot.persistent", out.toByteArray());
+        assertThat(StateCodec.read(new ByteArrayInputStream(bytes))).isEqualTo(store.state());
+    }
+}

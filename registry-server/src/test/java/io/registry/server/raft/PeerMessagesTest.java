@@ -1,0 +1,66 @@
+package io.registry.server.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.distro.model.NodeId;
+import io.registry.server.cluster.ClusterMember;
+import io.registry.server.codec.Golden;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PeerMessagesTest {
+    private static final ClusterMember MEMBER =
+            new ClusterMember(new NodeId("n1"), "127.0.0.1:8848", "127.0.0.1:9849", "127.0.0.1:7848");
+
+    @Test
+    void frameKindsKeepTheirNumbers() {
+        assertThat(List.of(
+                        PeerMessages.VOTE,
+                        PeerMessages.APPEND,
+                        PeerMessages.INSTALL_SNAPSHOT,
+                        PeerMessages.START_ELECTION,
+                        PeerMessages.HELLO,
+                        PeerMessages.PROPOSE,
+                        PeerMessages.JOIN,
+                        PeerMessages.ADD,
+                        PeerMessages.REMOVE))
+                .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9);
+    }
+
+    @Test
+    void aMemberKeepsItsBytes() throws IOException {
+        assertThat(PeerMessages.member(Golden.verified("raft.member", PeerMessages.encode(MEMBER))))
+                .isEqualTo(MEMBER);
+    }
+
+    /** The index 0 must be written: an absent one is read as -1. */
+    @ParameterizedTest
+    @ValueSource(longs = {-1, 0, 200})
+    void aHelloKeepsItsBytes(long index) throws IOException {
+        var known = new GroupMembership.Known(index, index < 0 ? List.of() : List.of(MEMBER), index > 0);
+        var hello = new PeerMessages.Hello(MEMBER, known, index + 1, List.of("127.0.0.2:8848"));
+
+        assertThat(PeerMessages.hello(Golden.verified("raft.hello." + index, PeerMessages.encode(hello))))
+                .isEqualTo(hello);
+    }
+
+    @Test
+    void entriesKeepTheirBytes() throws IOException {
+        List<byte[]> entries = List.of(new byte[] {1, 2}, new byte[0]);
+
+        assertThat(PeerMessages.entries(Golden.verified("raft.entries", PeerMessages.encodeEntries(entries))))
+                .containsExactlyElementsOf(entries);
+    }
+
+    @Test
+    void outcomesKeepTheirBytes() throws IOException {
+        var outcomes =
+                List.of(PeerMessages.Outcome.done(300), new PeerMessages.Outcome(0, "NO_LEADER", "no leader", true));
+
+        assertThat(PeerMessages.outcomes(Golden.verified("raft.outcomes", PeerMessages.encodeOutcomes(outcomes))))
+                .isEqualTo(outcomes);
+    }
+}

@@ -1,0 +1,105 @@
+package io.registry.server.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.TestServer;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Opens files that the jar of commit f81950e wrote ({@code src/test/resources/upgrade}): a data directory, a backup of
+ * the same state, and that server's responses. Never regenerate them with a newer server.
+ *
+ * <p>The namespace and user "snapshot" exist only in the Raft snapshot, because their log segment was compacted. Those
+ * named "tail" exist only in the log after it, which also removes one instance of the snapshot.
+ */
+class UpgradeIT {
+    private static final String RELEASED_LOGIN = "Basic "
+            + Base64.getEncoder().encodeToString("nacos:password of the release".getBytes(StandardCharsets.UTF_8));
+
+    @Test
+    void aReleasedDataDirectoryOpensWhole() throws IOException {
+        try (TestServer server = TestServer.start("--registry.data-dir-moved=true")) {
+            server.stop();
+            server.deleteData();
+            unzip(resource("data.zip"), server.dataDirectory());
+
+            server.restart();
+
+            assertReleasedState(server);
+            assertThat(get(server, "/v3/admin/core/ops/flight?kind=gone"))
+                    .as("audit log")
+                    .contains("127.0.1.4");
+            new Http(server)
+                    .anonymous(HttpRequest.newBuilder(server.url("/v1/ns/service?serviceName=upgraded"))
+                            .header("Authorization", RELEASED_LOGIN)
+                            .POST(HttpRequest.BodyPublishers.noBody()));
+            assertThat(get(server, "/v1/ns/service?serviceName=upgraded")).contains("\"name\":\"upgraded\"");
+        }
+    }
+
+    @Test
+    void aReleasedBackupIsRestoredWhole() throws IOException {
+        try (TestServer server = TestServer.start()) {
+            HttpResponse<String> restored = new Http(server)
+                    .anonymous(Administrator.request(server.url("/v3/admin/core/ops/restore"))
+                            .POST(HttpRequest.BodyPublishers.ofByteArray(resource("state.backup"))));
+
+            assertThat(restored.statusCode()).as(restored.body()).isEqualTo(200);
+            assertReleasedState(server);
+        }
+    }
+
+    private static void assertReleasedState(TestServer server) throws IOException {
+        assertThat(new String(resource("responses.txt"), StandardCharsets.UTF_8).lines())
+                .isNotEmpty()
+                .allSatisfy(line -> {
+                    String[] pathAndBody = line.split(" ", 2);
+                    assertThat(withoutTime(get(server, pathAndBody[0]))).isEqualTo(withoutTime(pathAndBody[1]));
+                });
+        for (String user : List.of("snapshot", "tail")) {
+            assertThat(new Http(server)
+                            .post("/v1/auth/login", "username=" + user + "&password=password+of+" + user)
+                            .body())
+                    .contains("accessToken");
+        }
+    }
+
+    private static String withoutTime(String body) {
+        return body.strip().replaceAll("\"lastRefTime\":\\d+", "");
+    }
+
+    private static String get(TestServer server, String path) {
+        return new Http(server)
+                .anonymous(HttpRequest.newBuilder(server.url(path)).header("Authorization", RELEASED_LOGIN))
+                .body();
+    }
+
+    private static void unzip(byte[] archive, Path directory) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(archive))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                Path file = directory.resolve(entry.getName());
+                Files.createDirectories(file.getParent());
+                Files.copy(zip, file);
+            }
+        }
+    }
+
+    private static byte[] resource(String name) throws IOException {
+        try (InputStream in = UpgradeIT.class.getResourceAsStream("/upgrade/" + name)) {
+            return in.readAllBytes();
+        }
+    }
+}
