@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading</b>: thread-safe; calls block.
  */
-public final class PeerClient implements Closeable {
+final class PeerClient implements Closeable {
 
     /** The member responded with an error. */
-    public static final class Refused extends IOException {
+    static final class Refused extends IOException {
 
         private static final long serialVersionUID = 1L;
 
@@ -28,7 +28,7 @@ public final class PeerClient implements Closeable {
     }
 
     /** The request was not sent, so a retry is safe. */
-    public static final class Unreached extends IOException {
+    static final class Unreached extends IOException {
 
         private static final long serialVersionUID = 1L;
 
@@ -44,7 +44,7 @@ public final class PeerClient implements Closeable {
     private volatile boolean closed;
 
     /** Connects lazily. {@code tls} is null for plain text. */
-    public PeerClient(InetSocketAddress address, PeerSecret secret, @Nullable SocketTls tls) {
+    PeerClient(InetSocketAddress address, PeerSecret secret, @Nullable SocketTls tls) {
         this.address = address;
         this.secret = secret;
         this.tls = tls;
@@ -56,7 +56,7 @@ public final class PeerClient implements Closeable {
      * @param kind the request type, 0..200
      * @param millis the response timeout
      */
-    public byte[] call(int kind, byte[] request, int millis) throws IOException {
+    byte[] call(int kind, byte[] request, int millis) throws IOException {
         PeerSocket pooled = idle.pollFirst();
         if (pooled != null) {
             try {
@@ -75,7 +75,7 @@ public final class PeerClient implements Closeable {
      *
      * @throws Unreached if the request was not sent
      */
-    public byte[] callOnce(int kind, byte[] request, int millis) throws IOException {
+    byte[] callOnce(int kind, byte[] request, int millis) throws IOException {
         PeerSocket socket = idle.pollFirst();
         if (socket != null) {
             try {

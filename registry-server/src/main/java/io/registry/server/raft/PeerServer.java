@@ -25,9 +25,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threading</b>: one acceptor thread and one thread per connection.
  */
-public final class PeerServer implements Closeable {
+final class PeerServer implements Closeable {
 
-    public interface Handler {
+    interface Handler {
 
         /**
          * Returns the response to a request.
@@ -64,7 +64,7 @@ public final class PeerServer implements Closeable {
     private final RateLimitedLog refusals = new RateLimitedLog(System::nanoTime);
 
     /** Does not bind the port. {@code tls} is null for plain text. */
-    public PeerServer(PeerSecret secret, @Nullable SocketTls tls, Handler handler, ExecutorService threads)
+    PeerServer(PeerSecret secret, @Nullable SocketTls tls, Handler handler, ExecutorService threads)
             throws IOException {
         this.secret = secret;
         this.tls = tls;
@@ -73,7 +73,7 @@ public final class PeerServer implements Closeable {
         this.server = new ServerSocket();
     }
 
-    public void open(InetSocketAddress address) throws IOException {
+    void open(InetSocketAddress address) throws IOException {
         server.setReuseAddress(true);
         server.bind(address);
         threads.execute(this::accept);

@@ -415,4 +415,22 @@ public final class RaftLog implements PersistentLog {
             LOG.warn("failed to close the Raft log: cause={}", e.toString());
         }
     }
+
+    /** Rejects membership changes on a standalone node. */
+    private static final class NoChanges implements ClusterChanges {
+
+        @Override
+        public void add(String address) {
+            throw refusal();
+        }
+
+        @Override
+        public void remove(String member) {
+            throw refusal();
+        }
+
+        private static RegistryException refusal() {
+            return GroupChanges.illegal("this node is standalone (expected: a member of a cluster)");
+        }
+    }
 }
