@@ -44,7 +44,7 @@ public final class BoundedLog implements PersistentLog {
      */
     @Override
     public CompletionStage<@Nullable Void> propose(PersistentCommand command) {
-        long growth = isExempt(command) ? 0 : store.growth(command);
+        long growth = command.ignoresSizeLimit() ? 0 : store.growth(command);
         if (growth <= 0) {
             return log.propose(command);
         }
@@ -62,13 +62,6 @@ public final class BoundedLog implements PersistentLog {
             pendingBytes.addAndGet(-growth);
             throw e;
         }
-    }
-
-    /** Operators need these small commands to control the cluster even when the state is full. */
-    private static boolean isExempt(PersistentCommand command) {
-        return command instanceof PersistentCommand.FoundAccess
-                || command instanceof PersistentCommand.RotateKeys
-                || command instanceof PersistentCommand.SetSwitch;
     }
 
     @Override

@@ -8,84 +8,102 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of persistent state: what the log carries. Commands are complete values: applying one needs no clock, no
- * randomness and nothing outside the store, and applying it twice does no harm.
+ * A change of persistent state, stored as one Raft log entry. Commands are deterministic and idempotent: they use no
+ * clock, randomness or data outside the state.
+ *
+ * <p>To add a command, declare its record here and give it a number in {@link CommandCodec}. The order of its
+ * components is its stored format (see {@link RecordCodec}). Tests then require its message in {@code persistent.proto}
+ * and a golden sample. Older members halt at an unknown command, so propose a new one only when all members support it.
  */
 public sealed interface PersistentCommand {
 
-    /** Dispatches on the kind of command, so that a new kind breaks the compile wherever it must be handled. */
-    <R> R handle(Handler<R> handler);
+    /** Edits the state and returns the change for listeners. Has no other effect, because dry runs also call it. */
+    PersistentChange applyTo(StateEditor editor);
+
+    /** True for the few small commands that operators need even when the state is full; see {@link BoundedLog}. */
+    default boolean ignoresSizeLimit() {
+        return false;
+    }
 
     /** Registers or replaces a persistent instance. */
     record PutInstance(ServiceKey service, Instance instance) implements PersistentCommand {
         @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.putInstance(this);
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.setInstance(service, instance.address(), instance);
         }
     }
 
-    /** Removes a persistent instance; no effect where it is not there. */
+    /** Removes a persistent instance if it exists. */
     record RemoveInstance(ServiceKey service, String ip, int port) implements PersistentCommand {
         @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.removeInstance(this);
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.setInstance(service, ip + ":" + port, null);
         }
     }
 
-    /** Sets the health of a persistent instance; no effect where it is not there. */
+    /** Sets the health of a persistent instance if it exists. */
     record SetHealth(ServiceKey service, String ip, int port, boolean healthy) implements PersistentCommand {
         @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.setHealth(this);
+        public PersistentChange applyTo(StateEditor editor) {
+            Instance instance = editor.state().service(service).instances().get(ip + ":" + port);
+            return instance == null
+                    ? PersistentChange.ELSEWHERE
+                    : editor.setInstance(service, instance.address(), instance.withHealthy(healthy));
         }
     }
 
-    /** Creates a service that an operator keeps, or replaces what is said about it. */
+    /** Creates a service or replaces its metadata. */
     record PutService(ServiceKey service, ServiceMetadata metadata) implements PersistentCommand {
         @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.putService(this);
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.setMetadata(service, metadata);
         }
     }
 
-    /** Forgets what operators have said about a service. */
+    /** Removes a service's metadata, cluster settings and overrides, but not its instances. */
     record RemoveService(ServiceKey service) implements PersistentCommand {
         @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.removeService(this);
+        public PersistentChange applyTo(StateEditor editor) {
+            PersistentState.Service before = editor.state().service(service);
+            before.clusters().keySet().forEach(name -> editor.setCluster(service, name, null));
+            before.overrides().keySet().forEach(target -> editor.setOverride(service, target, null));
+            return editor.setMetadata(service, null);
         }
     }
 
-    /** Sets what is said about a cluster of a service. */
+    /** Replaces a cluster's settings. {@code ephemeral} applies only if the service has no metadata yet. */
     record PutCluster(ServiceKey service, boolean ephemeral, String cluster, ClusterConfig config)
             implements PersistentCommand {
         @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.putCluster(this);
+        public PersistentChange applyTo(StateEditor editor) {
+            if (editor.state().service(service).metadata() == null) {
+                editor.setMetadata(service, ServiceMetadata.plain(ephemeral));
+            }
+            return editor.setCluster(service, cluster, config);
         }
     }
 
-    /** Replaces what is set about instances. */
+    /** Creates or replaces an override. */
     record PutOverride(ServiceKey service, OverrideTarget target, InstanceOverride override)
             implements PersistentCommand {
         @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.putOverride(this);
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.setOverride(service, target, override);
         }
     }
 
-    /** Changes some of what is set about instances; what was over at the given time no longer counts. */
+    /** Updates part of an override. One that had expired at {@code atMillis} counts as absent. */
     record PatchOverride(ServiceKey service, OverrideTarget target, InstancePatch patch, long atMillis)
             implements PersistentCommand {
         @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.patchOverride(this);
+        public PersistentChange applyTo(StateEditor editor) {
+            InstanceOverride before = editor.state().service(service).override(target, atMillis);
+            return editor.setOverride(service, target, patch.applyTo(before, atMillis));
         }
     }
 
     /**
-     * Adds metadata to, or removes keys from, what is set about the present incarnations of instances; what was over at
-     * the given time no longer counts.
+     * Adds or removes metadata in per-instance overrides. One that had expired at {@code atMillis} counts as absent.
      */
     record MergeMetadata(
             ServiceKey service,
@@ -94,79 +112,96 @@ public sealed interface PersistentCommand {
             boolean remove,
             long atMillis)
             implements PersistentCommand {
-        /** Keeps the lists as they are now. */
         public MergeMetadata {
             instances = List.copyOf(instances);
             metadata = PersistentState.ordered(metadata);
         }
 
         @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.mergeMetadata(this);
+        public PersistentChange applyTo(StateEditor editor) {
+            for (InstanceKey instance : instances) {
+                OverrideTarget target = OverrideTarget.incarnation(instance);
+                InstanceOverride before = editor.state().service(service).override(target, atMillis);
+                editor.setOverride(service, target, before.merged(metadata, remove, atMillis));
+            }
+            return instances.isEmpty() ? PersistentChange.ELSEWHERE : editor.serviceChange(service);
         }
     }
 
-    /** Forgets what is set about instances, whatever it is. */
+    /** Removes overrides unconditionally. */
     record DropOverrides(ServiceKey service, List<OverrideTarget> targets) implements PersistentCommand {
-        /** Keeps the list as it is now. */
         public DropOverrides {
             targets = List.copyOf(targets);
         }
 
         @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.dropOverrides(this);
+        public PersistentChange applyTo(StateEditor editor) {
+            targets.forEach(target -> editor.setOverride(service, target, null));
+            return editor.serviceChange(service);
         }
     }
 
-    /**
-     * Forgets overrides whose time is over. One that an operator has set anew meanwhile stays, and so it does no harm
-     * that every node may notice the end, and sooner or later.
-     */
+    /** Removes ended overrides unless they have been set again, so any member may propose this at any later time. */
     record EndOverrides(ServiceKey service, List<Ended> ended) implements PersistentCommand {
-        /** Keeps the list as it is now. */
         public EndOverrides {
             ended = List.copyOf(ended);
         }
 
         @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.endOverrides(this);
+        public PersistentChange applyTo(StateEditor editor) {
+            for (Ended each : ended) {
+                InstanceOverride override =
+                        editor.state().service(service).overrides().get(each.target());
+                if (override != null && override.setAtMillis() == each.setAtMillis()) {
+                    editor.setOverride(service, each.target(), null);
+                }
+            }
+            return editor.serviceChange(service);
         }
     }
 
-    /** One override whose time is over, known by when it was set. */
+    /** Identifies one version of an override. */
     record Ended(OverrideTarget target, long setAtMillis) {}
 
     /** Creates or renames a namespace. */
     record PutNamespace(Namespace namespace) implements PersistentCommand {
         @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.putNamespace(this);
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.setNamespace(namespace.id(), namespace);
         }
     }
 
-    /** Removes a namespace; no effect where it is not there. */
+    /** Removes a namespace if it exists. */
     record RemoveNamespace(String id) implements PersistentCommand {
         @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.removeNamespace(this);
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.setNamespace(id, null);
         }
     }
 
-    /** Sets one switch, already checked. */
+    /** Sets a switch to an already validated value. */
     record SetSwitch(String entry, String value) implements PersistentCommand {
         @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.setSwitch(this);
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.setSwitch(entry, value);
+        }
+
+        @Override
+        public boolean ignoresSizeLimit() {
+            return true;
         }
     }
 
-    /** Makes the first administrator and the first key; no effect where there is a key already. */
+    /** Creates the first administrator and signing key, unless a key exists. */
     record FoundAccess(String administrator, String passwordHash, SigningKey key) implements PersistentCommand {
         @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.foundAccess(this);
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.updateAccounts(accounts -> accounts.founded(administrator, passwordHash, key));
+        }
+
+        @Override
+        public boolean ignoresSizeLimit() {
+            return true;
         }
 
         @Override
@@ -176,16 +211,18 @@ public sealed interface PersistentCommand {
     }
 
     /**
-     * Creates a user, or changes the password of one; roles stay as they are. No effect where the user is not as it was
-     * when this was asked for: of two changes that know nothing of each other, the first one counts.
+     * Creates a user or changes its password, keeping its roles. Of two concurrent conditional changes, the first wins.
      *
-     * @param replaces the hash that the user must have; empty where the user must not be there; null where neither matters
+     * @param replaces the expected hash; empty if the user must not exist; null for an unconditional write
      */
     record PutUser(
             String name, String passwordHash, @Nullable String replaces) implements PersistentCommand {
         @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.putUser(this);
+        public PersistentChange applyTo(StateEditor editor) {
+            if (replaces != null && !replaces.equals(editor.state().accounts().passwordHash(name))) {
+                return PersistentChange.ELSEWHERE;
+            }
+            return editor.updateUser(name, accounts -> accounts.withPassword(name, passwordHash));
         }
 
         @Override
@@ -194,124 +231,84 @@ public sealed interface PersistentCommand {
         }
     }
 
-    /** Removes a user with all roles, and the permissions of those that nobody else has; no effect where it is not there. */
+    /** Removes a user, and the permissions of roles that no other user has. */
     record RemoveUser(String name) implements PersistentCommand {
         @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.removeUser(this);
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.updateAccounts(accounts -> accounts.without(name));
         }
     }
 
-    /** Gives a user a role; no effect where the user is not there. */
+    /** Gives a role to a user if the user exists. */
     record BindRole(String role, String user) implements PersistentCommand {
         @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.bindRole(this);
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.updateUser(user, accounts -> accounts.withRole(role, user));
         }
     }
 
-    /** Takes a role from a user, and its permissions from it where nobody else has it; no effect where the user does not. */
+    /** Removes a role from a user, and the role's permissions if no other user has it. */
     record UnbindRole(String role, String user) implements PersistentCommand {
         @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.unbindRole(this);
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.updateAccounts(accounts -> accounts.withoutRole(role, user));
         }
     }
 
-    /** Gives a role a permission; no effect where nobody has the role. */
+    /** Gives a permission to a role if any user has the role. */
     record Grant(Permission permission) implements PersistentCommand {
         @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.grant(this);
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.updatePermission(permission, accounts -> accounts.with(permission));
         }
     }
 
-    /** Takes a permission from a role; no effect where it does not have it. */
+    /** Removes a permission if it exists. */
     record Revoke(Permission permission) implements PersistentCommand {
         @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.revoke(this);
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.updatePermission(permission, accounts -> accounts.without(permission));
         }
     }
 
-    /** Has another key sign; tokens of those before it are taken until a time, in milliseconds since 1970. */
+    /** Adds a new signing key. Tokens of older keys stay valid until the given time, in epoch milliseconds. */
     record RotateKeys(SigningKey key, long othersUntilMillis) implements PersistentCommand {
         @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.rotateKeys(this);
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.updateAccounts(accounts -> accounts.rotated(key, othersUntilMillis));
+        }
+
+        @Override
+        public boolean ignoresSizeLimit() {
+            return true;
         }
     }
 
     /**
-     * Creates an entry of the configuration, or replaces it.
+     * Creates or replaces a configuration entry.
      *
-     * @param replaces the MD5 of the text that it replaces, or else it has no effect; null for any. Where there is none, it is
-     *     created all the same
+     * @param replaces the expected MD5 of an existing entry; null for an unconditional write. A missing entry is always
+     *     created
      */
     record PutConfig(
             ConfigKey key, ConfigEntry entry, @Nullable String replaces) implements PersistentCommand {
         @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.putConfig(this);
+        public PersistentChange applyTo(StateEditor editor) {
+            ConfigEntry before = editor.state().configuration().get(key);
+            if (before != null && replaces != null && !before.md5().equals(replaces)) {
+                return PersistentChange.of(new ConfigChange(key, before, before, entry.writeId()));
+            }
+            return editor.setConfig(key, before == null ? entry : entry.createdAt(before.createdMillis()));
         }
     }
 
-    /** Removes an entry of the configuration; no effect where it is not there. */
+    /** Removes a configuration entry if it exists. */
     record RemoveConfig(ConfigKey key) implements PersistentCommand {
         @Override
-        public <R> R handle(Handler<R> handler) {
-            return handler.removeConfig(this);
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.state().configuration().containsKey(key)
+                    ? editor.setConfig(key, null)
+                    : PersistentChange.ELSEWHERE;
         }
-    }
-
-    /** One method for each kind of command. */
-    interface Handler<R> {
-        R putInstance(PutInstance command);
-
-        R removeInstance(RemoveInstance command);
-
-        R setHealth(SetHealth command);
-
-        R putService(PutService command);
-
-        R removeService(RemoveService command);
-
-        R putCluster(PutCluster command);
-
-        R putOverride(PutOverride command);
-
-        R patchOverride(PatchOverride command);
-
-        R mergeMetadata(MergeMetadata command);
-
-        R dropOverrides(DropOverrides command);
-
-        R endOverrides(EndOverrides command);
-
-        R putNamespace(PutNamespace command);
-
-        R removeNamespace(RemoveNamespace command);
-
-        R setSwitch(SetSwitch command);
-
-        R foundAccess(FoundAccess command);
-
-        R putUser(PutUser command);
-
-        R removeUser(RemoveUser command);
-
-        R bindRole(BindRole command);
-
-        R unbindRole(UnbindRole command);
-
-        R grant(Grant command);
-
-        R revoke(Revoke command);
-
-        R rotateKeys(RotateKeys command);
-
-        R putConfig(PutConfig command);
-
-        R removeConfig(RemoveConfig command);
     }
 }

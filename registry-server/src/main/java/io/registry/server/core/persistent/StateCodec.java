@@ -1,5 +1,6 @@
 package io.registry.server.core.persistent;
 
+import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.codec.Codec;
 import io.registry.server.codec.DecodeException;
@@ -42,28 +43,33 @@ public final class StateCodec {
 
     private static final int CHUNK = 1 << 16;
 
+    private static final Codec<ServiceMetadata> SERVICE_METADATA = ValueCodecs.of(ServiceMetadata.class);
+    private static final Codec<ClusterConfig> CLUSTER_CONFIG = ValueCodecs.of(ClusterConfig.class);
+    private static final Codec<Namespace> NAMESPACE = ValueCodecs.of(Namespace.class);
+    private static final Codec<Account> ACCOUNT = ValueCodecs.of(Account.class);
+    private static final Codec<Permission> PERMISSION = ValueCodecs.of(Permission.class);
+    private static final Codec<SigningKey> SIGNING_KEY = ValueCodecs.of(SigningKey.class);
+
     private static final Codec<Map.Entry<String, ClusterConfig>> CLUSTER = new Codec<>(
             "Cluster",
             (out, entry) -> {
                 out.string(1, entry.getKey());
-                out.message(2, ValueCodecs.CLUSTER_CONFIG, entry.getValue());
+                out.message(2, CLUSTER_CONFIG, entry.getValue());
             },
-            in -> Map.entry(in.string(1), in.message(2, ValueCodecs.CLUSTER_CONFIG)));
+            in -> Map.entry(in.string(1), in.message(2, CLUSTER_CONFIG)));
 
-    private static final Codec<Map.Entry<OverrideTarget, InstanceOverride>> OVERRIDE = new Codec<>(
-            "Override",
-            (out, entry) -> {
-                out.message(1, ValueCodecs.TARGET, entry.getKey());
-                out.message(2, ValueCodecs.OVERRIDE, entry.getValue());
-            },
-            in -> Map.entry(in.message(1, ValueCodecs.TARGET), in.message(2, ValueCodecs.OVERRIDE)));
+    private static final Codec<Map.Entry<OverrideTarget, InstanceOverride>> OVERRIDE =
+            entry("Override", ValueCodecs.of(OverrideTarget.class), ValueCodecs.of(InstanceOverride.class));
+
+    private static final Codec<Map.Entry<ConfigKey, ConfigEntry>> CONFIG =
+            entry("Config", ValueCodecs.of(ConfigKey.class), ValueCodecs.of(ConfigEntry.class));
 
     private static final Codec<Map.Entry<ServiceKey, PersistentState.Service>> SERVICE = new Codec<>(
             "Service",
             (out, entry) -> {
                 PersistentState.Service service = entry.getValue();
                 out.message(1, ValueCodecs.SERVICE_KEY, entry.getKey());
-                out.optionalMessage(2, ValueCodecs.SERVICE_METADATA, service.metadata());
+                out.optionalMessage(2, SERVICE_METADATA, service.metadata());
                 out.messages(3, ValueCodecs.INSTANCE, service.instances().values());
                 out.messages(4, CLUSTER, service.clusters().entrySet());
                 out.messages(5, OVERRIDE, service.overrides().entrySet());
@@ -72,9 +78,19 @@ public final class StateCodec {
 
     private StateCodec() {}
 
+    private static <K, V> Codec<Map.Entry<K, V>> entry(String name, Codec<K> key, Codec<V> value) {
+        return new Codec<>(
+                name,
+                (out, entry) -> {
+                    out.message(1, key, entry.getKey());
+                    out.message(2, value, entry.getValue());
+                },
+                in -> Map.entry(in.message(1, key), in.message(2, value)));
+    }
+
     private static PersistentState.Service service(MessageReader in) {
-        var metadata = in.optionalMessage(2, ValueCodecs.SERVICE_METADATA);
-        var instances = new TreeMap<String, io.registry.api.model.Instance>();
+        var metadata = in.optionalMessage(2, SERVICE_METADATA);
+        var instances = new TreeMap<String, Instance>();
         in.messages(3, ValueCodecs.INSTANCE).forEach(instance -> instances.put(instance.address(), instance));
         var clusters = new TreeMap<String, ClusterConfig>();
         in.messages(4, CLUSTER).forEach(cluster -> clusters.put(cluster.getKey(), cluster.getValue()));
@@ -95,22 +111,22 @@ public final class StateCodec {
             record(out, 1, SERVICE, each);
         }
         for (Namespace each : state.namespaces().values()) {
-            record(out, 2, ValueCodecs.NAMESPACE, each);
+            record(out, 2, NAMESPACE, each);
         }
         for (Map.Entry<String, String> each : state.switches().entrySet()) {
             record(out, 3, Codec.PAIR, each);
         }
         for (Account each : state.accounts().users().values()) {
-            record(out, 4, AccountCodecs.ACCOUNT, each);
+            record(out, 4, ACCOUNT, each);
         }
         for (Permission each : state.accounts().permissions()) {
-            record(out, 5, AccountCodecs.PERMISSION, each);
+            record(out, 5, PERMISSION, each);
         }
         for (SigningKey each : state.accounts().keys().values()) {
-            record(out, 6, AccountCodecs.SIGNING_KEY, each);
+            record(out, 6, SIGNING_KEY, each);
         }
         for (Map.Entry<ConfigKey, ConfigEntry> each : state.configuration().entrySet()) {
-            record(out, 7, ConfigCodecs.KEPT, each);
+            record(out, 7, CONFIG, each);
         }
         new MessageWriter().writeDelimitedTo(out);
         out.writeLong(checked.getChecksum().getValue());
@@ -171,9 +187,9 @@ public final class StateCodec {
                 throw new DecodeException("version of a snapshot: " + version + " (expected: 1.." + VERSION
                         + "; a newer server has written it)");
             }
-            RecordReader reader = new RecordReader(records);
+            Codec<Integer> codec = new Codec<>("Record", (out, field) -> {}, message -> readRecord(message, records));
             for (byte[] record = next(in); record.length > 0; record = next(in)) {
-                MessageReader.read(ByteBuffer.wrap(record), reader.form);
+                MessageReader.read(ByteBuffer.wrap(record), codec);
             }
             long sum = checked.getChecksum().getValue();
             if (in.readLong() != sum) {
@@ -204,40 +220,30 @@ public final class StateCodec {
         return record;
     }
 
-    private static final class RecordReader {
-
-        private final Records records;
-        private final Codec<Integer> form = new Codec<>("Record", (out, field) -> {}, this::take);
-
-        RecordReader(Records records) {
-            this.records = records;
-        }
-
-        private int take(MessageReader in) {
-            int field = in.field();
-            switch (field) {
-                case 1 -> {
-                    var entry = in.message(1, SERVICE);
-                    records.service(entry.getKey(), entry.getValue());
-                }
-                case 2 -> records.namespace(in.message(2, ValueCodecs.NAMESPACE));
-                case 3 -> {
-                    var entry = in.message(3, Codec.PAIR);
-                    records.setting(entry.getKey(), entry.getValue());
-                }
-                case 4 -> records.account(in.message(4, AccountCodecs.ACCOUNT));
-                case 5 -> records.permission(in.message(5, AccountCodecs.PERMISSION));
-                case 6 -> records.key(in.message(6, AccountCodecs.SIGNING_KEY));
-                case 7 -> {
-                    var entry = in.message(7, ConfigCodecs.KEPT);
-                    records.config(entry.getKey(), entry.getValue());
-                }
-                default ->
-                    throw new DecodeException(
-                            "kind of record: " + field + " (expected: 1..7; a newer server has written it)");
+    private static int readRecord(MessageReader in, Records records) {
+        int field = in.field();
+        switch (field) {
+            case 1 -> {
+                var entry = in.message(1, SERVICE);
+                records.service(entry.getKey(), entry.getValue());
             }
-            return field;
+            case 2 -> records.namespace(in.message(2, NAMESPACE));
+            case 3 -> {
+                var entry = in.message(3, Codec.PAIR);
+                records.setting(entry.getKey(), entry.getValue());
+            }
+            case 4 -> records.account(in.message(4, ACCOUNT));
+            case 5 -> records.permission(in.message(5, PERMISSION));
+            case 6 -> records.key(in.message(6, SIGNING_KEY));
+            case 7 -> {
+                var entry = in.message(7, CONFIG);
+                records.config(entry.getKey(), entry.getValue());
+            }
+            default ->
+                throw new DecodeException(
+                        "kind of record: " + field + " (expected: 1..7; a newer server has written it)");
         }
+        return field;
     }
 
     private static final class StateBuilder implements Records {

@@ -1,14 +1,16 @@
 package io.registry.server.core.persistent;
 
 import io.registry.api.model.Instance;
-import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.codec.Codec;
 import io.registry.server.codec.DecodeException;
 import java.util.List;
 import java.util.Map;
 
-/** Codecs of the values in commands and snapshots. */
+/**
+ * Codecs of commands and their values. {@link RecordCodec} derives most of them. The explicit ones here are either on a
+ * hot path (service keys and instances) or have a layout that it cannot derive.
+ */
 public final class ValueCodecs {
 
     public static final Codec<ServiceKey> SERVICE_KEY = new Codec<>(
@@ -19,15 +21,6 @@ public final class ValueCodecs {
                 out.string(3, key.name());
             },
             in -> new ServiceKey(in.string(1), in.string(2), in.string(3)));
-
-    public static final Codec<InstanceKey> INSTANCE_KEY = new Codec<>(
-            "InstanceKey",
-            (out, key) -> {
-                out.string(1, key.ip());
-                out.int64(2, key.port());
-                out.string(3, key.cluster());
-            },
-            in -> new InstanceKey(in.string(1), in.int32(2), in.string(3)));
 
     public static final Codec<Instance> INSTANCE = new Codec<>(
             "Instance",
@@ -55,29 +48,11 @@ public final class ValueCodecs {
                     in.pairs(9),
                     in.string(10)));
 
-    static final Codec<Selector> SELECTOR = new Codec<>(
-            "Selector",
-            (out, selector) -> {
-                out.string(1, selector.type());
-                out.string(2, selector.expression());
-            },
-            in -> new Selector(in.string(1), in.string(2)));
-
-    static final Codec<ServiceMetadata> SERVICE_METADATA = new Codec<>(
-            "ServiceMetadata",
-            (out, service) -> {
-                out.bool(1, service.ephemeral());
-                out.float64(2, service.protectThreshold());
-                out.pairs(3, service.metadata());
-                out.message(4, SELECTOR, service.selector());
-            },
-            in -> new ServiceMetadata(in.bool(1), (float) in.float64(2), in.pairs(3), in.message(4, SELECTOR)));
-
     /** The index is the stored number: only append. */
     private static final List<HealthCheck.Type> CHECK_TYPES =
             List.of(HealthCheck.Type.TCP, HealthCheck.Type.HTTP, HealthCheck.Type.MYSQL, HealthCheck.Type.NONE);
 
-    static final Codec<HealthCheck> HEALTH_CHECK = new Codec<>(
+    private static final Codec<HealthCheck> HEALTH_CHECK = new Codec<>(
             "HealthCheck",
             (out, check) -> {
                 out.int64(1, CHECK_TYPES.indexOf(check.type()));
@@ -88,21 +63,11 @@ public final class ValueCodecs {
             in -> new HealthCheck(
                     known("kind of check", CHECK_TYPES, in.int32(1)), in.string(2), in.string(3), in.int32(4)));
 
-    static final Codec<ClusterConfig> CLUSTER_CONFIG = new Codec<>(
-            "ClusterConfig",
-            (out, config) -> {
-                out.int64(1, config.checkPort());
-                out.bool(2, config.useInstancePort());
-                out.message(3, HEALTH_CHECK, config.check());
-                out.pairs(4, config.metadata());
-            },
-            in -> new ClusterConfig(in.int32(1), in.bool(2), in.message(3, HEALTH_CHECK), in.pairs(4)));
-
     /** The index is the stored number: only append. */
     private static final List<OverrideTarget.Scope> SCOPES =
             List.of(OverrideTarget.Scope.INCARNATION, OverrideTarget.Scope.ADDRESS, OverrideTarget.Scope.SERVICE);
 
-    static final Codec<OverrideTarget> TARGET = new Codec<>(
+    private static final Codec<OverrideTarget> TARGET = new Codec<>(
             "OverrideTarget",
             (out, target) -> {
                 out.string(1, target.ip());
@@ -117,23 +82,11 @@ public final class ValueCodecs {
                 return new OverrideTarget(known("scope of an override", SCOPES, in.int32(4)), ip, port, cluster);
             });
 
-    static final Codec<InstanceOverride> OVERRIDE = new Codec<>(
-            "InstanceOverride",
-            (out, override) -> {
-                out.optionalFloat64(1, override.weight());
-                out.optionalBool(2, override.enabled());
-                out.pairs(3, override.metadata());
-                out.int64(4, override.setAtMillis());
-                out.int64(5, override.expiresAtMillis());
-            },
-            in -> new InstanceOverride(
-                    in.optionalFloat64(1), in.optionalBool(2), in.pairs(3), in.int64(4), in.int64(5)));
-
     /** A wrapper message distinguishes unchanged metadata from empty metadata. */
     private static final Codec<Map<String, String>> METADATA =
             new Codec<>("Metadata", (out, metadata) -> out.pairs(1, metadata), in -> in.pairs(1));
 
-    static final Codec<InstancePatch> PATCH = new Codec<>(
+    private static final Codec<InstancePatch> PATCH = new Codec<>(
             "InstancePatch",
             (out, patch) -> {
                 out.optionalFloat64(1, patch.weight());
@@ -142,16 +95,78 @@ public final class ValueCodecs {
             },
             in -> new InstancePatch(in.optionalFloat64(1), in.optionalBool(2), in.optionalMessage(3, METADATA)));
 
-    static final Codec<Namespace> NAMESPACE = new Codec<>(
-            "Namespace",
-            (out, namespace) -> {
-                out.string(1, namespace.id());
-                out.string(2, namespace.name());
-                out.string(3, namespace.description());
+    private static final Codec<String> ROLE =
+            new Codec<>("Role", (out, role) -> out.string(1, role), in -> in.string(1));
+
+    private static final Codec<Account> ACCOUNT = new Codec<>(
+            "Account",
+            (out, account) -> {
+                out.string(1, account.name());
+                out.string(2, account.passwordHash());
+                out.messages(3, ROLE, account.roles());
             },
-            in -> new Namespace(in.string(1), in.string(2), in.string(3)));
+            in -> new Account(in.string(1), in.string(2), in.messages(3, ROLE)));
+
+    private static final Codec<PersistentCommand.PutUser> PUT_USER = new Codec<>(
+            "PutUser",
+            (out, command) -> {
+                out.string(1, command.name());
+                out.string(2, command.passwordHash());
+                out.optionalString(3, command.replaces());
+            },
+            in -> new PersistentCommand.PutUser(in.string(1), in.string(2), in.optionalString(3)));
+
+    private static final Codec<ConfigKey> CONFIG_KEY = RecordCodec.of(ConfigKey.class, Map.of());
+
+    private static final Codec<ConfigEntry> CONFIG_ENTRY = new Codec<>(
+            "ConfigEntry",
+            (out, entry) -> {
+                out.string(1, entry.text());
+                out.string(2, entry.md5());
+                out.string(3, entry.type());
+                out.string(4, entry.encryptedDataKey());
+                out.string(5, entry.application());
+                out.int64(6, entry.createdMillis());
+                out.int64(7, entry.changedMillis());
+                out.fixed64(8, entry.writeId());
+            },
+            in -> new ConfigEntry(
+                    in.string(1),
+                    in.string(2),
+                    in.string(3),
+                    in.string(4),
+                    in.string(5),
+                    in.int64(6),
+                    in.int64(7),
+                    in.fixed64(8)));
+
+    private static final Codec<PersistentCommand.PutConfig> PUT_CONFIG = new Codec<>(
+            "PutConfig",
+            (out, command) -> {
+                out.message(1, CONFIG_KEY, command.key());
+                out.message(2, CONFIG_ENTRY, command.entry());
+                out.optionalString(3, command.replaces());
+            },
+            in -> new PersistentCommand.PutConfig(
+                    in.message(1, CONFIG_KEY), in.message(2, CONFIG_ENTRY), in.optionalString(3)));
+
+    private static final Map<Class<?>, Codec<?>> EXPLICIT = Map.ofEntries(
+            Map.entry(ServiceKey.class, SERVICE_KEY),
+            Map.entry(Instance.class, INSTANCE),
+            Map.entry(HealthCheck.class, HEALTH_CHECK),
+            Map.entry(OverrideTarget.class, TARGET),
+            Map.entry(InstancePatch.class, PATCH),
+            Map.entry(Account.class, ACCOUNT),
+            Map.entry(ConfigEntry.class, CONFIG_ENTRY),
+            Map.entry(PersistentCommand.PutUser.class, PUT_USER),
+            Map.entry(PersistentCommand.PutConfig.class, PUT_CONFIG));
 
     private ValueCodecs() {}
+
+    /** Deriving a codec uses reflection, so callers keep the result in a constant. */
+    static <T> Codec<T> of(Class<T> type) {
+        return RecordCodec.of(type, EXPLICIT);
+    }
 
     private static <E> E known(String what, List<E> all, int number) {
         if (number < 0 || number >= all.size()) {

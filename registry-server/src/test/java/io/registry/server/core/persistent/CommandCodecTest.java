@@ -72,7 +72,8 @@ class CommandCodecTest {
                         "PutOverride",
                         (put, name) -> {
                             put.message(1, ValueCodecs.SERVICE_KEY, new ServiceKey("public", "DEFAULT_GROUP", name));
-                            put.message(2, ValueCodecs.INSTANCE_KEY, new InstanceKey("10.0.0.1", 80, "DEFAULT"));
+                            put.message(
+                                    2, ValueCodecs.of(InstanceKey.class), new InstanceKey("10.0.0.1", 80, "DEFAULT"));
                             put.message(3, WEIGHT_ALONE, 5.0);
                         },
                         in -> ""),
@@ -103,7 +104,8 @@ class CommandCodecTest {
 
         assertThatThrownBy(() -> CommandCodec.decode(ByteBuffer.wrap(out.toBytes())))
                 .isInstanceOf(DecodeException.class)
-                .hasMessage("kind of command: 99 (expected: 2..22 or 24..26; a newer server has written it)");
+                .hasMessage(
+                        "kind of command: 99 (expected: one that this server knows; a newer server has written it)");
     }
 
     @Test

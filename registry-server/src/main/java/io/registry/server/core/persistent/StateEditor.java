@@ -1,0 +1,132 @@
+package io.registry.server.core.persistent;
+
+import io.registry.api.model.Instance;
+import io.registry.api.model.ServiceKey;
+import java.util.function.ToLongBiFunction;
+import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+
+/**
+ * The edits that commands are made of. Each edit replaces the working state and accounts for the size of the part that
+ * it replaced, so commands need no size accounting and never measure the whole state.
+ *
+ * <p>Passing null to a {@code set} method removes the value.
+ *
+ * <p><b>Threading</b>: used for one command on one thread.
+ */
+final class StateEditor {
+    private PersistentState state;
+    private long growth;
+
+    StateEditor(PersistentState state) {
+        this.state = state;
+    }
+
+    PersistentState state() {
+        return state;
+    }
+
+    /** Returns the bytes that the edits have added; negative if the state has shrunk. */
+    long growth() {
+        return growth;
+    }
+
+    /** Returns a change that may affect any instance of the service. */
+    PersistentChange serviceChange(ServiceKey key) {
+        return new PersistentChange(key, state.services().get(key), null);
+    }
+
+    PersistentChange setInstance(ServiceKey key, String address, @Nullable Instance instance) {
+        PersistentState.Service service = state.service(key);
+        putService(
+                key,
+                service.withInstances(
+                        set(service.instances(), address, instance, (unused, value) -> StateBytes.instance(value))));
+        return new PersistentChange(key, state.services().get(key), address);
+    }
+
+    PersistentChange setMetadata(ServiceKey key, @Nullable ServiceMetadata metadata) {
+        PersistentState.Service service = state.service(key);
+        growth += StateBytes.metadata(metadata) - StateBytes.metadata(service.metadata());
+        putService(
+                key,
+                new PersistentState.Service(metadata, service.instances(), service.clusters(), service.overrides()));
+        return serviceChange(key);
+    }
+
+    PersistentChange setCluster(ServiceKey key, String name, @Nullable ClusterConfig config) {
+        PersistentState.Service service = state.service(key);
+        var clusters = set(service.clusters(), name, config, StateBytes::cluster);
+        putService(
+                key,
+                new PersistentState.Service(service.metadata(), service.instances(), clusters, service.overrides()));
+        return serviceChange(key);
+    }
+
+    PersistentChange setOverride(ServiceKey key, OverrideTarget target, @Nullable InstanceOverride override) {
+        PersistentState.Service service = state.service(key);
+        putService(key, service.withOverrides(set(service.overrides(), target, override, StateBytes::override)));
+        return serviceChange(key);
+    }
+
+    PersistentChange setNamespace(String id, @Nullable Namespace namespace) {
+        state = state.withNamespaces(
+                set(state.namespaces(), id, namespace, (unused, value) -> StateBytes.namespace(value)));
+        return PersistentChange.ELSEWHERE;
+    }
+
+    PersistentChange setSwitch(String entry, @Nullable String value) {
+        state = state.withSwitches(set(state.switches(), entry, value, StateBytes::pair));
+        return PersistentChange.ELSEWHERE;
+    }
+
+    PersistentChange setConfig(ConfigKey key, @Nullable ConfigEntry entry) {
+        ConfigEntry before = state.configuration().get(key);
+        state = state.withConfiguration(set(state.configuration(), key, entry, StateBytes::config));
+        return PersistentChange.of(new ConfigChange(key, before, entry));
+    }
+
+    /** Measures all accounts. Commands that a restore proposes in bulk use the two cheaper edits below. */
+    PersistentChange updateAccounts(UnaryOperator<Accounts> update) {
+        return update(update, StateBytes::accounts);
+    }
+
+    /** The update may change only the named user. */
+    PersistentChange updateUser(String name, UnaryOperator<Accounts> update) {
+        return update(update, accounts -> StateBytes.user(accounts.user(name)));
+    }
+
+    /** The update may only add or remove this permission. */
+    PersistentChange updatePermission(Permission permission, UnaryOperator<Accounts> update) {
+        return update(
+                update,
+                accounts -> accounts.permissions().contains(permission) ? StateBytes.permission(permission) : 0);
+    }
+
+    private PersistentChange update(UnaryOperator<Accounts> update, ToLongFunction<Accounts> size) {
+        Accounts after = update.apply(state.accounts());
+        growth += size.applyAsLong(after) - size.applyAsLong(state.accounts());
+        state = state.withAccounts(after);
+        return PersistentChange.ELSEWHERE;
+    }
+
+    /** Removes an empty service. Accounts only for the key; the caller accounts for the content. */
+    private void putService(ServiceKey key, PersistentState.Service service) {
+        state = state.withServices(
+                set(state.services(), key, service.isEmpty() ? null : service, (name, unused) -> StateBytes.key(name)));
+    }
+
+    private <K, V> TreePMap<K, V> set(TreePMap<K, V> map, K key, @Nullable V value, ToLongBiFunction<K, V> size) {
+        V before = map.get(key);
+        if (before != null) {
+            growth -= size.applyAsLong(key, before);
+        }
+        if (value == null) {
+            return map.minus(key);
+        }
+        growth += size.applyAsLong(key, value);
+        return map.plus(key, value);
+    }
+}
