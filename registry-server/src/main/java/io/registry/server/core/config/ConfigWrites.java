@@ -40,7 +40,8 @@ public final class ConfigWrites implements Consumer<PersistentChange> {
         }
         ConfigEntry after = config.after();
         if (config.conflictId() != 0) {
-            awaited.replace(config.conflictId(), Outcome.CONFLICT);
+            // A write that is applied twice conflicts with itself; the first outcome counts.
+            awaited.replace(config.conflictId(), Outcome.UNSEEN, Outcome.CONFLICT);
         } else if (after != null) {
             awaited.replace(after.writeId(), Outcome.DONE);
         }
