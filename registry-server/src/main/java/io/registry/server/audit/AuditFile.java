@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -258,7 +259,7 @@ final class AuditFile {
     private FileChannel begin(List<Segment> kept) throws IOException {
         // An operator may have deleted the directory to free space.
         PrivateFiles.makeDirectory(directory);
-        Path path = directory.resolve(String.format("%019d", next) + SUFFIX);
+        Path path = directory.resolve(String.format(Locale.ROOT, "%019d", next) + SUFFIX);
         FileChannel begun = PrivateFiles.create(path);
         List<Segment> all = new ArrayList<>(kept);
         all.add(new Segment(next, path, 0));

@@ -10,6 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,19 @@ class AuditFileTest {
             assertThat(all()).extracting(AuditEntry::number).containsExactly(3L, 2L, 1L);
             Files.write(segment, whole);
         }
+    }
+
+    @Test
+    void segmentsAreFoundInALocaleWithOtherDigits() throws IOException {
+        Locale before = Locale.getDefault(Locale.Category.FORMAT);
+        Locale.setDefault(Locale.Category.FORMAT, Locale.forLanguageTag("ar-EG"));
+        try {
+            append(entries("a", 1));
+        } finally {
+            Locale.setDefault(Locale.Category.FORMAT, before);
+        }
+
+        assertThat(causes(all())).containsExactly("a");
     }
 
     @Test
