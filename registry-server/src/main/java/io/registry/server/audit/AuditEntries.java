@@ -26,7 +26,8 @@ final class AuditEntries {
     static boolean concerns(RegistryEvent event) {
         return !(event instanceof RegistryEvent.ServiceChanged
                 || event instanceof RegistryEvent.ServicePresence
-                || event instanceof RegistryEvent.OverridesChanged);
+                || event instanceof RegistryEvent.OverridesChanged
+                || event instanceof RegistryEvent.ConfigChanged);
     }
 
     static int count(RegistryEvent event) {

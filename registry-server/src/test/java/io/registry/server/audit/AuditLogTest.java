@@ -12,6 +12,9 @@ import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.Source;
+import io.registry.server.core.persistent.ConfigChange;
+import io.registry.server.core.persistent.ConfigEntry;
+import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.testkit.SmallDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,9 +50,9 @@ class AuditLogTest {
         thread.shutdownNow();
     }
 
-    /** Nobody's word: the client's id says over which protocol it came, whatever its service is called. */
+    /** Without an origin, the protocol follows from the client id, whatever the service's name. */
     @Test
-    void anInstanceThatBeatsIsToldFromAPersistentOne() {
+    void heartbeatAndPersistentInstancesAreDistinguished() {
         AuditLog recorder = started(1 << 20);
         ServiceKey odd = new ServiceKey("public", "DEFAULT_GROUP", "odd#false");
         ClientId beating = HeartbeatIds.of(odd, "10.0.0.1", 80);
@@ -66,6 +69,22 @@ class AuditLogTest {
                         "gone odd#false 10.0.0.1:80 http - - silence",
                         "started  :0 - - - test");
         recorder.close();
+    }
+
+    /** They produce no entry, and their texts would not count towards the queue's limit. */
+    @Test
+    void configurationTextsAreNotQueuedWhileTheDiskHangs() {
+        AuditLog log = started(1 << 20);
+        CompletableFuture<Boolean> disk = new CompletableFuture<>();
+        thread.execute(disk::join);
+        ConfigEntry entry = new ConfigEntry("text", "md5", "text", "", "", 0, 0, 1);
+
+        log.accept(new RegistryEvent.ConfigChanged(new ConfigChange(new ConfigKey("", "g", "d"), null, entry)));
+        int queued = log.waiting();
+        disk.complete(true);
+        log.close();
+
+        assertThat(queued).isZero();
     }
 
     @Test
