@@ -6,6 +6,7 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,8 @@ public final class RandomCommands {
     @SuppressWarnings("unchecked")
     static List<Class<? extends PersistentCommand>> kinds() {
         return Arrays.stream(PersistentCommand.class.getPermittedSubclasses())
+                // The compiler chooses their order, and a seed must not depend on it.
+                .sorted(Comparator.comparing(Class::getName))
                 .<Class<? extends PersistentCommand>>map(kind -> (Class<? extends PersistentCommand>) kind)
                 .toList();
     }
