@@ -17,8 +17,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Submits proposals locally or forwards them to the leader. A proposal that certainly did not reach the Raft log is
- * retried until its timeout, because an election takes a second or two. Any other proposal is never retried.
+ * Submits proposals locally or forwards them to the leader. A proposal that was not sent, or was rejected because its
+ * receiver is not the leader, is retried until its timeout, because an election takes a second or two. A proposal
+ * without a response is never retried.
  *
  * <p><b>Threading</b>: thread-safe. A few threads send the queued entries in batches.
  */

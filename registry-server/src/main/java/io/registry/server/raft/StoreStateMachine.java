@@ -89,7 +89,7 @@ final class StoreStateMachine extends BaseStateMachine {
     /** Set at an undecodable entry. After it, nothing is applied, published or compacted into a snapshot. */
     private volatile boolean halted;
 
-    private record Waiter(long index, CompletableFuture<@Nullable Void> told) implements Comparable<Waiter> {
+    private record Waiter(long index, CompletableFuture<@Nullable Void> future) implements Comparable<Waiter> {
         @Override
         public int compareTo(Waiter other) {
             return Long.compare(index, other.index);
@@ -277,7 +277,7 @@ final class StoreStateMachine extends BaseStateMachine {
     private void completeWaiters() {
         long applied = getLastAppliedTermIndex().getIndex();
         for (Waiter next = waiters.peek(); next != null && next.index <= applied; next = waiters.peek()) {
-            CompletableFuture<@Nullable Void> future = next.told;
+            CompletableFuture<@Nullable Void> future = next.future;
             waiters.poll();
             loop.post(() -> future.complete(null));
         }
