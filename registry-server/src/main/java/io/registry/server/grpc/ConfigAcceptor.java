@@ -2,24 +2,16 @@ package io.registry.server.grpc;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.proto.codec.Answers;
 import io.registry.proto.codec.ConfigAnswers;
-import io.registry.proto.codec.ConfigBodies;
-import io.registry.proto.codec.MalformedBodyException;
-import io.registry.proto.envelope.Envelope;
 import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.proto.payload.ConfigRequest;
 import io.registry.proto.payload.ConfigRequest.Entry;
 import io.registry.proto.payload.ConfigRequest.Known;
-import io.registry.proto.payload.PayloadError;
 import io.registry.server.auth.AccessPolicy;
-import io.registry.server.auth.Credentials;
 import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.event.Failures;
-import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
@@ -32,121 +24,58 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Serves requests about configuration. Every refusal has the answer's own type: after an error of the protocol, clients take the
- * whole connection for ill.
+ * Serves the configuration requests of {@link RequestTable}.
  *
  * <p><b>Threading</b>: from any thread; nothing blocks.
  */
 public final class ConfigAcceptor {
 
-    /** As many as clients send in one request. */
+    /** The most entries that clients put in one listen request. */
     private static final int ENTRIES_MAX = 10_000;
 
     private final ConfigOperator configuration;
     private final ConfigListeners listeners;
     private final Authorizer authorizer;
 
-    /** Makes it. */
     public ConfigAcceptor(ConfigOperator configuration, ConfigListeners listeners, Authorizer authorizer) {
         this.configuration = configuration;
         this.listeners = listeners;
         this.authorizer = authorizer;
     }
 
-    /** Who asks, and where. */
-    private record Asking(Connection connection, Credentials credentials, Envelope message) {}
-
-    /** Not an error of the caller's. */
-    private static final class Forbidden extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        Forbidden(String why) {
-            super(why, null, false, false);
-        }
-    }
-
-    /**
-     * Answers a request.
-     *
-     * @param answerType the type of the answer to it
-     */
-    CompletionStage<OutboundEnvelope> serve(Connection connection, Envelope message, String answerType) {
-        try {
-            Asking asking = new Asking(connection, PayloadAccess.credentials(message, connection.remoteIp()), message);
-            return serve(asking, ConfigBodies.decode(message))
-                    .exceptionally(failure -> refusal(answerType, Failures.cause(failure)));
-        } catch (MalformedBodyException e) {
-            String text = "body of " + message.type() + ": " + e.getMessage();
-            return now(Answers.refusal(answerType, PayloadError.INVALID_PARAMETER, text));
-        } catch (RegistryException | Forbidden e) {
-            return now(refusal(answerType, e));
-        }
-    }
-
-    private static OutboundEnvelope refusal(String answerType, Throwable cause) {
-        String text = String.valueOf(cause.getMessage());
-        if (cause instanceof Forbidden) {
-            return Answers.refusal(answerType, PayloadError.NO_RIGHT, text);
-        }
-        if (!(cause instanceof RegistryException refusal)) {
-            throw new IllegalStateException("request for configuration failed", cause);
-        }
-        boolean ofNames = text.startsWith("Param '");
-        return switch (refusal.code()) {
-            case INVALID_PARAMETER, MISSING_PARAMETER, OVER_LIMIT ->
-                Answers.refusal(
-                        answerType, PayloadError.INVALID_PARAMETER, ofNames ? "Param check invalid:" + text : text);
-            default -> Answers.refusal(answerType, PayloadError.SERVER_ERROR, text);
-        };
-    }
-
-    private CompletionStage<OutboundEnvelope> serve(Asking asking, ConfigRequest request) {
-        if (request instanceof ConfigRequest.Query query) {
-            return now(query(asking, query));
-        }
-        if (request instanceof ConfigRequest.Listen listen) {
-            return listen(asking, listen);
-        }
-        if (request instanceof ConfigRequest.Publish publish) {
-            return publish(asking, publish);
-        }
-        if (request instanceof ConfigRequest.Remove remove) {
-            ConfigKey key = key(remove.entry());
-            Origin origin = admit(asking, Rule.CONFIGURE, key);
-            checkPlain("tag", remove.tag());
-            return configuration.remove(key).thenApply(done -> changed(request, asking, origin, key));
-        }
-        throw new RegistryException(
-                ErrorCode.UNSUPPORTED,
-                "fuzzy watches of the configuration are not offered (expected: a listener for each entry)");
-    }
-
-    private OutboundEnvelope query(Asking asking, ConfigRequest.Query query) {
+    CompletionStage<OutboundEnvelope> query(Caller caller, ConfigRequest.Query query) {
         ConfigKey key = key(query.entry());
-        admit(asking, Rule.DISCOVER, key);
         ConfigEntry entry = query.tag().isBlank() ? configuration.get(key) : null;
-        return entry == null
-                ? ConfigAnswers.absent()
-                : ConfigAnswers.query(
-                        entry.text(), entry.md5(), entry.type(), entry.encryptedDataKey(), entry.changedMillis());
+        return CompletableFuture.completedFuture(
+                entry == null
+                        ? ConfigAnswers.absent()
+                        : ConfigAnswers.query(
+                                entry.text(),
+                                entry.md5(),
+                                entry.type(),
+                                entry.encryptedDataKey(),
+                                entry.changedMillis()));
     }
 
-    private CompletionStage<OutboundEnvelope> publish(Asking asking, ConfigRequest.Publish publish) {
+    CompletionStage<OutboundEnvelope> publish(Caller caller, ConfigRequest.Publish publish) {
         ConfigKey key = key(publish.entry());
-        Origin origin = admit(asking, Rule.CONFIGURE, key);
         checkPlain("tag", publish.additions().getOrDefault("tag", ""));
         checkPlain("betaIps", publish.additions().getOrDefault("betaIps", ""));
         ConfigOperator.Draft draft = new ConfigOperator.Draft(
                 publish.text(),
                 publish.additions().getOrDefault("type", ""),
                 publish.additions().getOrDefault("encryptedDataKey", ""),
-                asking.connection().application());
-        return configuration
-                .publish(key, draft, publish.casMd5())
-                .thenApply(done -> changed(publish, asking, origin, key));
+                caller.application());
+        return configuration.publish(key, draft, publish.casMd5()).thenApply(done -> changed(publish, caller, key));
     }
 
-    /** Whoever sends a variant must not replace what everybody has. */
+    CompletionStage<OutboundEnvelope> remove(Caller caller, ConfigRequest.Remove remove) {
+        ConfigKey key = key(remove.entry());
+        checkPlain("tag", remove.tag());
+        return configuration.remove(key).thenApply(done -> changed(remove, caller, key));
+    }
+
+    /** Variants are not supported. Ignoring the parameter would change the entry for all clients. */
     private static void checkPlain(String name, String value) {
         if (!value.isBlank()) {
             throw new RegistryException(
@@ -155,14 +84,15 @@ public final class ConfigAcceptor {
         }
     }
 
-    private OutboundEnvelope changed(ConfigRequest request, Asking asking, Origin origin, ConfigKey key) {
+    private OutboundEnvelope changed(ConfigRequest request, Caller caller, ConfigKey key) {
         authorizer
                 .audit()
-                .accept(new RegistryEvent.Operated(origin, asking.message().type(), null, "", 0, key.toString()));
+                .accept(new RegistryEvent.Operated(caller.origin(), caller.requestType(), null, "", 0, key.toString()));
         return ConfigAnswers.done(request.answerType());
     }
 
-    private CompletionStage<OutboundEnvelope> listen(Asking asking, ConfigRequest.Listen listen) {
+    /** Skips entries that are invalid or denied under the rule, and fails only if none remains. */
+    CompletionStage<OutboundEnvelope> listen(Caller caller, ConfigRequest.Listen listen, Rule rule) {
         if (listen.entries().size() > ENTRIES_MAX) {
             throw new RegistryException(
                     ErrorCode.INVALID_PARAMETER,
@@ -170,14 +100,19 @@ public final class ConfigAcceptor {
         }
         List<Map.Entry<Named, Known>> admitted = new ArrayList<>();
         List<Named> refused = new ArrayList<>();
-        RuntimeException refusal = null;
+        RegistryException refusal = null;
         for (Known each : listen.entries()) {
-            // One that is refused makes the others no worse.
             try {
                 Named named = new Named(key(each.entry()), each.entry().tenant());
-                if (listen.listen() && !mayRead(asking, named.key())) {
+                if (listen.listen()
+                        && !authorizer
+                                .check(caller, rule, Resource.of(named.key()), null)
+                                .allowed()) {
                     refused.add(named);
-                    refusal = new Forbidden(AccessPolicy.NOT_ALLOWED);
+                    // One exception for many denials, because each costs a stack trace.
+                    if (refusal == null || refusal.code() != ErrorCode.FORBIDDEN) {
+                        refusal = new RegistryException(ErrorCode.FORBIDDEN, AccessPolicy.NOT_ALLOWED);
+                    }
                 } else {
                     admitted.add(Map.entry(named, each));
                 }
@@ -186,20 +121,18 @@ public final class ConfigAcceptor {
             }
         }
         if (!refused.isEmpty()) {
-            var unused = listeners.cancel(asking.connection().client(), refused);
+            var unused = listeners.cancel(caller.client(), refused);
         }
         if (refusal != null && admitted.isEmpty()) {
             throw refusal;
         }
         List<Named> all = admitted.stream().map(Map.Entry::getKey).toList();
         if (!listen.listen()) {
-            return listeners
-                    .cancel(asking.connection().client(), all)
-                    .thenApply(done -> ConfigAnswers.changed(List.of()));
+            return listeners.cancel(caller.client(), all).thenApply(done -> ConfigAnswers.changed(List.of()));
         }
-        // First it is told of changes, then what it has is compared: so no change falls in between.
+        // Listen first and compare afterwards, so no change is missed in between.
         return listeners
-                .listen(asking.connection().client(), all)
+                .listen(caller.client(), all)
                 .thenApply(begun -> ConfigAnswers.changed(admitted.stream()
                         .filter(each -> configuration.differs(
                                 each.getKey().key(), each.getValue().md5()))
@@ -207,35 +140,13 @@ public final class ConfigAcceptor {
                         .toList()));
     }
 
-    private boolean mayRead(Asking asking, ConfigKey key) {
-        try {
-            admit(asking, Rule.DISCOVER, key);
-            return true;
-        } catch (Forbidden e) {
-            return false;
-        }
+    CompletionStage<OutboundEnvelope> fuzzyWatch(Caller caller, ConfigRequest.Watch watch) {
+        return CompletableFuture.failedFuture(new RegistryException(
+                ErrorCode.UNSUPPORTED,
+                "fuzzy watches of the configuration are not offered (expected: a listener for each entry)"));
     }
 
-    private static ConfigKey key(Entry entry) {
+    static ConfigKey key(Entry entry) {
         return ConfigNames.key(entry.tenant(), entry.group(), entry.dataId());
-    }
-
-    private Origin admit(Asking asking, Rule rule, ConfigKey key) {
-        AccessPolicy.Decision decision = authorizer.policy().decide(rule, asking.credentials(), Resource.of(key));
-        Origin origin = asking.connection().origin();
-        Origin known =
-                decision.principal().isKnown() ? origin.as(decision.principal().name()) : origin;
-        String why = decision.refusal();
-        if (why != null) {
-            authorizer
-                    .audit()
-                    .accept(new RegistryEvent.Refused(known, asking.message().type(), null, why));
-            throw new Forbidden(why);
-        }
-        return known;
-    }
-
-    private static CompletionStage<OutboundEnvelope> now(OutboundEnvelope answer) {
-        return CompletableFuture.completedFuture(answer);
     }
 }

@@ -77,7 +77,7 @@ final class Connection {
     }
 
     String remoteIp() {
-        return remote.getAddress().getHostAddress();
+        return origin.address();
     }
 
     long openedMillis() {

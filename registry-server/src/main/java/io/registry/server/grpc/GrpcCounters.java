@@ -1,7 +1,10 @@
 package io.registry.server.grpc;
 
+import io.registry.proto.payload.ServerCheckRequest;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -11,16 +14,8 @@ import java.util.concurrent.atomic.LongAdder;
  */
 public final class GrpcCounters {
 
-    final LongAdder instanceRequests = new LongAdder();
-    final LongAdder batchRequests = new LongAdder();
-    final LongAdder persistentRequests = new LongAdder();
-    final LongAdder queryRequests = new LongAdder();
-    final LongAdder subscribeRequests = new LongAdder();
-    final LongAdder listRequests = new LongAdder();
-    final LongAdder awaitRequests = new LongAdder();
-    final LongAdder fuzzyWatchRequests = new LongAdder();
-    final LongAdder healthChecks = new LongAdder();
-    final LongAdder serverChecks = new LongAdder();
+    private final Map<String, LongAdder> requests = new LinkedHashMap<>();
+
     final LongAdder unknownTypes = new LongAdder();
     final LongAdder malformed = new LongAdder();
     final LongAdder unregistered = new LongAdder();
@@ -39,20 +34,18 @@ public final class GrpcCounters {
     final LongAdder setupTimeouts = new LongAdder();
     final LongAdder unfinished = new LongAdder();
 
-    /** Returns the counters of unary requests by wire type. */
+    public GrpcCounters() {
+        requests.put(ServerCheckRequest.TYPE, new LongAdder());
+        RequestTable.types().stream().sorted().forEach(type -> requests.put(type, new LongAdder()));
+    }
+
+    void countRequest(String type) {
+        Objects.requireNonNull(requests.get(type), type).increment();
+    }
+
+    /** Returns a counter for every unary request type that the server handles. */
     public Map<String, LongAdder> requests() {
-        Map<String, LongAdder> byType = new LinkedHashMap<>();
-        byType.put("InstanceRequest", instanceRequests);
-        byType.put("BatchInstanceRequest", batchRequests);
-        byType.put("PersistentInstanceRequest", persistentRequests);
-        byType.put("ServiceQueryRequest", queryRequests);
-        byType.put("SubscribeServiceRequest", subscribeRequests);
-        byType.put("ServiceListRequest", listRequests);
-        byType.put("AwaitSubscribersRequest", awaitRequests);
-        byType.put("NamingFuzzyWatchRequest", fuzzyWatchRequests);
-        byType.put("HealthCheckRequest", healthChecks);
-        byType.put("ServerCheckRequest", serverChecks);
-        return byType;
+        return Collections.unmodifiableMap(requests);
     }
 
     /**

@@ -12,12 +12,12 @@ import io.registry.proto.payload.PayloadError;
  * at once. After an {@code ErrorResponse} the client retries, and code 301 makes it reconnect. {@code ErrorResponse} is
  * therefore used only if a retry can help, or if Nacos was recorded to use it.
  */
-public final class GrpcErrors {
+final class GrpcErrors {
 
     private GrpcErrors() {}
 
     /** Returns an error response; {@code type} is the response type that the client expects. */
-    public static OutboundEnvelope of(String type, ErrorCode code, String text) {
+    static OutboundEnvelope of(String type, ErrorCode code, String text) {
         return switch (code) {
             case INVALID_PARAMETER, MISSING_PARAMETER, METADATA ->
                 Answers.refusal(type, PayloadError.INVALID_PARAMETER, "Param check invalid:" + text);
@@ -42,8 +42,21 @@ public final class GrpcErrors {
         };
     }
 
+    /** Always uses the request's response type: after an {@code ErrorResponse}, a client distrusts the connection. */
+    static OutboundEnvelope ofConfiguration(String type, ErrorCode code, String text) {
+        return switch (code) {
+            case INVALID_PARAMETER, MISSING_PARAMETER, OVER_LIMIT ->
+                Answers.refusal(
+                        type,
+                        PayloadError.INVALID_PARAMETER,
+                        text.startsWith("Param '") ? "Param check invalid:" + text : text);
+            case FORBIDDEN -> Answers.refusal(type, PayloadError.NO_RIGHT, text);
+            default -> Answers.refusal(type, PayloadError.SERVER_ERROR, text);
+        };
+    }
+
     /** Returns the response for a server fault. */
-    public static OutboundEnvelope failed() {
+    static OutboundEnvelope failed() {
         return Answers.failure(PayloadError.SERVER_ERROR, "internal error");
     }
 

@@ -1,99 +1,239 @@
 package io.registry.server.grpc;
 
-import io.registry.distro.model.ClientId;
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.api.model.Instance;
+import io.registry.api.model.ServiceKey;
+import io.registry.proto.codec.Answers;
 import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.proto.payload.AwaitSubscribersRequest;
 import io.registry.proto.payload.BatchInstanceRequest;
 import io.registry.proto.payload.InstanceRequest;
 import io.registry.proto.payload.NamingFuzzyWatchRequest;
+import io.registry.proto.payload.PayloadError;
 import io.registry.proto.payload.PersistentInstanceRequest;
 import io.registry.proto.payload.ServiceListRequest;
 import io.registry.proto.payload.ServiceQueryRequest;
 import io.registry.proto.payload.SubscribeServiceRequest;
+import io.registry.proto.payload.WireInstance;
 import io.registry.server.core.command.ConnectionOperator;
 import io.registry.server.core.command.InstanceOperator;
+import io.registry.server.core.command.InstanceRef;
 import io.registry.server.core.command.SubscriberWait;
-import io.registry.server.core.event.Origin;
+import io.registry.server.core.event.Failures;
+import io.registry.server.core.push.FuzzyPattern;
+import io.registry.server.core.push.FuzzyWatch;
+import io.registry.server.core.service.ServiceAnswer;
 import io.registry.server.core.service.ServiceCatalog;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The calls about services, one method for each type of request.
+ * Serves the naming requests of {@link RequestTable} after they are authorized.
  *
- * <p><b>Threading</b>: from any thread; nothing blocks. A stage completes before the call returns where the core is idle.
+ * <p><b>Threading</b>: any thread; no method blocks. If the loop is idle, a stage may be complete on return.
  *
- * <p><b>Errors</b>: a method throws, or its stage fails with, a {@link io.registry.api.error.RegistryException}, which
- * {@link GrpcErrors} turns into an answer.
+ * <p><b>Errors</b>: a method throws a {@link RegistryException} or fails its stage with one. {@link GrpcErrors} maps
+ * it to a response.
  */
 public final class NamingCalls {
 
-    private final InstanceHandler instance;
-    private final BatchHandler batch;
-    private final PersistentHandler persistent;
-    private final QueryHandler query;
-    private final SubscribeHandler subscribe;
-    private final ListHandler list;
-    private final FuzzyWatchHandler fuzzyWatch;
-    private final AwaitHandler await;
+    private static final OutboundEnvelope REGISTERED = Answers.instance(InstanceRequest.REGISTER);
+    private static final OutboundEnvelope DEREGISTERED = Answers.instance(InstanceRequest.DEREGISTER);
+    private static final OutboundEnvelope BATCH_REGISTERED = Answers.batchInstance(BatchInstanceRequest.BATCH_REGISTER);
 
-    /**
-     * Makes the calls.
-     *
-     * @param batchMax the most instances of one batch
-     */
+    /** Clients accept no larger message, and many request all service names in one page. */
+    private static final long PAGE_CHARACTERS_MAX = 10L * 1024 * 1024;
+
+    private final ConnectionOperator connections;
+    private final InstanceOperator instances;
+    private final SubscriberWait subscribers;
+    private final ServiceCatalog catalog;
+    private final int batchMax;
+
     public NamingCalls(
             ConnectionOperator connections,
             InstanceOperator instances,
             SubscriberWait subscribers,
             ServiceCatalog catalog,
             int batchMax) {
-        this.instance = new InstanceHandler(connections, instances);
-        this.batch = new BatchHandler(connections, batchMax);
-        this.persistent = new PersistentHandler(instances);
-        this.query = new QueryHandler(connections);
-        this.subscribe = new SubscribeHandler(connections);
-        this.list = new ListHandler(catalog);
-        this.fuzzyWatch = new FuzzyWatchHandler(connections);
-        this.await = new AwaitHandler(subscribers);
+        this.connections = connections;
+        this.instances = instances;
+        this.subscribers = subscribers;
+        this.catalog = catalog;
+        this.batchMax = batchMax;
     }
 
-    /** Registers or deregisters an ephemeral instance. */
-    public CompletionStage<OutboundEnvelope> instance(Origin origin, ClientId client, InstanceRequest request) {
-        return instance.handle(origin, client, request);
+    CompletionStage<OutboundEnvelope> instance(Caller caller, InstanceRequest request) {
+        ServiceKey service = RequestChecks.service(request);
+        return switch (request.operation()) {
+            case InstanceRequest.REGISTER ->
+                connections
+                        .register(
+                                caller.origin(),
+                                caller.client(),
+                                service,
+                                RequestChecks.instance(request.instance(), true))
+                        .thenApply(done -> REGISTERED);
+            case InstanceRequest.DEREGISTER ->
+                deregister(caller, service, request.instance()).thenApply(done -> DEREGISTERED);
+            default -> CompletableFuture.completedFuture(GrpcErrors.unknownOperation(request.operation()));
+        };
     }
 
-    /** Registers a batch of ephemeral instances. */
-    public CompletionStage<OutboundEnvelope> batch(Origin origin, ClientId client, BatchInstanceRequest request) {
-        return batch.handle(origin, client, request);
+    /**
+     * Clients mark instances as ephemeral by default, so in a persistent service this also removes the persistent
+     * instance. The client's own publication is always removed: after a partition it may exist but be hidden.
+     */
+    private CompletionStage<@Nullable Void> deregister(
+            Caller caller, ServiceKey service, @Nullable WireInstance instance) {
+        if (instance == null) {
+            return connections.deregister(caller.origin(), caller.client(), service);
+        }
+        String ip = instance.ip();
+        int port = instance.port();
+        if (!instances.isPersistent(service)) {
+            return connections.deregister(caller.origin(), caller.client(), service, ip, port);
+        }
+        RequestChecks.address(instance);
+        CompletionStage<@Nullable Void> own =
+                connections.deregister(caller.origin(), caller.client(), service, ip, port);
+        return own.thenCombine(
+                instances.deregister(caller.origin(), service, new InstanceRef(ip, port, null, null)),
+                (gone, removed) -> null);
     }
 
-    /** Registers or deregisters a persistent instance. */
-    public CompletionStage<OutboundEnvelope> persistent(Origin origin, PersistentInstanceRequest request) {
-        return persistent.handle(origin, request);
+    /** Replaces all instances that the connection publishes in the service. */
+    CompletionStage<OutboundEnvelope> batch(Caller caller, BatchInstanceRequest request) {
+        ServiceKey service = RequestChecks.service(request);
+        if (!request.operation().equals(BatchInstanceRequest.BATCH_REGISTER)) {
+            return CompletableFuture.completedFuture(GrpcErrors.unknownOperation(request.operation()));
+        }
+        int size = request.instances().size();
+        if (size > batchMax) {
+            throw new RegistryException(
+                    ErrorCode.INVALID_PARAMETER,
+                    "Param 'instances' is illegal, the batch has " + size + " instances, the size should not exceed "
+                            + batchMax + ".");
+        }
+        List<Instance> batch = new ArrayList<>(size);
+        for (WireInstance instance : request.instances()) {
+            batch.add(RequestChecks.instance(instance, true));
+        }
+        return connections
+                .registerBatch(caller.origin(), caller.client(), service, batch)
+                .thenApply(done -> BATCH_REGISTERED);
     }
 
-    /** Answers what a service looks like. */
-    public OutboundEnvelope query(ClientId client, ServiceQueryRequest request) {
-        return query.handle(client, request);
+    CompletionStage<OutboundEnvelope> persistent(Caller caller, PersistentInstanceRequest request) {
+        ServiceKey service = RequestChecks.service(request);
+        switch (request.operation()) {
+            case InstanceRequest.REGISTER -> {
+                Instance instance = RequestChecks.instance(request.instance(), false);
+                return instances.register(caller.origin(), service, instance).thenApply(done -> REGISTERED);
+            }
+            case InstanceRequest.DEREGISTER -> {
+                Instance instance = RequestChecks.instance(request.instance(), false);
+                return instances
+                        .deregister(
+                                caller.origin(), service, new InstanceRef(instance.ip(), instance.port(), null, false))
+                        .thenApply(done -> DEREGISTERED);
+            }
+            default -> {
+                return CompletableFuture.completedFuture(GrpcErrors.unknownOperation(request.operation()));
+            }
+        }
     }
 
-    /** Begins or ends a subscription. */
-    public CompletionStage<OutboundEnvelope> subscribe(ClientId client, SubscribeServiceRequest request) {
-        return subscribe.handle(client, request);
+    /** An unknown service has an empty list. */
+    CompletionStage<OutboundEnvelope> query(Caller caller, ServiceQueryRequest request) {
+        ServiceKey service = RequestChecks.service(request);
+        String clusters = RequestChecks.clusters(request.cluster());
+        ServiceParts parts =
+                ServiceParts.of(connections.query(caller.client(), service, clusters, request.healthyOnly()));
+        return CompletableFuture.completedFuture(Answers.queryService(parts.head(), parts.hosts(), parts.tail()));
     }
 
-    /** Lists services. */
-    public OutboundEnvelope list(ServiceListRequest request) {
-        return list.handle(request);
+    /** Cancelling an unknown subscription succeeds, because old clients swap the names in that request. */
+    CompletionStage<OutboundEnvelope> subscribe(Caller caller, SubscribeServiceRequest request) {
+        ServiceKey service = RequestChecks.service(request);
+        String clusters = RequestChecks.clusters(request.clusters());
+        if (request.subscribe()) {
+            return connections.subscribe(caller.client(), service, clusters).thenApply(NamingCalls::subscribed);
+        }
+        return connections
+                .unsubscribe(caller.client(), service, clusters)
+                .thenApply(done -> subscribed(connections.query(caller.client(), service, clusters, false)));
     }
 
-    /** Waits until the subscribers of a service know it as it is. */
-    public CompletionStage<OutboundEnvelope> awaitSubscribers(ClientId client, AwaitSubscribersRequest request) {
-        return await.handle(client, request);
+    private static OutboundEnvelope subscribed(ServiceAnswer found) {
+        ServiceParts parts = ServiceParts.of(found);
+        return Answers.subscribeService(parts.head(), parts.hosts(), parts.tail());
     }
 
-    /** Begins, renews or ends a fuzzy watch. */
-    public CompletionStage<OutboundEnvelope> fuzzyWatch(ClientId client, NamingFuzzyWatchRequest request) {
-        return fuzzyWatch.handle(client, request);
+    /** Ignores the selector that clients may send. */
+    CompletionStage<OutboundEnvelope> list(Caller caller, ServiceListRequest request) {
+        RequestChecks.group(request);
+        ServiceCatalog.Page<String> page =
+                catalog.names(request.namespace(), request.groupName(), request.pageNo(), request.pageSize());
+        long characters = page.items().stream().mapToLong(String::length).sum();
+        if (characters > PAGE_CHARACTERS_MAX) {
+            throw new RegistryException(
+                    ErrorCode.OVER_LIMIT,
+                    "names of this page: " + characters + " characters (expected: at most " + PAGE_CHARACTERS_MAX
+                            + ", such as by a smaller pageSize)");
+        }
+        return CompletableFuture.completedFuture(Answers.serviceList(page.total(), page.items()));
+    }
+
+    CompletionStage<OutboundEnvelope> awaitSubscribers(Caller caller, AwaitSubscribersRequest request) {
+        ServiceKey service = RequestChecks.service(request);
+        int millis = request.timeoutMillis();
+        if (millis < 0 || millis > AwaitSubscribersRequest.TIMEOUT_MILLIS_MAX) {
+            throw new RegistryException(
+                    ErrorCode.INVALID_PARAMETER,
+                    "timeoutMillis: " + millis + " (expected: 0.." + AwaitSubscribersRequest.TIMEOUT_MILLIS_MAX + ")");
+        }
+        return subscribers
+                .everywhere(caller.client(), service, Duration.ofMillis(millis))
+                .thenApply(acks -> Answers.awaitSubscribers(acks.subscribers(), acks.missingCount(), acks.missing()));
+    }
+
+    CompletionStage<OutboundEnvelope> fuzzyWatch(Caller caller, NamingFuzzyWatchRequest request) {
+        FuzzyPattern pattern = FuzzyPattern.parse(request.groupKeyPattern());
+        return switch (request.watchType()) {
+            case NamingFuzzyWatchRequest.WATCH ->
+                connections
+                        .watch(caller.client(), pattern, request.initializing(), request.receivedGroupKeys())
+                        .thenApply(matching -> watched(request, matching))
+                        .exceptionally(problem -> overLimit(request, problem));
+            case NamingFuzzyWatchRequest.CANCEL_WATCH ->
+                connections.cancelWatch(caller.client(), pattern).thenApply(done -> Answers.fuzzyWatch());
+            default -> CompletableFuture.completedFuture(GrpcErrors.unknownOperation(request.watchType()));
+        };
+    }
+
+    private static OutboundEnvelope watched(NamingFuzzyWatchRequest request, int matching) {
+        // The watch stays active above the limit. The error only reports that its list is incomplete.
+        return matching <= FuzzyWatch.MATCHES_MAX
+                ? Answers.fuzzyWatch()
+                : Answers.refusal(
+                        request.answerType(),
+                        PayloadError.FUZZY_WATCH_MATCHES,
+                        "services that match " + request.groupKeyPattern() + ": more than " + FuzzyWatch.MATCHES_MAX
+                                + " (expected: at most that)");
+    }
+
+    private static OutboundEnvelope overLimit(NamingFuzzyWatchRequest request, Throwable problem) {
+        Throwable cause = Failures.cause(problem);
+        if (cause instanceof RegistryException refusal && refusal.code() == ErrorCode.OVER_LIMIT) {
+            return Answers.refusal(request.answerType(), PayloadError.FUZZY_WATCH_PATTERNS, refusal.getMessage());
+        }
+        throw new CompletionException(cause);
     }
 }

@@ -9,21 +9,16 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.codec.Answers;
 import io.registry.proto.codec.MalformedBodyException;
-import io.registry.proto.codec.PayloadDecoder;
 import io.registry.proto.codec.PayloadTypes;
 import io.registry.proto.envelope.Envelope;
 import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.proto.payload.HealthCheckRequest;
 import io.registry.proto.payload.NamingRequest;
 import io.registry.proto.payload.PayloadError;
-import io.registry.proto.payload.RequestPayload;
 import io.registry.proto.payload.ServerCheckRequest;
 import io.registry.server.auth.AccessPolicy;
-import io.registry.server.auth.Principal;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.core.event.Failures;
-import io.registry.server.core.event.Origin;
-import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.net.RateLimitedLog;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,11 +28,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes unary calls: checks them in the protocol's order, has them served, and turns whatever happens into an answer. A
- * call never ends with a gRPC status for what a client asked.
+ * Handles unary calls: checks them in the order that Nacos does, runs their row of {@link RequestTable}, and turns
+ * every outcome into a response. Only a call without exactly one valid envelope ends with a gRPC error status.
  *
- * <p><b>Threading</b>: calls come on the threads of their transports and are answered there or, where the core was busy,
- * on whichever thread did the work.
+ * <p><b>Threading</b>: a call arrives on its transport's thread. The response is sent there or, if the loop was busy,
+ * on the thread that ran the command.
  */
 final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvelope> {
 
@@ -47,10 +42,8 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
 
     private final Readiness readiness;
     private final ConnectionManager manager;
-    private final PayloadAccess rules = new PayloadAccess();
     private final Authorizer authorizer;
-    private final NamingCalls calls;
-    private final ConfigAcceptor configuration;
+    private final RequestTable.Targets targets;
     private final GrpcCounters counters;
     private final LongSupplier nanos;
     private final RateLimitedLog failureLog;
@@ -66,8 +59,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
         this.readiness = readiness;
         this.manager = manager;
         this.authorizer = authorizer;
-        this.calls = calls;
-        this.configuration = configuration;
+        this.targets = new RequestTable.Targets(calls, configuration);
         this.counters = counters;
         this.nanos = nanos;
         this.failureLog = new RateLimitedLog(nanos);
@@ -80,15 +72,14 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
             call.close(Status.UNAVAILABLE.withDescription("no connection is known for this transport"), new Metadata());
             return new ServerCall.Listener<>() {};
         }
-        // Two, so that a second message, which a unary call may not have, is seen.
+        // Request two messages to detect a second one, which a unary call must not send.
         call.request(2);
         return new Unary(call, connection, InboundBudget.CallTracer.KEY.get());
     }
 
     private CompletionStage<OutboundEnvelope> serve(Connection connection, Envelope message) {
         String type = message.type();
-        PayloadTypes.Kind kind = PayloadTypes.kindOf(type);
-        if (kind == PayloadTypes.Kind.CLUSTER) {
+        if (PayloadTypes.isClusterOnly(type)) {
             counters.unknownTypes.increment();
             return now(Answers.clusterOnly(type));
         }
@@ -96,14 +87,14 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
             return now(STARTING);
         }
         if (type.equals(ServerCheckRequest.TYPE)) {
-            counters.serverChecks.increment();
+            counters.countRequest(type);
             return now(readiness.isBehind() ? STARTING : serverCheck(connection));
         }
         if (readiness.isBehind() && !type.equals(HealthCheckRequest.TYPE)) {
             return readiness.whenCurrent().thenCompose(current -> serve(connection, message));
         }
-        String ofConfiguration = PayloadTypes.configurationAnswer(type);
-        if (kind != PayloadTypes.Kind.UNARY && ofConfiguration == null) {
+        RequestTable.Row<?> row = RequestTable.find(type);
+        if (row == null) {
             counters.unknownTypes.increment();
             return now(Answers.noHandler());
         }
@@ -111,43 +102,38 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
             counters.unregistered.increment();
             return now(Answers.unregistered());
         }
-        if (ofConfiguration != null) {
-            connection.active(nanos.getAsLong());
-            return configuration.serve(connection, message, ofConfiguration);
-        }
-        RequestPayload request;
+        return serve(connection, message, row);
+    }
+
+    private <R> CompletionStage<OutboundEnvelope> serve(
+            Connection connection, Envelope message, RequestTable.Row<R> row) {
+        R request;
         try {
-            request = PayloadDecoder.decode(message);
+            request = row.decoder().decode(message);
         } catch (MalformedBodyException e) {
             counters.malformed.increment();
-            return now(Answers.error(PayloadError.BAD_GATEWAY, "body of " + type + ": " + e.getMessage()));
+            String text = "body of " + row.type() + ": " + e.getMessage();
+            return now(
+                    row.configuration()
+                            ? Answers.refusal(row.responseType(), PayloadError.INVALID_PARAMETER, text)
+                            : Answers.error(PayloadError.BAD_GATEWAY, text));
         }
         connection.active(nanos.getAsLong());
-        return serve(connection, message, request);
-    }
-
-    private CompletionStage<OutboundEnvelope> serve(Connection connection, Envelope message, RequestPayload request) {
-        try {
-            PayloadAccess.Asked asked = request.accept(rules);
-            AccessPolicy.Decision decision = authorizer
-                    .policy()
-                    .decide(asked.rule(), PayloadAccess.credentials(message, connection.remoteIp()), asked.resource());
-            Principal caller = decision.principal();
-            Origin origin = caller.isKnown() ? connection.origin().as(caller.name()) : connection.origin();
-            String why = decision.refusal();
-            if (why != null) {
-                counters.forbidden.increment();
-                authorizer.audit().accept(new RegistryEvent.Refused(origin, request.type(), service(request), why));
-                return now(GrpcErrors.of(request.answerType(), ErrorCode.FORBIDDEN, why));
-            }
-            connection.usedBy(caller);
-            return request.accept(new Dispatch(connection.client(), origin, calls, counters));
-        } catch (RegistryException e) {
-            return now(refused(request.answerType(), e));
+        Caller caller = Caller.of(connection, message);
+        AccessPolicy.Decision decision =
+                authorizer.check(caller, row.rule(), row.resource().apply(request), service(request));
+        String denial = decision.refusal();
+        if (denial != null) {
+            return now(rejected(row, ErrorCode.FORBIDDEN, denial));
         }
+        if (!row.configuration()) {
+            connection.usedBy(decision.principal());
+        }
+        counters.countRequest(row.type());
+        return row.call().serve(targets, caller.as(decision.principal()), request);
     }
 
-    private static @Nullable ServiceKey service(RequestPayload request) {
+    private static @Nullable ServiceKey service(Object request) {
         return request instanceof NamingRequest about && !about.serviceName().isEmpty() ? about.service() : null;
     }
 
@@ -158,33 +144,29 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
                 : Answers.error(PayloadError.NOT_READY, refusal);
     }
 
-    private OutboundEnvelope refused(String answerType, RegistryException refusal) {
-        counters.refusals.increment();
-        return GrpcErrors.of(answerType, refusal.code(), refusal.getMessage());
+    private OutboundEnvelope rejected(RequestTable.Row<?> row, ErrorCode code, String text) {
+        (code == ErrorCode.FORBIDDEN ? counters.forbidden : counters.refusals).increment();
+        return row.configuration()
+                ? GrpcErrors.ofConfiguration(row.responseType(), code, text)
+                : GrpcErrors.of(row.responseType(), code, text);
     }
 
     private OutboundEnvelope failed(String type, Throwable problem) {
         Throwable cause = Failures.cause(problem);
-        if (cause instanceof RegistryException refusal && refusal.code() != ErrorCode.INTERNAL) {
-            return refused(answerType(type), refusal);
+        RequestTable.Row<?> row = RequestTable.find(type);
+        if (cause instanceof RegistryException error
+                && row != null
+                && (row.configuration() || error.code() != ErrorCode.INTERNAL)) {
+            return rejected(row, error.code(), error.getMessage());
         }
         counters.failures.increment();
         if (failureLog.open()) {
-            LOG.error("a call failed and is answered with 500; more of these are only counted: type={}", type, cause);
+            LOG.error("request failed with 500 (logged at most every 30 s): type={}", type, cause);
         }
         return GrpcErrors.failed();
     }
 
-    /** Returns the type of the answer to a request that failed later: the irregular ones by name. */
-    private static String answerType(String type) {
-        return switch (type) {
-            case "ServiceQueryRequest" -> "QueryServiceResponse";
-            case "PersistentInstanceRequest" -> "InstanceResponse";
-            default -> type.replace("Request", "Response");
-        };
-    }
-
-    /** What a call ends with whose message is no envelope: there is nothing in it to answer to. */
+    /** An unreadable envelope has no type to respond to, so its call ends with this status. */
     static Status malformed(String defect) {
         return Status.INVALID_ARGUMENT.withDescription("malformed envelope: " + defect);
     }
@@ -274,8 +256,8 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
                 call.sendMessage(answer);
                 call.close(Status.OK, new Metadata());
             } catch (IllegalStateException e) {
-                // The call has ended between the question and now; nobody is there to be told.
-                LOG.debug("answer not sent, the call is over: type={}", answer.type());
+                // The call was closed after the check above.
+                LOG.debug("response dropped, call already closed: type={}", answer.type());
             }
         }
     }

@@ -135,7 +135,7 @@ final class RightsWatch {
             }
         }
         for (FuzzyPattern pattern : held.watched()) {
-            Resource about = PayloadAccess.resource(pattern);
+            Resource about = RequestTable.resource(pattern);
             if (!policy.allows(user, Rule.DISCOVER, about)) {
                 return new Revoked("watch", about, null);
             }

@@ -7,6 +7,7 @@ import io.registry.server.boot.AccessTable.Caller;
 import io.registry.server.boot.AccessTable.Mode;
 import io.registry.server.boot.AccessTable.Row;
 import io.registry.server.boot.AccessTable.Said;
+import io.registry.server.grpc.GrpcCounters;
 import io.registry.server.http.Route;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.SdkConnection;
@@ -15,9 +16,11 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -101,7 +104,8 @@ class AccessMatrixTest {
         void everyTypeOfRequestAsksWhatTheTableSays() throws IOException {
             Map<String, Row> table = AccessTable.read("access/payloads.txt");
             Map<String, String> wrong = new TreeMap<>();
-            List<String> types = types(RequestPayload.class);
+            Set<String> types = new LinkedHashSet<>(types(RequestPayload.class));
+            types.addAll(new GrpcCounters().requests().keySet());
             for (Caller caller : server.callers()) {
                 // Each has a connection of its own: one that is used by somebody who may not do what goes on for it,
                 // ends.
@@ -193,6 +197,10 @@ class AccessMatrixTest {
                 }
                 Message answer = connection.request(type, said.body(type), headers);
                 String expected = row.refusal(caller, said, mode);
+                if (expected != null && type.equals("ConfigBatchListenRequest")) {
+                    // Entries are authorized one by one, and the response has one text for all reasons.
+                    expected = AccessTable.DENIED;
+                }
                 if (!isRight(answer, row, said, expected)) {
                     wrong.put(type + " " + said + " by " + caller.name(), expected + ", but " + answer);
                 }

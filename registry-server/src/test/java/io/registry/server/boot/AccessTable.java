@@ -155,6 +155,12 @@ final class AccessTable {
 
         /** Returns the body of a request over gRPC. */
         String body(String type) {
+            if (type.startsWith("Config")) {
+                // Always a valid key: an invalid one is rejected before authorization. No query finds an entry.
+                String entry = "\"tenant\":\"%s\",\"group\":\"%s\",\"dataId\":\"%s\""
+                        .formatted(namesNamespace() ? namespace : "", group, type);
+                return "{" + entry + ",\"content\":\"text\",\"configListenContexts\":[{" + entry + "}]}";
+            }
             String pattern =
                     "\"groupKeyPattern\":\"" + (this == NOTHING ? "" : namespace + ">>" + group + ">>*") + "\",";
             String named = (namesNamespace() ? "\"namespace\":\"" + namespace + "\"," : "")

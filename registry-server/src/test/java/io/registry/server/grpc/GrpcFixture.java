@@ -2,11 +2,24 @@ package io.registry.server.grpc;
 
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
+import io.registry.distro.model.NodeId;
 import io.registry.proto.codec.Pushes;
 import io.registry.proto.envelope.Envelope;
 import io.registry.proto.envelope.MalformedEnvelopeException;
 import io.registry.proto.envelope.OutboundEnvelope;
+import io.registry.server.auth.AccessConfig;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Authenticator;
+import io.registry.server.auth.DenialReport;
 import io.registry.server.core.CoreFixture;
+import io.registry.server.core.UnkeptLog;
+import io.registry.server.core.command.SubscriberWait;
+import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.ConfigReaders;
+import io.registry.server.core.config.ConfigWrites;
+import io.registry.server.core.event.EventBus;
+import io.registry.server.core.push.ConfigListeners;
+import io.registry.server.core.service.ServiceCatalog;
 import io.registry.server.net.Sockets;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -62,6 +76,43 @@ final class GrpcFixture {
                 remote -> Runnable::run,
                 1);
         new IdleWatch(config, manager, counters, pushes, ids, core.loop, nanos).start();
+    }
+
+    static Authorizer authorizer(CoreFixture core) {
+        AccessPolicy policy = new AccessPolicy(
+                core.store,
+                credentials -> Authenticator.Identity.unknown("user not found!"),
+                new AccessConfig(AccessConfig.Login.OPEN, AccessConfig.Login.REQUIRED, AccessConfig.Login.OPEN),
+                new DenialReport(() -> 0));
+        return new Authorizer(policy, refused -> {});
+    }
+
+    static ConfigAcceptor configCalls(CoreFixture core, Authorizer authorizer) {
+        ConfigOperator configuration = new ConfigOperator(
+                core.store,
+                new UnkeptLog(core.loop, core.store, core.services::changed, () -> true),
+                new ConfigWrites(new EventBus()),
+                new ConfigReaders(core.store, new CoreFixture.Lone(new NodeId("n1")), GrpcFixture::noPeer),
+                () -> 0,
+                () -> 1,
+                () -> true,
+                1_000);
+        return new ConfigAcceptor(configuration, new ConfigListeners(core.loop, core.pushes), authorizer);
+    }
+
+    private static CompletableFuture<byte[]> noPeer(NodeId peer, byte[] command, Duration deadline) {
+        throw new AssertionError("there is no other node");
+    }
+
+    static NamingCalls namingCalls(CoreFixture core) {
+        CoreFixture.Lone alone = new CoreFixture.Lone(new NodeId("n1"));
+        return new NamingCalls(
+                core.operators.connections(),
+                core.operators.instances(),
+                new SubscriberWait(
+                        core.loop, core.time, core.distro, core.clients, core.pushes, alone, GrpcFixture::noPeer),
+                new ServiceCatalog(core.services),
+                1_000);
     }
 
     private final class Closing implements Sockets {

@@ -11,26 +11,13 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
-import io.registry.distro.model.NodeId;
 import io.registry.proto.codec.Pushes;
 import io.registry.proto.envelope.Envelope;
 import io.registry.proto.envelope.Methods;
 import io.registry.proto.envelope.OutboundEnvelope;
-import io.registry.server.auth.AccessConfig;
-import io.registry.server.auth.AccessPolicy;
-import io.registry.server.auth.Authenticator;
-import io.registry.server.auth.DenialReport;
 import io.registry.server.core.CoreFixture;
-import io.registry.server.core.UnkeptLog;
 import io.registry.server.core.command.Readiness;
-import io.registry.server.core.command.SubscriberWait;
-import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.config.ConfigReaders;
-import io.registry.server.core.config.ConfigWrites;
-import io.registry.server.core.event.EventBus;
 import io.registry.server.core.persistent.PersistentCommand;
-import io.registry.server.core.push.ConfigListeners;
-import io.registry.server.core.service.ServiceCatalog;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -58,49 +45,20 @@ class UnreadAnswersTest {
     private SdkServer server() {
         Readiness readiness = new Readiness(() -> null);
         readiness.enter(Readiness.Phase.UP);
-        AccessPolicy policy = new AccessPolicy(
-                core.store,
-                credentials -> Authenticator.Identity.unknown("user not found!"),
-                new AccessConfig(AccessConfig.Login.OPEN, AccessConfig.Login.REQUIRED, AccessConfig.Login.OPEN),
-                new DenialReport(() -> 0));
-        Authorizer authorizer = new Authorizer(policy, refused -> {});
-        ConfigOperator configuration = new ConfigOperator(
-                core.store,
-                new UnkeptLog(core.loop, core.store, core.services::changed, () -> true),
-                new ConfigWrites(new EventBus()),
-                new ConfigReaders(core.store, new CoreFixture.Lone(new NodeId("n1")), UnreadAnswersTest::nobody),
-                () -> 0,
-                () -> 1,
-                () -> true,
-                1_000);
+        Authorizer authorizer = GrpcFixture.authorizer(core);
         return SdkServer.over(
                 GrpcConfig.defaults("127.0.0.1", 0),
                 null,
                 readiness,
                 core.operators.connections(),
                 authorizer,
-                calls(),
-                new ConfigAcceptor(configuration, new ConfigListeners(core.loop, core.pushes), authorizer),
+                GrpcFixture.namingCalls(core),
+                GrpcFixture.configCalls(core, authorizer),
                 new GrpcCounters(),
                 new Pushes("127.0.0.1", "node", 1),
                 core.loop,
                 core.time::wallMillis,
                 System::nanoTime);
-    }
-
-    private static CompletableFuture<byte[]> nobody(NodeId peer, byte[] command, Duration deadline) {
-        throw new AssertionError("there is no other node");
-    }
-
-    private NamingCalls calls() {
-        CoreFixture.Lone alone = new CoreFixture.Lone(new NodeId("n1"));
-        return new NamingCalls(
-                core.operators.connections(),
-                core.operators.instances(),
-                new SubscriberWait(
-                        core.loop, core.time, core.distro, core.clients, core.pushes, alone, UnreadAnswersTest::nobody),
-                new ServiceCatalog(core.services),
-                1_000);
     }
 
     @BeforeEach

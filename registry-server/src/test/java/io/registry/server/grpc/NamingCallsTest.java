@@ -10,19 +10,22 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.payload.InstanceRequest;
+import io.registry.proto.payload.ServiceListRequest;
 import io.registry.proto.payload.WireInstance;
+import io.registry.server.auth.Credentials;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.ServiceMetadata;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class InstanceHandlerTest {
+class NamingCallsTest {
 
     private final CoreFixture core = new CoreFixture();
     private final ServiceKey orders = service("orders");
     private final CoreFixture.Receiver client = core.connect("1");
-    private final InstanceHandler handler =
-            new InstanceHandler(core.operators.connections(), core.operators.instances());
+    private final NamingCalls calls = GrpcFixture.namingCalls(core);
+    private final Caller caller = new Caller(client.client, CALLER, "app", Credentials.of(null, "127.0.0.1"), "test");
 
     @Test
     void whatAClientHasPublishedGoesThoughThePersistentKindHidesIt() {
@@ -35,9 +38,7 @@ class InstanceHandlerTest {
         core.services.changed(core.store.apply(new PersistentCommand.PutInstance(orders, other)));
         assertThat(core.services.hidden(orders)).containsOnlyKeys(client.client);
 
-        handler.handle(CALLER, client.client, leaving("10.0.0.1"))
-                .toCompletableFuture()
-                .join();
+        calls.instance(caller, leaving("10.0.0.1")).toCompletableFuture().join();
 
         assertThat(core.services.hidden(orders)).isEmpty();
         assertThat(core.shown(orders)).containsExactly("10.0.0.9:90");
@@ -48,9 +49,33 @@ class InstanceHandlerTest {
         Instance there = new Instance("", "10.0.0.9", 90, 1, true, true, false, "DEFAULT", Map.of());
         core.services.changed(core.store.apply(new PersistentCommand.PutInstance(orders, there)));
 
-        assertThatThrownBy(() -> handler.handle(CALLER, client.client, leaving("1".repeat(100_000))))
+        assertThatThrownBy(() -> calls.instance(caller, leaving("1".repeat(100_000))))
                 .isInstanceOf(RegistryException.class)
                 .hasMessageContaining("Param 'ip' is illegal");
+    }
+
+    @Test
+    void aPageIsNoLongerThanClientsTake() {
+        String name = "n".repeat(500);
+        for (int i = 0; i < 21_000; i++) {
+            ServiceKey service = new ServiceKey("public", "G", name + i);
+            core.services.changed(
+                    core.store.apply(new PersistentCommand.PutService(service, ServiceMetadata.plain(false))));
+        }
+
+        assertThatThrownBy(() -> calls.list(caller, request(Integer.MAX_VALUE)))
+                .isInstanceOf(RegistryException.class)
+                .hasMessageMatching("names of this page: \\d+ characters \\(expected: at most 10485760, such as by a"
+                        + " smaller pageSize\\)");
+        assertThat(calls.list(caller, request(20_000))
+                        .toCompletableFuture()
+                        .join()
+                        .bodyLength())
+                .isGreaterThan(10_000_000);
+    }
+
+    private static ServiceListRequest request(int pageSize) {
+        return new ServiceListRequest("public", "", "G", 1, pageSize);
     }
 
     private static InstanceRequest leaving(String ip) {
