@@ -58,6 +58,9 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     private final AtomicInteger instances = new AtomicInteger();
     private long revision;
 
+    /** Services without visible instances, so that the periodic sweep need not visit all services. On the loop. */
+    private final Set<ServiceEntry> withoutInstances = new LinkedHashSet<>();
+
     public ServiceManager(
             EventBus events, DistroClock clock, PersistentStore store, MassLossProtection protection, Origins origins) {
         this.events = events;
@@ -445,12 +448,13 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         }
         byKey.remove(key);
         inOrder.remove(key);
+        withoutInstances.remove(entry);
         protection.forget(key);
     }
 
     /** Returns the services that have had no instance since before the given monotonic time. On the loop. */
     public List<ServiceKey> emptySince(long millis) {
-        return byKey.values().stream()
+        return withoutInstances.stream()
                 .filter(entry -> entry.state().isBare() && entry.emptySinceMillis <= millis)
                 .map(ServiceEntry::key)
                 .sorted()
@@ -478,6 +482,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
             entry = new ServiceEntry(key, empty, clock.monotonicMillis());
             byKey.put(key, entry);
             inOrder.put(key, entry);
+            withoutInstances.add(entry);
         }
         return entry;
     }
@@ -487,6 +492,9 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         boolean has = next.hasInstances();
         if (!has) {
             entry.emptySinceMillis = clock.monotonicMillis();
+            withoutInstances.add(entry);
+        } else if (!had) {
+            withoutInstances.remove(entry);
         }
         entry.publish(next);
         events.publish(new RegistryEvent.ServiceChanged(entry.key(), next.revision()));
