@@ -43,6 +43,7 @@ final class Connection {
     private final AtomicReference<State> state = new AtomicReference<>(State.PENDING);
     private final AtomicLong unfinishedBytes = new AtomicLong();
     private final OutboundResponses answers;
+    private final SplitProxyDetector.Evidence proxyEvidence = new SplitProxyDetector.Evidence();
     private volatile @Nullable StreamWriter stream;
     private volatile String application = "";
     private volatile Principal user = Principal.ANONYMOUS;
@@ -183,6 +184,10 @@ final class Connection {
     /** Returns the id of the outstanding idle probe, or 0. */
     long probe() {
         return probe;
+    }
+
+    SplitProxyDetector.Evidence proxyEvidence() {
+        return proxyEvidence;
     }
 
     OutboundResponses answers() {

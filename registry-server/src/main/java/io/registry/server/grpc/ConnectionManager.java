@@ -40,6 +40,7 @@ public final class ConnectionManager implements ClientResets {
     private final LongSupplier millis;
     private final LongSupplier nanos;
     private final RateLimitedLog refusalLog;
+    private final SplitProxyDetector proxies;
     private final ConcurrentMap<String, Connection> connections = new ConcurrentHashMap<>();
     private final ConcurrentMap<String, Integer> perAddress = new ConcurrentHashMap<>();
     private final OutboundBudget outbound;
@@ -74,6 +75,11 @@ public final class ConnectionManager implements ClientResets {
         this.millis = millis;
         this.nanos = nanos;
         this.refusalLog = new RateLimitedLog(nanos);
+        this.proxies = new SplitProxyDetector(nanos);
+    }
+
+    SplitProxyDetector proxies() {
+        return proxies;
     }
 
     OutboundBudget outbound() {
@@ -138,6 +144,7 @@ public final class ConnectionManager implements ClientResets {
         connection.active(nanos.getAsLong());
         operator.connected(connection.client(), details, pusher);
         counters.setups.increment();
+        proxies.onSetup(connection);
         if (!connection.move(State.JOINING, State.REGISTERED)) {
             left(connection);
         }
@@ -217,6 +224,9 @@ public final class ConnectionManager implements ClientResets {
         perAddress.computeIfPresent(connection.remoteIp(), ConnectionManager::oneLess);
         perApplication.computeIfPresent(connection.application(), ConnectionManager::oneLess);
         boolean drained = connection.drained(nanos.getAsLong()) || draining;
+        if (!drained) {
+            proxies.onDisconnect(connection);
+        }
         if (connection.timedOut() && !drained) {
             operator.silent(connection.client());
         } else {

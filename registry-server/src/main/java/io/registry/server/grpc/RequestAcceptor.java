@@ -88,6 +88,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
         }
         if (type.equals(ServerCheckRequest.TYPE)) {
             counters.countRequest(type);
+            connection.proxyEvidence().sentServerCheck = true;
             return now(readiness.isBehind() ? STARTING : serverCheck(connection));
         }
         if (readiness.isBehind() && !type.equals(HealthCheckRequest.TYPE)) {
@@ -100,8 +101,10 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
         }
         if (!connection.registered()) {
             counters.unregistered.increment();
+            manager.proxies().onUnregisteredRequest(connection);
             return now(Answers.unregistered());
         }
+        connection.proxyEvidence().sentRequest = true;
         return serve(connection, message, row);
     }
 

@@ -1,5 +1,6 @@
 package io.registry.server.grpc;
 
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.registry.distro.model.NodeId;
@@ -13,6 +14,7 @@ import io.registry.server.auth.Authenticator;
 import io.registry.server.auth.DenialReport;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.UnkeptLog;
+import io.registry.server.core.command.Readiness;
 import io.registry.server.core.command.SubscriberWait;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.config.ConfigReaders;
@@ -44,6 +46,8 @@ final class GrpcFixture {
     final List<SocketAddress> closed = new ArrayList<>();
     final ConnectionManager manager;
     final StreamAcceptor streams;
+    private final RequestAcceptor requests;
+    private final InboundBudget inbound;
     private int ports = 1_000;
 
     GrpcFixture(GrpcConfig.Limits limits) {
@@ -75,6 +79,12 @@ final class GrpcFixture {
                 nanos,
                 remote -> Runnable::run,
                 1);
+        Readiness readiness = new Readiness(() -> null);
+        readiness.enter(Readiness.Phase.UP);
+        Authorizer authorizer = authorizer(core);
+        requests = new RequestAcceptor(
+                readiness, manager, authorizer, namingCalls(core), configCalls(core, authorizer), counters, nanos);
+        inbound = new InboundBudget(config.unfinished(), manager, counters, nanos);
         new IdleWatch(config, manager, counters, pushes, ids, core.loop, nanos).start();
     }
 
@@ -133,6 +143,19 @@ final class GrpcFixture {
 
     Connection open() {
         return manager.opened(new InetSocketAddress(InetAddress.getLoopbackAddress(), ports++));
+    }
+
+    /** Sends a unary request without fields and returns the response body. */
+    String request(Connection connection, String type) {
+        FakeCall call = new FakeCall(connection);
+        inbound.newServerStreamTracer("request", new Metadata())
+                .filterContext(Context.ROOT)
+                .run(() -> {
+                    Stream unary = new Stream(call, requests.startCall(call, new Metadata()));
+                    unary.say(type, "{}");
+                    unary.listener().onHalfClose();
+                });
+        return new String(call.sent.get(0).joinedBody(), StandardCharsets.UTF_8);
     }
 
     /** Opens a stream on a transport. */
