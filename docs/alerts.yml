@@ -1,5 +1,5 @@
 # Alert rules for Prometheus. Load them with rule_files; each server is a target at /nacos/actuator/prometheus.
-# What a rule has found is said in sentences by `java -jar registry-server.jar status`.
+# For details and remedies, run `java -jar registry-server.jar status`.
 groups:
   - name: registry
     rules:
@@ -8,47 +8,47 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} hears no majority: persistent instances and settings cannot be changed"
+          summary: "{{ $labels.instance }} cannot reach a majority: persistent instances and settings cannot be changed"
       - alert: RegistryChangesRefused
         expr: registry_problems{kind="changes-refused"} > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} cannot write its log: the disk is full, or fails"
+          summary: "{{ $labels.instance }} cannot write its Raft log: the disk is full or failing"
       - alert: RegistryNotServing
         expr: registry_problems{kind="not-serving"} > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} takes no clients"
+          summary: "{{ $labels.instance }} is not accepting clients"
       - alert: RegistryMemberDown
         expr: registry_problems{kind="member-down"} > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} does not hear {{ $value }} other members"
+          summary: "{{ $labels.instance }} cannot reach {{ $value }} other members"
       - alert: RegistryMembersDiffer
         expr: registry_problems{kind=~"members-differ|member-behind|records-set-aside"} > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} and another member show different instances ({{ $labels.kind }})"
+          summary: "{{ $labels.instance }} and another member list different instances ({{ $labels.kind }})"
       - alert: RegistryLossHeld
         expr: registry_loss_guard_held > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} instances were lost at once, and are still shown by {{ $labels.instance }}"
+          summary: "{{ $value }} instances were lost at once and are still listed by {{ $labels.instance }}"
       - alert: RegistrySubscribersBehind
         expr: registry_problems{kind="subscriber-behind"} > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} subscribers of {{ $labels.instance }} may have old lists"
+          summary: "{{ $value }} subscribers of {{ $labels.instance }} may have stale lists"
       - alert: RegistryCertificate
         expr: registry_problems{kind="certificate"} > 0
         labels: {severity: warning}
         annotations:
-          summary: "The certificate of {{ $labels.instance }} ends within two weeks, or its new one cannot be used"
+          summary: "The certificate of {{ $labels.instance }} expires within two weeks, or its replacement is unusable"
       - alert: RegistryClock
         expr: registry_problems{kind="clock"} > 0
         for: 5m
@@ -59,10 +59,10 @@ groups:
         expr: registry_problems{kind="own-mistakes"} > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} made mistakes of its own, and went on: please report them with its log"
+          summary: "{{ $labels.instance }} had internal errors: please report them with its log"
       - alert: RegistryBusy
         expr: rate(registry_loop_busy_seconds_total[5m]) > 0.8
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} is about to have more to do than it can"
+          summary: "{{ $labels.instance }} is close to overload"
