@@ -42,6 +42,12 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
+    <!-- With a common pool of one thread, as on two cores, every CompletableFuture would start a thread of its own. -->
+    <test.jvm-options>-XX:+EnableDynamicAgentLoading -XX:+UseParallelGC -Xms256m -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</test.jvm-options>
+    <!-- In a JVM that lives for minutes the optimizing compiler costs more than it saves. Simulations turn it on. -->
+    <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>
+    <error-prone.checks>-XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:EqualsGetClass:OFF -Xep:OperatorPrecedence:OFF</error-prone.checks>
+
     <spring-boot.version>4.1.2</spring-boot.version>
     <spring-cloud-commons.version>5.0.3</spring-cloud-commons.version>
     <spring-cloud-gateway.version>5.0.3</spring-cloud-gateway.version>
@@ -228,7 +234,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire-plugin.version}</version>
           <configuration>
-            <argLine>-XX:+EnableDynamicAgentLoading</argLine>
+            <argLine>${test.jvm-options} ${test.jit}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -292,7 +298,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${surefire-plugin.version}</version>
         <configuration>
-          <argLine>-XX:+EnableDynamicAgentLoading</argLine>
+          <argLine>${test.jvm-options} ${test.jit}</argLine>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>
@@ -310,22 +316,13 @@
             <trimTrailingWhitespace/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <id>formatting</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
     <profile>
-      <!-- Whoever builds without tests wants the result, and soon: the checks of the source come with the tests. -->
+      <!-- Formatting and static checks come with the tests, so a build without tests stays quick. -->
       <id>checks</id>
       <activation>
         <property>
@@ -335,25 +332,27 @@
       <build>
         <plugins>
           <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>formatting</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <!-- Error Prone runs inside javac and reaches into its packages, so javac gets a process of its own. -->
-              <fork>true</fork>
+              <!-- Error Prone reaches into javac's packages, which .mvn/jvm.config opens. -->
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:EqualsGetClass:OFF -Xep:OperatorPrecedence:OFF</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                <arg>-Xplugin:ErrorProne -XepOpt:NullAway:OnlyNullMarked=true ${error-prone.checks}</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -371,6 +370,31 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- Only what "mvn test" leaves out: the *IT classes, which start processes. -->
+      <id>processes</id>
+      <properties>
+        <error-prone.checks>-XepDisableAllChecks</error-prone.checks>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>long</id>
+      <properties>
+        <test.jit/>
+      </properties>
     </profile>
     <profile>
       <!-- What editors show of a library, and what a public repository asks for. -->

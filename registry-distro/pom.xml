@@ -18,6 +18,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Tests with this tag are left out, unless the profile of that name is on. -->
     <excludedGroups>long</excludedGroups>
+    <test.jit/>
   </properties>
 
   <dependencies>

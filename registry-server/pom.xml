@@ -171,7 +171,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Many of these tests wait, for a socket or a disk. -->
-          <forkCount>2</forkCount>
+          <forkCount>3</forkCount>
           <!-- For the compiler only: each client runs in a process of its own. -->
           <classpathDependencyExcludes>com.alibaba.nacos:nacos-client</classpathDependencyExcludes>
         </configuration>

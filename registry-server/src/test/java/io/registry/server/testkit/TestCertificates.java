@@ -128,6 +128,11 @@ public final class TestCertificates {
     private void generate(String name, String[] algorithm, String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+        // Most of keytool's time would go into compiling itself and into protecting a store that is thrown away.
+        command.add("-J-XX:TieredStopAtLevel=1");
+        for (String part : List.of("keyPbe", "certPbe", "mac")) {
+            command.add("-J-Dkeystore.pkcs12." + part + "IterationCount=1");
+        }
         command.addAll(List.of("-genkeypair", "-alias", name, "-keystore", store().toString()));
         command.addAll(List.of("-storetype", "PKCS12", "-storepass", PASSWORD));
         command.addAll(List.of("-validity", "2", "-keyalg"));
