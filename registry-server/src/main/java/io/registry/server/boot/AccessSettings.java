@@ -16,15 +16,13 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Who may log in, for how long, and who has to.
+ * The settings of authentication.
  *
- * @param adminPassword the password that the first start gives the administrator; empty for one that it makes
- * @param resetAdmin whether the administrator gets that password at this start, whichever it was before
- * @param keys keys that sign tokens in the place of those that the cluster makes; the first one signs, all are taken
- * @param tokenLife how long a token is taken
- * @param config who has to log in
+ * @param adminPassword the administrator's first password; empty to generate one
+ * @param resetAdmin whether this start replaces the administrator's password
+ * @param keys signing keys that replace the generated ones; the first signs, all verify
  * @param hosts names by which browsers may reach the node without a login
- * @param trustedProxies networks of proxies that are believed whom they speak for
+ * @param trustedProxies networks whose forwarding headers are trusted
  */
 record AccessSettings(
         String adminPassword,
@@ -40,7 +38,7 @@ record AccessSettings(
     private static final String ADMIN_PASSWORD = "registry.access.admin-password";
     private static final String MODE = "registry.access.mode";
 
-    /** What was there before the mode, and says it of clients alone: operators log in always. */
+    /** Like the mode, but for clients only: operators always log in. */
     private static final String CLIENTS = "registry.access.clients";
 
     private static final List<String> LOGINS = List.of("open", "required", "report");
@@ -49,7 +47,7 @@ record AccessSettings(
     private static final String UNSET = "not set";
     private static final String KEYS = "registry.access.token-keys";
 
-    /** How the samples begin that others have shipped, and that everybody knows. */
+    /** The prefix of publicly known sample keys. */
     private static final String SAMPLE = "SecretKey0123456789";
 
     static AccessSettings read(Settings settings, InetAddress address) {
@@ -69,7 +67,7 @@ record AccessSettings(
         for (String text : settings.list(KEYS, List.of())) {
             keys.add(key(settings, text));
         }
-        Duration life = settings.time(
+        Duration life = settings.duration(
                 "registry.access.session-life", Duration.ofHours(5), Duration.ofSeconds(10), Duration.ofDays(30));
         AccessConfig config = config(settings, address);
         return new AccessSettings(
@@ -84,7 +82,7 @@ record AccessSettings(
                     String.join(",", hosts),
                     "names such as registry.example.com, without ports, with commas between");
         }
-        // The name that the address was given by, if any.
+        // The host name, if the address was configured by one.
         hosts.add(address.toString().replaceFirst("/.*", ""));
         return hosts;
     }
@@ -100,7 +98,7 @@ record AccessSettings(
         return networks;
     }
 
-    /** A node that others can reach serves whoever comes only where the operator has said so. */
+    /** A node beyond loopback needs an explicit mode. */
     private static AccessConfig config(Settings settings, InetAddress address) {
         String mode = settings.choice(MODE, UNSET, LOGINS);
         String clients = settings.choice(CLIENTS, UNSET, LOGINS);
@@ -118,16 +116,16 @@ record AccessSettings(
         }
         boolean loopback = address.isLoopbackAddress();
         if (!clients.equals(UNSET)) {
-            AccessConfig.Login unlessSaid = loopback ? AccessConfig.Login.OPEN : AccessConfig.Login.REQUIRED;
+            AccessConfig.Login byDefault = loopback ? AccessConfig.Login.OPEN : AccessConfig.Login.REQUIRED;
             return new AccessConfig(
-                    login(clients), AccessConfig.Login.REQUIRED, metrics.equals(UNSET) ? unlessSaid : login(metrics));
+                    login(clients), AccessConfig.Login.REQUIRED, metrics.equals(UNSET) ? byDefault : login(metrics));
         }
         AccessConfig.Login login = mode.equals(UNSET) ? AccessConfig.Login.OPEN : login(mode);
         return new AccessConfig(login, login, metrics.equals(UNSET) ? login : login(metrics));
     }
 
-    private static AccessConfig.Login login(String said) {
-        return AccessConfig.Login.valueOf(said.toUpperCase(Locale.ROOT));
+    private static AccessConfig.Login login(String value) {
+        return AccessConfig.Login.valueOf(value.toUpperCase(Locale.ROOT));
     }
 
     private static SigningKey key(Settings settings, String text) {

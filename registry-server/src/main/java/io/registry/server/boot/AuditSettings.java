@@ -4,7 +4,7 @@ import io.registry.server.audit.AuditConfig;
 import java.nio.file.Path;
 import org.springframework.util.unit.DataSize;
 
-/** Reads how the node records what happens. */
+/** The settings of the audit log. */
 final class AuditSettings {
 
     private AuditSettings() {}

@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Has a node that was just started serve a few requests of its own, so that a class archive which is made of this
- * process holds what the first clients will need.
+ * Sends typical requests to a fresh node, so that the class archive of this process holds the classes that the first
+ * clients need.
  */
 final class ClassArchiveTraining {
 
-    private static final int PATIENCE_SECONDS = 20;
+    private static final int TIMEOUT_SECONDS = 20;
     private static final int TIMES = 20;
 
-    /** What scripts, old clients and Prometheus ask for. */
+    /** The requests of scripts, 1.x clients and Prometheus. */
     private static final List<String> CALLS = List.of(
             "GET /nacos/actuator/health/readiness",
             "GET /nacos/actuator/health/liveness",
@@ -44,7 +44,7 @@ final class ClassArchiveTraining {
         this.sdkPort = sdkPort;
     }
 
-    /** Plays all parts; an answer that is not what a client would expect ends it. */
+    /** Fails at the first unexpected response. */
     void run() throws IOException, InterruptedException {
         for (int i = 0; i < TIMES; i++) {
             for (String call : CALLS) {
@@ -56,7 +56,7 @@ final class ClassArchiveTraining {
 
     private void call(String call) throws IOException {
         try (Socket socket = new Socket(address, httpPort)) {
-            socket.setSoTimeout((int) TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
+            socket.setSoTimeout((int) TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
             String request = call + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
             socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
             String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

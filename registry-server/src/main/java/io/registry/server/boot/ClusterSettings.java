@@ -22,12 +22,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster that a node belongs to.
+ * The settings of the cluster.
  *
- * @param name its name, which its members share and its files bear
- * @param lookup where its members may be found; null for a node that stands alone
- * @param advertise the HTTP address by which others know this node, {@code host:port}
- * @param secret what the members share; empty for a node that stands alone
+ * @param lookup null for a standalone node
+ * @param advertise the HTTP address at which other members reach this node, {@code host:port}
+ * @param secret empty for a standalone node
  */
 record ClusterSettings(String name, @Nullable MemberLookup lookup, String advertise, String secret) {
 
@@ -44,7 +43,7 @@ record ClusterSettings(String name, @Nullable MemberLookup lookup, String advert
         String members = settings.text(MEMBERS, "");
         String file = settings.text(FILE, "");
         String dns = settings.text(DNS, "");
-        int expect = settings.whole(EXPECT, 0, 0, MEMBERS_MAX);
+        int expect = settings.integer(EXPECT, 0, 0, MEMBERS_MAX);
         String advertise = settings.text(ADVERTISE, "");
         String secret = settings.text("registry.cluster.secret", "");
         if (name.isBlank()) {
@@ -155,17 +154,11 @@ record ClusterSettings(String name, @Nullable MemberLookup lookup, String advert
         }
     }
 
-    /** Returns whether the node stands alone. */
     boolean alone() {
         return lookup == null;
     }
 
-    /**
-     * Returns the group of the members, or null for a node that stands alone.
-     *
-     * @param raftPort this node's Raft port
-     * @param tls how members speak TLS on that of each other; null where they do not
-     */
+    /** The Raft group; null for a standalone node. */
     @Nullable
     GroupConfig group(InetAddress address, int raftPort, @Nullable SocketTls tls) {
         if (lookup == null) {

@@ -9,7 +9,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** The threads of the node that no library makes: named here, counted here, ended here. */
+/** Creates, names and stops every thread of the node that no library owns. */
 final class NodeThreads {
 
     private final ScheduledThreadPoolExecutor loop;
@@ -55,7 +55,7 @@ final class NodeThreads {
         });
     }
 
-    /** Makes a thread that is there only while it has something to do. What it is given while the node ends is not done. */
+    /** One thread that exits when idle. Tasks submitted after shutdown are discarded. */
     private static ThreadPoolExecutor occasional(String name) {
         ThreadPoolExecutor executor = new ThreadPoolExecutor(
                 1,
@@ -73,52 +73,51 @@ final class NodeThreads {
         return executor;
     }
 
-    /** Returns the thread that looks up the names of hosts; it is there only while there is something to look up. */
+    /** Resolves host names. */
     ExecutorService names() {
         return names;
     }
 
-    /** Returns the thread that looks through all subscriptions; it is there only while somebody asks for them. */
+    /** Scans all subscriptions for operators. */
     ExecutorService lists() {
         return lists;
     }
 
-    /** Returns the loop's own thread, which also serves its timers. */
+    /** Runs the loop and its timers. */
     ScheduledExecutorService loop() {
         return loop;
     }
 
-    /** Returns the thread that writes files and log lines. */
+    /** Writes files and log lines. */
     ExecutorService disk() {
         return disk;
     }
 
-    /** Returns the thread that records what happens. */
     ScheduledExecutorService audit() {
         return audit;
     }
 
-    /** Returns the thread that waits for datagrams. */
+    /** Receives datagrams. */
     ExecutorService udp() {
         return udp;
     }
 
-    /** Returns the thread that puts datagrams together and sends them; it is there only while there are some. */
+    /** Encodes and sends datagrams. */
     ExecutorService datagrams() {
         return datagrams;
     }
 
-    /** Returns the threads that wait for other members; none where there are none. */
+    /** Runs blocking calls to other members. */
     ExecutorService peers() {
         return peers;
     }
 
-    /** Returns the thread that opens and closes the log; gone when it has nothing to do. */
+    /** Opens and closes the Raft log. */
     ExecutorService log() {
         return log;
     }
 
-    /** Returns the threads of what is done at the stop; none before. One that hangs does not keep the process. */
+    /** Runs shutdown steps, on daemon threads so that a hanging step does not keep the process alive. */
     ExecutorService stopping() {
         return stopping;
     }

@@ -15,13 +15,13 @@ import org.springframework.core.io.ByteArrayResource;
 import org.springframework.core.io.Resource;
 
 /**
- * Reads {@code application.properties} as editors save it, where the first loader of a kind of files is asked. That of the
- * framework takes a byte-order mark for a part of the first name, and UTF-16 for names that nobody asks for.
+ * Reads {@code application.properties} with a byte-order mark or in UTF-16. Spring's loader, which this one precedes,
+ * takes the mark as part of the first key.
  */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class PropertyFiles extends PropertiesPropertySourceLoader {
 
-    /** Not those of XML, which say themselves how they are to be read. */
+    /** Not XML, which declares its own encoding. */
     @Override
     public String[] getFileExtensions() {
         return new String[] {"properties"};

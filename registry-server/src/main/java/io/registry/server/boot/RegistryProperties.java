@@ -32,31 +32,12 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.unit.DataSize;
 
 /**
- * All settings of the server. Each has a default; what is out of bounds, malformed or unknown stops the start.
- * {@code docs/operations.md} lists them with their units, and a test keeps the two alike.
+ * All settings of the server. Each has a default; a value that is out of range, malformed or unknown stops the start.
+ * The manual explains each setting, and a test keeps its table equal to this class.
  *
- * @param address what every port is bound to; loopback unless set
  * @param port the HTTP port; 0 for any free one
- * @param dataDir where the node keeps its id and its records
- * @param dataDirMoved whether that directory was brought here from elsewhere, where it is used no more
- * @param grpc the gRPC ports
- * @param raft the log of what must not be lost
- * @param cluster the cluster that the node belongs to
- * @param connection when a gRPC connection is given up
- * @param limits what is taken at most
- * @param push the times of pushing
- * @param distro the times of replication, and what carries it
- * @param balance how connections are moved between members
- * @param massLoss which losses are held back
- * @param audit how what happens is recorded
- * @param tls which ports speak TLS
- * @param healthCheck what active checks may do
- * @param emptyServiceExpireAfter how long a service without instances and subscribers is kept
- * @param incarnationGap how long an instance may be away before it counts as another one, about which nothing is set
- * @param prometheusDiscovery whether the service discovery answers for Prometheus are served
- * @param access who may log in, and who has to
- * @param rehearsal whether the process ends by itself once it has served a few requests of its own, which is how a
- *     class archive is made
+ * @param incarnationGap how long an instance may be absent before its overrides are dropped
+ * @param rehearsal whether the process serves a few requests of its own and exits, to train a class archive
  */
 record RegistryProperties(
         InetAddress address,
@@ -90,12 +71,11 @@ record RegistryProperties(
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final Duration HOUR = Duration.ofHours(1);
 
-    /** Reads every setting that the environment holds. */
     static RegistryProperties of(ConfigurableEnvironment environment) {
         return read(Settings.of(environment));
     }
 
-    /** Reads every setting, and refuses what is left over. */
+    /** Reads every setting and rejects unknown ones. */
     static RegistryProperties read(Settings settings) {
         InetAddress address = settings.address("server.address", "127.0.0.1");
         int port = settings.port("server.port", PORT);
@@ -123,8 +103,8 @@ record RegistryProperties(
                 AuditSettings.read(settings, dataDir, raft.diskReserve()),
                 TlsSettings.read(settings),
                 HealthCheck.read(settings),
-                settings.time("registry.empty-service.expire-after", MINUTE, SECOND, HOUR.multipliedBy(24)),
-                settings.time("registry.override.incarnation-gap", MINUTE, SECOND, HOUR.multipliedBy(24)),
+                settings.duration("registry.empty-service.expire-after", MINUTE, SECOND, HOUR.multipliedBy(24)),
+                settings.duration("registry.override.incarnation-gap", MINUTE, SECOND, HOUR.multipliedBy(24)),
                 settings.bool("registry.prometheus-sd.enabled", true),
                 AccessSettings.read(settings, address),
                 settings.bool("registry.rehearsal", false));
@@ -136,11 +116,8 @@ record RegistryProperties(
     }
 
     /**
-     * The gRPC ports.
-     *
-     * @param sdkPort where clients connect; they compute it as the HTTP port + 1000. 0 for any free one
-     * @param clusterPort where other members connect; a node that stands alone opens none
-     * @param workers how many threads serve all connections
+     * The gRPC ports; 0 for any free one. Clients compute the SDK port as the HTTP port + 1000. A standalone node opens
+     * no cluster port.
      */
     record Grpc(int sdkPort, int clusterPort, int workers) {
 
@@ -148,19 +125,19 @@ record RegistryProperties(
             return new Grpc(
                     settings.port("registry.grpc.sdk-port", derived(port, SDK_OFFSET)),
                     settings.port("registry.grpc.cluster-port", derived(port, CLUSTER_OFFSET)),
-                    settings.whole("registry.grpc.workers", 2, 1, 256));
+                    settings.integer("registry.grpc.workers", 2, 1, 256));
         }
     }
 
     /**
-     * The log of what must not be lost.
+     * The Raft log.
      *
-     * @param port where other members connect; a node that stands alone opens none
-     * @param diskReserve what stays free on the disk, in bytes; below it, writes are refused
+     * @param port not opened by a standalone node
+     * @param diskReserve free bytes on the disk below which writes are rejected
      */
     record Raft(int port, int diskReserve) {
 
-        /** A restart applies at most about this many entries again: well below a second. */
+        /** Bounds the replay at a restart to well below a second. */
         private static final int ENTRIES_PER_SNAPSHOT = 20_000;
 
         static Raft read(Settings settings, int port) {
@@ -175,13 +152,12 @@ record RegistryProperties(
     }
 
     /**
-     * When a gRPC connection is given up.
+     * Timeouts of gRPC connections.
      *
-     * @param setupTimeout how long a connection may take to say who it is
-     * @param idleCheckInterval the pause between two looks at all connections
-     * @param idleProbeAfter how long a connection is silent before it is asked for a sign of life
-     * @param probeWait how long it may take to give one; older clients need up to 5 s
-     * @param blockedAfter how long a stream may stay unread before its connection counts as silent
+     * @param setupTimeout the handshake timeout
+     * @param idleProbeAfter the idle time after which the server probes the client
+     * @param probeWait the timeout of a probe; older clients need up to 5 s
+     * @param blockedAfter how long a stream may stay unread before its connection counts as idle
      */
     record Connection(
             Duration setupTimeout,
@@ -192,40 +168,27 @@ record RegistryProperties(
 
         static Connection read(Settings settings) {
             return new Connection(
-                    settings.time("registry.connection.setup-timeout", Duration.ofSeconds(15), SECOND, MINUTE),
-                    settings.time(
+                    settings.duration("registry.connection.setup-timeout", Duration.ofSeconds(15), SECOND, MINUTE),
+                    settings.duration(
                             "registry.connection.idle-check-interval",
                             Duration.ofSeconds(3),
                             Duration.ofMillis(100),
                             MINUTE),
-                    settings.time("registry.connection.idle-probe-after", Duration.ofSeconds(20), SECOND, HOUR),
-                    settings.time("registry.connection.probe-wait", Duration.ofSeconds(5), SECOND, MINUTE),
-                    settings.time("registry.connection.blocked-after", Duration.ofMinutes(5), SECOND, HOUR));
+                    settings.duration("registry.connection.idle-probe-after", Duration.ofSeconds(20), SECOND, HOUR),
+                    settings.duration("registry.connection.probe-wait", Duration.ofSeconds(5), SECOND, MINUTE),
+                    settings.duration("registry.connection.blocked-after", Duration.ofMinutes(5), SECOND, HOUR));
         }
     }
 
     /**
-     * What is taken at most. Whatever exceeds a limit is refused; nothing is dropped for it.
+     * Limits of one node. A request beyond a limit is rejected; nothing is evicted for it.
      *
-     * @param connections gRPC connections of this node
-     * @param connectionsPerAddress gRPC connections from one remote address
-     * @param connectionsPerApplication gRPC connections of one application, as the client names itself
-     * @param connectionsPending gRPC connections that have not said who they are
-     * @param callsPerConnection calls of one gRPC connection at once
-     * @param grpcMessageBytes the longest gRPC message
-     * @param grpcHeaderBytes the headers of one gRPC call
-     * @param grpcUnfinishedBytes gRPC messages of all connections that are not complete
-     * @param grpcUnfinishedPerConnectionBytes those of one connection
-     * @param httpConnections HTTP connections of this node
-     * @param httpBodyBytes the longest HTTP body
-     * @param services services of this node
-     * @param instances instances of this node
-     * @param batch instances of one batch
+     * @param connectionsPending gRPC connections that have not finished their handshake
+     * @param grpcUnfinishedBytes partly received gRPC messages of all connections
      * @param metadata characters of the metadata of one instance, service or cluster
-     * @param persistentPercent how much of the heap the persistent state may take
-     * @param configBytes the longest text of the configuration
-     * @param loopQueue commands that wait to be carried out
-     * @param subscriptionBytes what the subscriptions and watches of all clients take
+     * @param persistentPercent the share of the heap for the persistent state
+     * @param configBytes the longest configuration entry
+     * @param subscriptionBytes the memory for the subscriptions and watches of all clients
      */
     record Limits(
             int connections,
@@ -252,11 +215,11 @@ record RegistryProperties(
 
         static Limits read(Settings settings) {
             return new Limits(
-                    settings.whole("registry.limits.connections", 10_000, 1, 1_000_000),
-                    settings.whole("registry.limits.connections-per-address", 10_000, 1, 1_000_000),
-                    settings.whole("registry.limits.connections-per-application", 10_000, 1, 1_000_000),
-                    settings.whole("registry.limits.connections-pending", 4_096, 1, 1_000_000),
-                    settings.whole("registry.limits.calls-per-connection", 256, 1, 100_000),
+                    settings.integer("registry.limits.connections", 10_000, 1, 1_000_000),
+                    settings.integer("registry.limits.connections-per-address", 10_000, 1, 1_000_000),
+                    settings.integer("registry.limits.connections-per-application", 10_000, 1, 1_000_000),
+                    settings.integer("registry.limits.connections-pending", 4_096, 1, 1_000_000),
+                    settings.integer("registry.limits.calls-per-connection", 256, 1, 100_000),
                     settings.bytes(
                             "registry.limits.grpc-message",
                             DataSize.ofMegabytes(10),
@@ -277,23 +240,23 @@ record RegistryProperties(
                             DataSize.ofMegabytes(32),
                             DataSize.ofKilobytes(8),
                             DataSize.ofMegabytes(1024)),
-                    settings.whole("registry.limits.http-connections", 8_192, 1, 1_000_000),
+                    settings.integer("registry.limits.http-connections", 8_192, 1, 1_000_000),
                     settings.bytes(
                             "registry.limits.http-body",
                             DataSize.ofMegabytes(2),
                             DataSize.ofKilobytes(1),
                             DataSize.ofMegabytes(100)),
-                    settings.whole("registry.limits.services", 100_000, 1, MANY),
-                    settings.whole("registry.limits.instances", 1_000_000, 1, MANY),
-                    settings.whole("registry.limits.batch", 1_000, 1, 100_000),
-                    settings.whole("registry.limits.metadata", Names.METADATA_MAX, 256, 100_000),
-                    settings.whole("registry.limits.persistent-percent", 25, 1, 75),
+                    settings.integer("registry.limits.services", 100_000, 1, MANY),
+                    settings.integer("registry.limits.instances", 1_000_000, 1, MANY),
+                    settings.integer("registry.limits.batch", 1_000, 1, 100_000),
+                    settings.integer("registry.limits.metadata", Names.METADATA_MAX, 256, 100_000),
+                    settings.integer("registry.limits.persistent-percent", 25, 1, 75),
                     settings.bytes(
                             "registry.limits.configuration",
                             DataSize.ofKilobytes(1000),
                             DataSize.ofKilobytes(1),
                             DataSize.ofKilobytes(1000)),
-                    settings.whole("registry.limits.loop-queue", 65_536, 16, MANY),
+                    settings.integer("registry.limits.loop-queue", 65_536, 16, MANY),
                     settings.bytes(
                             "registry.limits.subscriptions",
                             DataSize.ofMegabytes(256),
@@ -301,7 +264,7 @@ record RegistryProperties(
                             DataSize.ofMegabytes(2047)));
         }
 
-        /** The longest message has to fit into what its connection may send unfinished, in small pieces too. */
+        /** The longest message must fit into the buffer of its connection, even if it arrives in small frames. */
         private void checkUnfinished(Settings settings) {
             long message = 2L * grpcMessageBytes;
             if (grpcUnfinishedPerConnectionBytes < message) {
@@ -327,32 +290,30 @@ record RegistryProperties(
             return Math.min(subscriptionBytes, Runtime.getRuntime().maxMemory() / 8);
         }
 
-        /** Returns what the core has to know of these. */
         NodeLimits node() {
             return new NodeLimits(services, instances, batch, metadata);
         }
     }
 
     /**
-     * The times of pushing.
+     * The timing of pushes.
      *
-     * @param gather how long changes gather at least after a wave of pushes has begun; the first change after a quiet
-     *     time leaves at once
-     * @param settle how long after an answer a push may leave, so that it cannot overtake the answer
-     * @param ackTimeout how long to wait for an acknowledgement before pushing again
-     * @param retryDelay how long to wait after a refused push
+     * @param gather the minimum batching window; the first change after a quiet period is pushed at once
+     * @param settle the delay between a response and a push, so that the push cannot overtake it
+     * @param retryDelay the delay after a rejected push
      */
     record Push(Duration gather, Duration settle, Duration ackTimeout, Duration retryDelay) {
 
         static Push read(Settings settings) {
             return new Push(
-                    settings.time("registry.push.gather", Duration.ofMillis(20), Duration.ZERO, MINUTE),
-                    settings.time("registry.push.settle", Duration.ofMillis(50), Duration.ZERO, SECOND),
-                    settings.time("registry.push.ack-timeout", Duration.ofSeconds(5), Duration.ofMillis(100), MINUTE),
-                    settings.time("registry.push.retry-delay", SECOND, MILLI, MINUTE));
+                    settings.duration("registry.push.gather", Duration.ofMillis(20), Duration.ZERO, MINUTE),
+                    settings.duration("registry.push.settle", Duration.ofMillis(50), Duration.ZERO, SECOND),
+                    settings.duration(
+                            "registry.push.ack-timeout", Duration.ofSeconds(5), Duration.ofMillis(100), MINUTE),
+                    settings.duration("registry.push.retry-delay", SECOND, MILLI, MINUTE));
         }
 
-        /** Returns what pushing has to know; subscriptions get a quarter of the heap at the most. */
+        /** Subscriptions get at most a quarter of the heap. */
         PushConfig config(Limits limits) {
             long heap = Runtime.getRuntime().maxMemory();
             return new PushConfig(
@@ -361,13 +322,11 @@ record RegistryProperties(
     }
 
     /**
-     * The times of replication, which hold on a single node too, and what carries it.
+     * The timing and transport of Distro. The times apply to a standalone node too.
      *
-     * @param ownerLease how long records outlive a restart, until their clients have come back
-     * @param drainGrace how long the records of a connection stay that ended because we asked for it, or its owner
-     *     stopped or started anew
-     * @param snapshotInterval the pause between two savings of the records to disk, where they changed
-     * @param overHttp whether members speak over their HTTP ports, and not over a port for that
+     * @param ownerLease how long records outlive their owner or a restart while their clients reconnect
+     * @param drainGrace how long the records of a migrated connection stay
+     * @param overHttp whether members use their HTTP ports instead of the cluster port
      */
     record Distro(Duration ownerLease, Duration drainGrace, Duration snapshotInterval, boolean overHttp) {
 
@@ -375,9 +334,9 @@ record RegistryProperties(
 
         static Distro read(Settings settings) {
             return new Distro(
-                    settings.time("registry.distro.owner-lease", MINUTE, SECOND, HOUR),
-                    settings.time("registry.distro.drain-grace", Duration.ofSeconds(30), MILLI, MINUTE),
-                    settings.time("registry.distro.snapshot-interval", Duration.ofSeconds(10), SECOND, HOUR),
+                    settings.duration("registry.distro.owner-lease", MINUTE, SECOND, HOUR),
+                    settings.duration("registry.distro.drain-grace", Duration.ofSeconds(30), MILLI, MINUTE),
+                    settings.duration("registry.distro.snapshot-interval", Duration.ofSeconds(10), SECOND, HOUR),
                     settings.choice("registry.distro.transport", "grpc", List.of("grpc", HTTP))
                             .equals(HTTP));
         }
@@ -397,25 +356,25 @@ record RegistryProperties(
         }
     }
 
-    /** Reads which losses are held back; the guard remembers no more instances than the node may have. */
+    /** The protection retains no more instances than the node may hold. */
     private static MassLossConfig readMassLoss(Settings settings, Limits limits) {
         MassLossConfig standard = MassLossConfig.defaults();
         return new MassLossConfig(
                 settings.bool("registry.loss-guard.enabled", standard.enabled()),
-                settings.whole("registry.loss-guard.percent", standard.percent(), 1, 99),
-                settings.whole("registry.loss-guard.instances", standard.instances(), 2, Limits.MANY),
-                settings.whole("registry.loss-guard.addresses", standard.addresses(), 1, 1_000),
-                settings.time("registry.loss-guard.window", standard.window(), SECOND, MINUTE.multipliedBy(5)),
-                settings.time("registry.loss-guard.hold", standard.hold(), SECOND, HOUR),
+                settings.integer("registry.loss-guard.percent", standard.percent(), 1, 99),
+                settings.integer("registry.loss-guard.instances", standard.instances(), 2, Limits.MANY),
+                settings.integer("registry.loss-guard.addresses", standard.addresses(), 1, 1_000),
+                settings.duration("registry.loss-guard.window", standard.window(), SECOND, MINUTE.multipliedBy(5)),
+                settings.duration("registry.loss-guard.hold", standard.hold(), SECOND, HOUR),
                 limits.instances());
     }
 
     /**
-     * What active checks of persistent instances may do.
+     * Restrictions on active health checks.
      *
-     * @param networks where they may go, as addresses with a number of bits; none for everywhere but link-local,
-     *     multicast and unspecified addresses, where they never go
-     * @param headers which headers HTTP checks may send
+     * @param networks the allowed targets in CIDR notation; empty for all. Link-local, multicast and unspecified
+     *     addresses are never allowed
+     * @param headers the headers that HTTP checks may send
      */
     record HealthCheck(List<String> networks, List<String> headers) {
 
@@ -434,11 +393,6 @@ record RegistryProperties(
         }
     }
 
-    /**
-     * Returns what the log has to know.
-     *
-     * @param tls how members speak TLS on the Raft port; null where they do not
-     */
     RaftConfig raftConfig(NodeId node, @Nullable SocketTls tls) {
         return new RaftConfig(
                 dataDir.resolve("raft"),
@@ -500,7 +454,7 @@ record RegistryProperties(
         return names;
     }
 
-    /** Members that speak over each other's HTTP port speak no TLS there. */
+    /** The HTTP transport between members does not support TLS. */
     private void checkTransport(Settings settings) {
         if (tls.http() && distro.overHttp()) {
             throw settings.refusal("registry.tls.http", "required", "off, with registry.distro.transport=http");
@@ -525,7 +479,7 @@ record RegistryProperties(
         }
     }
 
-    /** Where the HTTP port may be any, so may the others. */
+    /** If the HTTP port is 0 (any free one), so are the others. */
     private static int derived(int port, int offset) {
         return port == 0 ? 0 : port + offset;
     }

@@ -37,8 +37,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
 
 /**
- * Starts the server. Nothing is scanned or guessed: the parts of Spring Boot that are used are named here, which is a
- * good part of the time that a start would take otherwise.
+ * The entry point of the jar. The auto-configurations are listed by hand, because scanning for them would take a large
+ * part of the start-up time.
  */
 @SpringBootConfiguration(proxyBeanMethods = false)
 @ImportAutoConfiguration({
@@ -75,7 +75,7 @@ public class RegistryServer {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryServer.class);
     private static final String PREPARED = RegistryServer.class.getName() + "__ApplicationContextInitializer";
 
-    /** Starts the server with arguments of the form {@code --name=value}; where they ask for something else, does that. */
+    /** Runs the command that the arguments name, or else a node with settings of the form {@code --name=value}. */
     public static void main(String[] args) {
         if (AboutCommand.isMeant(args)) {
             AboutCommand.run(args);
@@ -95,10 +95,10 @@ public class RegistryServer {
                 train(context, properties);
             }
         } catch (SpringApplication.AbandonedRunException e) {
-            // The build has seen which beans there are, and does not want them to start.
+            // Ahead-of-time processing ends the run this way.
             throw e;
         } catch (RuntimeException e) {
-            // Reported already, on one line where the operator can do something about it.
+            // StartFailures or Spring has logged the cause.
             System.exit(1);
         }
     }
@@ -127,9 +127,9 @@ public class RegistryServer {
         System.exit(status);
     }
 
-    /** Uses the bean definitions that the build has written as code, where it has. */
+    /** Uses the ahead-of-time bean definitions if the build has generated them. */
     private static void usePreparedBeans() {
-        // While the build writes them, those of an earlier build may lie there.
+        // During generation, those of an earlier build may still be on the class path.
         if (System.getProperty("spring.aot.processing") == null
                 && System.getProperty("spring.aot.enabled") == null
                 && RegistryServer.class.getClassLoader().getResource(PREPARED.replace('.', '/') + ".class") != null) {

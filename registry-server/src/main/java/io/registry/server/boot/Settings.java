@@ -27,12 +27,11 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.util.unit.DataSize;
 
 /**
- * What was set from outside, by file, environment variable, system property or command line, read one by one with its
- * rule. Each refusal names the property, the value, the rule and where the value comes from; {@link #refuseUnknown()}
- * refuses what nobody has asked for, and {@link #doubts()} tells what is probably not as it was meant.
+ * Reads and validates settings from files, environment variables, system properties and the command line. An error
+ * names the property, its value, the rule and the source. All bounds are inclusive.
  *
- * <p>Names are compared without regard to case and dashes. A name from an environment variable has no dots either:
- * {@code REGISTRY_GRPC_SDK_PORT} and {@code REGISTRY_GRPC_SDKPORT} both mean {@code registry.grpc.sdk-port}.
+ * <p>Names are compared ignoring case and dashes, and for environment variables also dots: {@code
+ * REGISTRY_GRPC_SDK_PORT} and {@code REGISTRY_GRPC_SDKPORT} both mean {@code registry.grpc.sdk-port}.
  *
  * <p><b>Threading</b>: one thread, at the start.
  */
@@ -42,16 +41,16 @@ final class Settings {
 
     private static final int SHOWN_MAX = 100;
 
-    /** A byte-order mark, with which editors begin a file that holds one value. */
+    /** The byte-order mark that editors put before a value that is read from a file. */
     private static final String MARK = "\ufeff";
 
-    /** How the names begin that the framework reads, and two that are whole. */
+    /** The properties that Spring reads. */
     private static final Pattern OF_SPRING = Pattern.compile("(spring|server|management|logging)\\..*|debug|trace");
 
-    /** One value; the strength is the place of its source, 0 being the strongest. */
-    private record Given(String name, String value, String origin, int strength) {
+    /** One value. A lower precedence number wins. */
+    private record Given(String name, String value, String origin, int precedence) {
 
-        /** Returns the value for one line of a log: short, without control characters, and never a secret. */
+        /** The value for a log line: shortened, without control characters, secrets masked. */
         String shown() {
             if (name.toLowerCase(Locale.ROOT).matches(".*(secret|password|token).*")) {
                 return "***";
@@ -67,12 +66,11 @@ final class Settings {
     private final Set<String> arguments = new HashSet<>();
     private final Map<String, String> read = new LinkedHashMap<>();
 
-    /** Collects what the environment holds; of two sources that set the same name the stronger one counts. */
     static Settings of(ConfigurableEnvironment environment) {
         Settings settings = new Settings();
-        int strength = 0;
+        int precedence = 0;
         for (PropertySource<?> source : environment.getPropertySources()) {
-            strength++;
+            precedence++;
             if (!(source instanceof EnumerablePropertySource<?> listed)) {
                 continue;
             }
@@ -88,7 +86,7 @@ final class Settings {
                             environment.resolvePlaceholders(value.toString()),
                             variables,
                             listed.getName(),
-                            strength);
+                            precedence);
                 }
             }
         }
@@ -102,19 +100,20 @@ final class Settings {
         return settings;
     }
 
-    private void add(String name, String given, boolean variable, String source, int strength) {
+    private void add(String name, String given, boolean variable, String source, int precedence) {
         String value = given.startsWith(MARK) ? given.substring(MARK.length()) : given;
         String lower = name.toLowerCase(Locale.ROOT);
         if (variable) {
             boolean ours =
                     lower.startsWith("registry_") || lower.equals("server_port") || lower.equals("server_address");
             if (ours && !isServiceLink(lower, value)) {
-                byLetters.putIfAbsent(letters(lower), new Given(name, value, "environment variable " + name, strength));
+                byLetters.putIfAbsent(
+                        letters(lower), new Given(name, value, "environment variable " + name, precedence));
             }
         } else if (lower.startsWith(PREFIX) || lower.equals("server.port") || lower.equals("server.address")) {
-            byDots.putIfAbsent(dots(lower), new Given(name, value, source, strength));
+            byDots.putIfAbsent(dots(lower), new Given(name, value, source, precedence));
         } else {
-            others.putIfAbsent(dots(lower), new Given(name, value, source, strength));
+            others.putIfAbsent(dots(lower), new Given(name, value, source, precedence));
         }
     }
 
@@ -129,18 +128,17 @@ final class Settings {
     }
 
     /** Returns a port; 0 means any free one. */
-    int port(String name, int standard) {
-        return whole(name, standard, 0, 65_535);
+    int port(String name, int fallback) {
+        return integer(name, fallback, 0, 65_535);
     }
 
-    /** Returns a whole number within bounds, both included. */
-    int whole(String name, int standard, int min, int max) {
-        Given given = take(name, String.valueOf(standard));
+    int integer(String name, int fallback, int min, int max) {
+        Given given = take(name, String.valueOf(fallback));
         if (given == null) {
-            if (!inside(standard, min, max)) {
-                throw refusal(name, standard + " by default", range(min, max), null);
+            if (!inside(fallback, min, max)) {
+                throw refusal(name, fallback + " by default", range(min, max), null);
             }
-            return standard;
+            return fallback;
         }
         try {
             int value = Integer.parseInt(given.value().trim());
@@ -153,11 +151,11 @@ final class Settings {
         throw refusal(name, given.value(), range(min, max), given);
     }
 
-    /** Returns a time within bounds, both included. A bare number is in milliseconds. */
-    Duration time(String name, Duration standard, Duration min, Duration max) {
-        Given given = take(name, brief(standard));
+    /** A bare number is in milliseconds. */
+    Duration duration(String name, Duration fallback, Duration min, Duration max) {
+        Given given = take(name, brief(fallback));
         if (given == null) {
-            return standard;
+            return fallback;
         }
         try {
             Duration value = DurationStyle.detectAndParse(given.value().trim());
@@ -170,15 +168,15 @@ final class Settings {
         throw refusal(
                 name,
                 given.value(),
-                "a time from " + brief(min) + " to " + brief(max) + ", such as " + brief(standard),
+                "a time from " + brief(min) + " to " + brief(max) + ", such as " + brief(fallback),
                 given);
     }
 
-    /** Returns a number of bytes within bounds, both included. A bare number is in bytes. */
-    int bytes(String name, DataSize standard, DataSize min, DataSize max) {
-        Given given = take(name, brief(standard));
+    /** A bare number is in bytes. */
+    int bytes(String name, DataSize fallback, DataSize min, DataSize max) {
+        Given given = take(name, brief(fallback));
         if (given == null) {
-            return Math.toIntExact(standard.toBytes());
+            return Math.toIntExact(fallback.toBytes());
         }
         try {
             DataSize value = DataSize.parse(given.value().trim().toUpperCase(Locale.ROOT));
@@ -191,50 +189,48 @@ final class Settings {
         throw refusal(
                 name,
                 given.value(),
-                "a size from " + brief(min) + " to " + brief(max) + ", such as " + brief(standard),
+                "a size from " + brief(min) + " to " + brief(max) + ", such as " + brief(fallback),
                 given);
     }
 
-    /** Returns true or false. */
-    boolean bool(String name, boolean standard) {
-        return choice(name, String.valueOf(standard), List.of("true", "false")).equals("true");
+    boolean bool(String name, boolean fallback) {
+        return choice(name, String.valueOf(fallback), List.of("true", "false")).equals("true");
     }
 
-    /** Returns one of the given words; the default may be another word, which then stands for "not set". */
-    String choice(String name, String standard, List<String> words) {
-        Given given = take(name, standard);
+    /** The default need not be among the choices; it then stands for "not set". */
+    String choice(String name, String fallback, List<String> choices) {
+        Given given = take(name, fallback);
         if (given == null) {
-            return standard;
+            return fallback;
         }
         String value = given.value().trim();
-        if (!words.contains(value)) {
-            throw refusal(name, given.value(), String.join(" or ", words), given);
+        if (!choices.contains(value)) {
+            throw refusal(name, given.value(), String.join(" or ", choices), given);
         }
         return value;
     }
 
-    /** Returns words that stand with commas between them; blanks around them do not count. */
-    List<String> list(String name, List<String> standard) {
-        Given given = take(name, String.join(",", standard));
+    /** Splits at commas and trims the items. */
+    List<String> list(String name, List<String> fallback) {
+        Given given = take(name, String.join(",", fallback));
         if (given == null) {
-            return standard;
+            return fallback;
         }
         return Arrays.stream(given.value().split(",", -1))
                 .map(String::trim)
-                .filter(word -> !word.isEmpty())
+                .filter(item -> !item.isEmpty())
                 .toList();
     }
 
-    /** Returns a text, without what surrounds it. */
-    String text(String name, String standard) {
-        Given given = take(name, standard);
-        return given == null ? standard : given.value().trim();
+    String text(String name, String fallback) {
+        Given given = take(name, fallback);
+        return given == null ? fallback : given.value().trim();
     }
 
     /** Returns a directory, not necessarily an existing one. */
-    Path directory(String name, String standard) {
-        Given given = take(name, standard);
-        String value = given == null ? standard : given.value();
+    Path directory(String name, String fallback) {
+        Given given = take(name, fallback);
+        String value = given == null ? fallback : given.value();
         try {
             if (!value.isBlank()) {
                 return Path.of(value);
@@ -245,10 +241,9 @@ final class Settings {
         throw refusal(name, value, "a directory", given);
     }
 
-    /** Returns the address to bind to. */
-    InetAddress address(String name, String standard) {
-        Given given = take(name, standard);
-        String value = given == null ? standard : given.value().trim();
+    InetAddress address(String name, String fallback) {
+        Given given = take(name, fallback);
+        String value = given == null ? fallback : given.value().trim();
         try {
             if (!value.isEmpty()) {
                 return InetAddress.getByName(value);
@@ -259,14 +254,14 @@ final class Settings {
         throw refusal(name, value, "an address of this machine, such as 127.0.0.1 or 0.0.0.0", given);
     }
 
-    /** Returns the refusal of a value that its own rule allows and another one does not. */
+    /** The error for a value that is valid by itself but conflicts with another. */
     StartupException refusal(String name, Object value, String rule) {
         return refusal(name, String.valueOf(value), rule, find(name));
     }
 
     /**
-     * Refuses whatever is set under our prefix by an argument, a property or a file and was not read. Call it last. Variables
-     * are not refused: the environment of a machine has some for other things that are called a registry.
+     * Rejects properties under our prefix that were not read. Call it last. Environment variables are exempt: machines
+     * have REGISTRY_* variables for other products.
      */
     void refuseUnknown() {
         byDots.forEach((key, given) -> {
@@ -276,11 +271,8 @@ final class Settings {
         });
     }
 
-    /**
-     * Returns a line for each value that nobody reads, though it looks as if it was meant for us, and for each that was
-     * written in another encoding than it was read in. Call it last.
-     */
-    List<String> doubts() {
+    /** Warnings about unused properties that look like typos, and about values in the wrong encoding. Call it last. */
+    List<String> warnings() {
         List<String> lines = new ArrayList<>();
         byDots.forEach((key, given) -> {
             if (isMisread(given.value())) {
@@ -322,7 +314,7 @@ final class Settings {
                 + given.origin() + ")";
     }
 
-    /** Returns the names that were read with their defaults as a person would write them, in order. */
+    /** The names that were read, in order, with their defaults as an operator would write them. */
     Map<String, String> standards() {
         return Collections.unmodifiableMap(read);
     }
@@ -350,8 +342,8 @@ final class Settings {
         return begin + end >= Math.max(one.length(), other.length()) - 3;
     }
 
-    private @Nullable Given take(String name, String standard) {
-        read.put(name, standard);
+    private @Nullable Given take(String name, String fallback) {
+        read.put(name, fallback);
         return find(name);
     }
 
@@ -361,7 +353,7 @@ final class Settings {
         if (dotted == null || variable == null) {
             return dotted == null ? variable : dotted;
         }
-        return variable.strength() < dotted.strength() ? variable : dotted;
+        return variable.precedence() < dotted.precedence() ? variable : dotted;
     }
 
     private static StartupException refusal(String name, String value, String rule, @Nullable Given given) {

@@ -11,10 +11,7 @@ import org.springframework.core.Ordered;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 
-/**
- * Looks at the settings before anything is built, and hands those that the web server has to know to Spring, under the
- * names that it reads.
- */
+/** Validates the settings before anything is built, and derives Spring's web server properties from them. */
 final class StartCheck implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
 
     private static final Logger LOG = LoggerFactory.getLogger(RegistryServer.class);
@@ -35,7 +32,7 @@ final class StartCheck implements ApplicationListener<ApplicationEnvironmentPrep
         ConfigurableEnvironment environment = event.getEnvironment();
         Settings settings = Settings.of(environment);
         RegistryProperties properties = RegistryProperties.read(settings);
-        settings.doubts().forEach(LOG::warn);
+        settings.warnings().forEach(LOG::warn);
         Map<String, Object> derived = new HashMap<>();
         derived.put("server.port", properties.port());
         derived.put("server.address", properties.address().getHostAddress());

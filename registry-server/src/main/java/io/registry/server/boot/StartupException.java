@@ -1,6 +1,6 @@
 package io.registry.server.boot;
 
-/** The start stops because of what the operator asked for. The message is complete, and on one line where it can be. */
+/** A start failure that the operator can fix. The message is complete, and one line if possible. */
 final class StartupException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
@@ -9,7 +9,7 @@ final class StartupException extends RuntimeException {
         super(message, null, false, false);
     }
 
-    /** Returns the refusal for a failure whose message is for the operator. */
+    /** Wraps a failure whose message is written for the operator. */
     static StartupException because(Throwable failure) {
         String message = failure.getMessage();
         return new StartupException(message == null ? failure.toString() : message);

@@ -12,10 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a stop consists of, one step after another. A step that fails, or takes longer than its time, keeps none of the
- * others from being done.
+ * Runs shutdown steps with a timeout each. A step that fails or times out is logged and does not block the next.
  *
- * <p><b>Threading</b>: one thread at a time, which waits.
+ * <p><b>Threading</b>: one thread at a time, which blocks.
  */
 final class StopSteps {
 
@@ -23,16 +22,11 @@ final class StopSteps {
 
     private final Executor threads;
 
-    /**
-     * Makes it.
-     *
-     * @param threads run the steps: one that never ends keeps its thread
-     */
+    /** A step that never ends keeps one of the threads. */
     StopSteps(Executor threads) {
         this.threads = threads;
     }
 
-    /** Does a step. */
     void run(String what, Duration within, AutoCloseable step) {
         await(what, within, () -> {
             FutureTask<Boolean> task = new FutureTask<>(() -> {
@@ -44,7 +38,7 @@ final class StopSteps {
         });
     }
 
-    /** Begins a step that needs no thread, and waits for its end. */
+    /** Starts an asynchronous step and waits for it. */
     static void await(String what, Duration within, Supplier<? extends Future<?>> step) {
         try {
             step.get().get(within.toMillis(), TimeUnit.MILLISECONDS);

@@ -17,7 +17,6 @@ final class SystemClock implements DistroClock {
         return System.nanoTime() / NANOS_PER_MILLI;
     }
 
-    /** Returns the monotonic clock in nanoseconds. */
     long nanos() {
         return System.nanoTime();
     }

@@ -5,22 +5,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Tells what becomes of what the process prints. */
+/** Detects whether standard output is an interactive terminal. */
 final class Terminal {
 
-    /** What engines of containers leave in each; what is printed there is collected, terminal or not. */
+    /** Marker files of container engines, which collect the output even from a terminal. */
     private static final List<Path> CONTAINER = List.of(Path.of("/.dockerenv"), Path.of("/run/.containerenv"));
 
     private Terminal() {}
 
-    /** Returns whether somebody looks at the output, and nothing keeps it. */
-    @SuppressWarnings("SystemConsoleNull") // Where it is not null, it is asked whether it is a terminal.
+    /** True if a person sees the output and no log collector stores it. */
+    @SuppressWarnings("SystemConsoleNull") // A non-null console is checked with isTerminal.
     static boolean isWatched() {
         Console console = System.console();
         return console != null && isTerminal(console) && CONTAINER.stream().noneMatch(Files::exists);
     }
 
-    /** Before Java 22 there is a console only at a terminal; since then it has to be asked. */
+    /** Before Java 22 a console implies a terminal. */
     private static boolean isTerminal(Console console) {
         try {
             return (boolean) Console.class.getMethod("isTerminal").invoke(console);

@@ -16,14 +16,14 @@ import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslManagerBundle;
 
 /**
- * Has the ports use what the files hold, also when they hold something else later. What cannot be used changes nothing:
- * the ports keep what they have.
+ * Supplies the ports with the certificate and reloads it when its files change. If the new files are invalid, the ports
+ * keep the old certificate.
  *
- * <p><b>Threading</b>: {@link #load} once, at the start; then by itself, on the disk's thread.
+ * <p><b>Threading</b>: {@link #load} once at the start; reloads run on the disk thread.
  */
 final class TlsCertificates {
 
-    /** The name under which the HTTP port finds it. */
+    /** The name of the SSL bundle of the HTTP port. */
     static final String BUNDLE = "registry";
 
     private static final Logger LOG = LoggerFactory.getLogger(TlsCertificates.class);
@@ -36,7 +36,7 @@ final class TlsCertificates {
     private final LongAdder loaded = new LongAdder();
     private final LongAdder failed = new LongAdder();
 
-    /** What the files hold cannot be used, as the log says; empty where it can. */
+    /** The logged reason why the files are invalid; empty if they are valid. */
     private volatile String problem = "";
 
     private volatile long expiresAtMillis;
@@ -54,7 +54,7 @@ final class TlsCertificates {
                         settings.cluster() != TlsSettings.Cluster.OPTIONAL);
     }
 
-    /** Loads the files for the first time, if any port speaks TLS; what is wrong with them stops the start. */
+    /** Loads the files if any port uses TLS. Invalid files stop the start. */
     void load() {
         if (!settings.isOn()) {
             return;
@@ -70,17 +70,17 @@ final class TlsCertificates {
         }
     }
 
-    /** Looks at the files again and again from now on. */
+    /** Starts polling the files. */
     void watch(RegistryLoop loop, Executor disk) {
         if (settings.isOn()) {
             var unused = loop.after(settings.reloadInterval(), () -> {
-                disk.execute(this::lookAgain);
+                disk.execute(this::reload);
                 watch(loop, disk);
             });
         }
     }
 
-    private void lookAgain() {
+    private void reload() {
         try {
             TlsFiles.Loaded next = files.readChanged();
             if (next != null) {
@@ -135,40 +135,37 @@ final class TlsCertificates {
         return bundles;
     }
 
-    /** Returns the TLS of the port for SDKs; null where it has none. */
+    /** Null if the SDK port does not use TLS. */
     @Nullable
     PortTls grpc() {
         return grpc;
     }
 
-    /** Returns how members speak TLS with each other; null where they do not. */
+    /** Null if members do not use TLS. */
     @Nullable
     MemberTls cluster() {
         return cluster;
     }
 
-    /** Returns how they do over the Raft port; null where they do not. */
     @Nullable
     SocketTls raft() {
         return cluster == null ? null : cluster.raft();
     }
 
-    /** Returns when the certificate ends, in milliseconds since 1970; 0 where there is none. */
+    /** Epoch milliseconds; 0 without a certificate. */
     long expiresAtMillis() {
         return expiresAtMillis;
     }
 
-    /** Returns how often a certificate was taken into use. */
     LongAdder loaded() {
         return loaded;
     }
 
-    /** Returns whether the files hold something that cannot be used, while the ports keep what they have. */
+    /** Whether the last reload failed. */
     boolean isFailing() {
         return !problem.isEmpty();
     }
 
-    /** Returns how often a look at the files failed. */
     LongAdder failed() {
         return failed;
     }

@@ -21,13 +21,12 @@ import org.springframework.boot.ssl.pem.PemSslStore;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 
 /**
- * Reads certificates and keys, and notices when they are other ones.
+ * Reads the certificate and key files, and detects changes.
  *
  * <p><b>Threading</b>: one thread at a time.
  */
 final class TlsFiles {
 
-    /** A chain of certificates, and the bundle of the same. */
     record Loaded(List<X509Certificate> chain, SslBundle bundle) {}
 
     private static final int RSA_BITS_MIN = 2048;
@@ -43,8 +42,8 @@ final class TlsFiles {
     /**
      * Reads the files.
      *
-     * @return null where they hold what they held the last time, whether or not that was of use
-     * @throws IOException where they cannot be read, or hold nothing that can be used; the message says which
+     * @return null if their content is unchanged, valid or not
+     * @throws IOException if they are unreadable or invalid
      */
     @Nullable
     Loaded readChanged() throws IOException {
@@ -73,12 +72,12 @@ final class TlsFiles {
         return new Loaded(chain, bundle);
     }
 
-    /** Returns whether what they held the last time they could be read is of use. */
+    /** Whether the content that was read last is valid. */
     boolean isUsable() {
         return usable;
     }
 
-    /** Has them read again, though they hold the same: what they held could not be taken into use. */
+    /** Makes the next read parse the files even if they are unchanged. */
     void forget() {
         seen = List.of();
         usable = false;
@@ -115,7 +114,7 @@ final class TlsFiles {
                 return certificates;
             }
         } catch (IllegalStateException | IllegalArgumentException e) {
-            // Said below; what is in the file does not belong into a log.
+            // Reported below without the cause, which may quote the file.
         }
         throw new IOException(name + ": " + file + " (expected: certificates as PEM)");
     }
@@ -127,13 +126,13 @@ final class TlsFiles {
                 return key;
             }
         } catch (IllegalStateException | IllegalArgumentException e) {
-            // Said below; what is in the file does not belong into a log.
+            // Reported below without the cause, which may quote the key.
         }
         throw new IOException(TlsSettings.PRIVATE_KEY + ": " + file
                 + " (expected: a private key as PEM, with registry.tls.private-key-password where it is encrypted)");
     }
 
-    /** Of two files that are replaced one after the other, a look may see one of each. */
+    /** A poll between the replacement of the two files sees a certificate and a key that do not match. */
     private static void checkPair(PublicKey certified, PrivateKey key) throws IOException {
         String algorithm = signatureBy(key);
         byte[] anything = {1, 2, 3};
@@ -149,13 +148,13 @@ final class TlsFiles {
                 return;
             }
         } catch (GeneralSecurityException e) {
-            // Keys of two kinds, which are no pair either.
+            // Keys of different algorithms do not match either.
         }
         throw new IOException(
                 TlsSettings.PRIVATE_KEY + ": not the key of " + TlsSettings.CERTIFICATE + " (expected: its key)");
     }
 
-    /** Not every port can use every kind: that of gRPC knows no Ed25519, and none takes a short RSA key. */
+    /** The gRPC port does not support Ed25519, and no port accepts a short RSA key. */
     private static String signatureBy(PrivateKey key) throws IOException {
         if (key.getAlgorithm().equals("EC")) {
             return "SHA256withECDSA";

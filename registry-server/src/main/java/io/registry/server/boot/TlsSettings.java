@@ -7,18 +7,12 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which ports speak TLS, and with what.
+ * The settings of TLS. All files are PEM.
  *
- * @param http whether the HTTP port does
- * @param grpc whether the port for SDKs does
- * @param cluster whether the cluster port and the Raft port do, and calls to those of other members
- * @param certificate the certificate and those between it and who is trusted, as PEM; null where no port speaks TLS
- * @param privateKey its private key, as PEM; likewise
- * @param privateKeyPassword what the key is encrypted with; null where it is not
- * @param trustCertificate the certificates of who signs those of clients, and of members, as PEM; null where
- *     neither need one
- * @param clientAuth whether clients need one
- * @param reloadInterval the pause between two looks at the files
+ * @param cluster applies to the cluster port and the Raft port, in both directions
+ * @param certificate the certificate chain; null if no port uses TLS
+ * @param privateKeyPassword null if the key is not encrypted
+ * @param trustCertificate the authorities of client and member certificates; null if neither is verified
  */
 record TlsSettings(
         boolean http,
@@ -36,20 +30,19 @@ record TlsSettings(
     static final String PRIVATE_KEY = "registry.tls.private-key";
     static final String TRUST_CERTIFICATE = "registry.tls.trust-certificate";
 
-    /** What a port speaks. */
     enum Port {
         OFF,
-        /** With and without TLS, as each client likes. */
+        /** Accepts TLS and plain text. */
         OPTIONAL,
         REQUIRED
     }
 
-    /** What members speak, in the order in which a running cluster is changed over. */
+    /** In the order in which a running cluster is switched to TLS. */
     enum Cluster {
         OFF,
-        /** Called with and without TLS, calls without. */
+        /** Accepts both, connects in plain text. */
         OPTIONAL,
-        /** Called with and without TLS, calls with. */
+        /** Accepts both, connects with TLS. */
         PREFERRED,
         REQUIRED
     }
@@ -82,7 +75,7 @@ record TlsSettings(
         Path trust = file(settings, TRUST_CERTIFICATE);
         boolean needed = settings.choice("registry.tls.client-auth", "none", List.of("none", "need"))
                 .equals("need");
-        Duration reload = settings.time(
+        Duration reload = settings.duration(
                 "registry.tls.reload-interval", Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofHours(1));
         if (http || grpc != Port.OFF || cluster != Cluster.OFF) {
             if (certificate == null) {
@@ -96,7 +89,7 @@ record TlsSettings(
             String with = needed ? "registry.tls.client-auth=need" : CLUSTER;
             throw settings.refusal(TRUST_CERTIFICATE, "not set", "a file, with " + with);
         }
-        // It would ask for nothing, which is not what whoever set it believes.
+        // The operator expects client certificates to be verified, and they would not be.
         if (trust != null && !needed && cluster == Cluster.OFF) {
             throw settings.refusal("registry.tls.client-auth", "none", "need, with " + TRUST_CERTIFICATE);
         }

@@ -27,18 +27,11 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The core of a node: its local, and what clients and other nodes meet.
+ * The commands and pushes of a node, built over its {@link LocalState} and Distro. The server and the simulation use
+ * the same.
  *
- * @param local what it stands on
- * @param distro the replicated records
- * @param replication the life of replication on this node
- * @param clients the connections of this node
- * @param time the time that is written into answers and pushes
- * @param pushes who is told of changes
- * @param watches who is told which services there are
- * @param configuration who is told of changes of the configuration
- * @param operators what may be asked of the node
- * @param subscriberWait waits for the subscribers of all members
+ * @param time the timestamp in responses and pushes
+ * @param subscriberWait waits for the acknowledgements of the subscribers on all members
  */
 public record Core(
         LocalState local,
@@ -53,24 +46,18 @@ public record Core(
         SubscriberWait subscriberWait) {
 
     /**
-     * What is dependencies a node.
+     * The ports through which the core reaches the rest of the node.
      *
-     * @param membership who belongs to the cluster
-     * @param peers asks the others
-     * @param log keeps what must not be lost
-     * @param nanos a monotonic clock in nanoseconds, for figures only
-     * @param observer is told what pushing does, for figures only
+     * @param nanos a monotonic clock, for metrics only
+     * @param observer for metrics only
      */
     public record Dependencies(
             Membership membership, PeerCalls peers, PersistentLog log, LongSupplier nanos, PushObserver observer) {}
 
     /**
-     * Puts a core together. It does nothing before {@link #connect}, and before its parts are started.
+     * Builds a core, which stays idle until {@link #connect}.
      *
-     * @param self the node
-     * @param distro made over the ports of the local, with its listeners
-     * @param push the times of pushing
-     * @param limits what the node takes in at the most
+     * @param distro built over the ports and listeners of {@code local}
      */
     public static Core over(
             LocalState local,
@@ -133,16 +120,16 @@ public record Core(
                 local, distro, replication, clients, time, pushes, watches, configuration, operators, subscriberWait);
     }
 
-    /** Takes in what another node says; the time in answers and pushes follows the hybrid clock from then on. On the loop. */
+    /** Applies a message from another member and advances the reference time to the hybrid clock. On the loop. */
     public void receive(DistroMessage<ServiceKey, ClientData> message) {
         distro.onMessage(message);
         time.follow(distro.hybridMillis());
     }
 
     /**
-     * Has events be delivered from now on, at the end of each turn. Called once, before the first turn.
+     * Starts delivering events at the end of each turn. Call once, before the first turn.
      *
-     * @param others who is told beside those who push, and after them
+     * @param others further subscribers, called after those that push
      */
     public void connect(List<Consumer<RegistryEvent>> others) {
         List<Consumer<RegistryEvent>> all = new ArrayList<>(List.of(pushes, watches, configuration));

@@ -21,20 +21,11 @@ import io.registry.server.core.service.MassLossProtection;
 import io.registry.server.core.service.ServiceManager;
 
 /**
- * What a node has before it can reach any other: the persistent log, and with it the knowledge of who the others are, is
- * made over this, and so is replication.
+ * The parts of the core that need no other member. Raft and Distro are built over them.
  *
- * @param loop where all of it runs
- * @param clock the time that the process lives through
- * @param events what has happened
- * @param origins who asked for what happens
- * @param store what the persistent log has come to
- * @param switches what operators have set
- * @param readiness whether clients may come; it is still starting
- * @param protection holds back the loss of many instances at once
- * @param services the index
- * @param heartbeats who was heard when
- * @param replicas who is told of changes in the replica store
+ * @param clock does not advance while the process is paused
+ * @param origins the caller on whose behalf the current turn writes
+ * @param replicas the listeners of the replica store
  */
 public record LocalState(
         RegistryLoop loop,
@@ -49,12 +40,11 @@ public record LocalState(
         HeartbeatMonitor heartbeats,
         ReplicaListeners replicas) {
 
-    /** Makes the foundation of a node that knows nothing yet, and holds back such losses as all do by default. */
+    /** Creates an empty state with the default mass-loss protection. */
     public static LocalState over(RegistryLoop loop, DistroClock clock) {
         return over(loop, clock, MassLossConfig.defaults());
     }
 
-    /** Makes the foundation of a node that knows nothing yet. */
     public static LocalState over(RegistryLoop loop, DistroClock machine, MassLossConfig losses) {
         ProcessClock clock = new ProcessClock(machine);
         EventBus events = new EventBus();
@@ -80,7 +70,6 @@ public record LocalState(
         return replicas.failures() + events.failures();
     }
 
-    /** Returns what replication sees of the world. */
     public DistroPorts<ServiceKey, ClientData> ports(DistroTransport<ServiceKey, ClientData> transport, Jitter jitter) {
         return new DistroPorts<>(new ClientDataPort(), transport, clock, loop, jitter, heartbeats::isAlive);
     }

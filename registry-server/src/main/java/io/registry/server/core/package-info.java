@@ -1,7 +1,4 @@
-/**
- * All that a node knows and does about naming, put together: what is made of what, whoever starts it and on whatever time
- * it runs. Knows no framework, network, thread or disk.
- */
+/** Assembles the core. It uses no framework, network, thread or disk, so it runs unchanged on virtual time. */
 @NullMarked
 package io.registry.server.core;
 

@@ -15,11 +15,9 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The figures of the replication of ephemeral clients: of this node, and of each other member for as long as it is one.
- * What no picture shows is not a number.
+ * The Distro gauges of this node and of each current member. They read NaN until the first sample.
  *
- * <p><b>Threading</b>: figures are read from any thread; {@link #members} is called by one thread at a time, with an order
- * between the calls.
+ * <p><b>Threading</b>: any thread reads the gauges; calls of {@link #members} are serialized.
  */
 public final class DistroMetrics {
 
@@ -29,18 +27,12 @@ public final class DistroMetrics {
     private final Supplier<@Nullable DistroStatus> latest;
     private final Map<NodeId, List<Meter>> peers = new TreeMap<>();
 
-    /**
-     * Makes the figures of a registry of meters.
-     *
-     * @param latest gives a picture that is about as old as a sample may be, or null; asked for each figure, and never
-     *     waits
-     */
+    /** {@code latest} is called for every gauge and must not block. */
     public DistroMetrics(MeterRegistry meters, Supplier<@Nullable DistroStatus> latest) {
         this.meters = meters;
         this.latest = latest;
     }
 
-    /** Registers the figures of this node. */
     public void bind() {
         gauge("records", DistroStatus::records);
         gauge("orphans", DistroStatus::orphans);
@@ -56,7 +48,7 @@ public final class DistroMetrics {
                         / MILLIS_A_SECOND);
     }
 
-    /** Registers the figures of members that are new, and removes those of members that are no more. */
+    /** Registers the gauges of new members and removes those of former members. */
     public void members(Collection<NodeId> others) {
         peers.entrySet().removeIf(known -> {
             boolean gone = !others.contains(known.getKey());
@@ -72,10 +64,10 @@ public final class DistroMetrics {
 
     private List<Meter> register(NodeId peer) {
         List<Meter> registered = new ArrayList<>();
-        registered.add(gauge("up", peer, picture -> picture.member().up() ? 1 : 0));
+        registered.add(gauge("up", peer, sample -> sample.member().up() ? 1 : 0));
         registered.add(gauge("waiting", peer, DistroStatus.Peer::waiting));
         registered.add(gauge("set.aside", peer, DistroStatus.Peer::setAside));
-        registered.add(gauge("lag.seconds", peer, picture -> picture.lagMillis() / MILLIS_A_SECOND));
+        registered.add(gauge("lag.seconds", peer, sample -> sample.lagMillis() / MILLIS_A_SECOND));
         return registered;
     }
 
@@ -99,7 +91,7 @@ public final class DistroMetrics {
                         .orElse(null);
     }
 
-    private static <T> double of(@Nullable T picture, ToDoubleFunction<T> value) {
-        return picture == null ? Double.NaN : value.applyAsDouble(picture);
+    private static <T> double of(@Nullable T sample, ToDoubleFunction<T> value) {
+        return sample == null ? Double.NaN : value.applyAsDouble(sample);
     }
 }

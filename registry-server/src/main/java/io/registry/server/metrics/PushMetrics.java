@@ -32,7 +32,6 @@ public final class PushMetrics implements PushObserver {
     private final LongAdder costNanos = new LongAdder();
     private final LongAccumulator maxNanos = new LongAccumulator(Math::max, -1);
 
-    /** Registers the figures. */
     public PushMetrics(MeterRegistry meters) {
         this.toSend = Timer.builder("registry.push.send")
                 .description("from a change to the sending of the push that carries it")
@@ -64,22 +63,19 @@ public final class PushMetrics implements PushObserver {
         maxNanos.accumulate(sinceChangeNanos);
     }
 
-    /** Returns how many pushes were sent. */
     public long total() {
         return total.sum();
     }
 
-    /** Returns how many were refused, not answered, or could not be handed over. */
+    /** Pushes that were rejected, timed out, or could not be sent. */
     public long failed() {
         return failed.sum();
     }
 
-    /** Returns how many carried an empty list. */
     public long empty() {
         return empty.sum();
     }
 
-    /** Returns how many were acknowledged. */
     public long acknowledged() {
         return toAcknowledgement.count();
     }

@@ -1,6 +1,4 @@
-/**
- * The figures of the node, for scraping. Reads; changes nothing.
- */
+/** Metrics that keep state of their own: push latencies, and gauges that follow the membership. */
 @NullMarked
 package io.registry.server.metrics;
 

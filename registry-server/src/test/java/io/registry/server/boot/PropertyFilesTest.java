@@ -61,7 +61,7 @@ class PropertyFilesTest {
         Settings settings = settings(directory.toUri());
 
         assertThat(RegistryProperties.read(settings).cluster().name()).isEqualTo("b\u00c3\u00bccher");
-        assertThat(settings.doubts())
+        assertThat(settings.warnings())
                 .singleElement()
                 .asString()
                 .startsWith("registry.cluster.name: UTF-8, read as ISO-8859-1 like every file of properties"

@@ -379,7 +379,7 @@ class RegistryPropertiesTest {
                 "PORT", "80"));
 
         assertThat(RegistryProperties.read(settings)).isEqualTo(read(Map.of()));
-        assertThat(settings.doubts())
+        assertThat(settings.warnings())
                 .containsExactly(
                         "not used: REGISTRY_PUSH_GATTER (expected: a property that exists, such as registry.push.gather;"
                                 + " from environment variable REGISTRY_PUSH_GATTER)",
@@ -409,7 +409,7 @@ class RegistryPropertiesTest {
 
         RegistryProperties.read(settings);
 
-        assertThat(settings.doubts())
+        assertThat(settings.warnings())
                 .containsExactly(
                         "not used: data-dir: d (expected: a property that exists, such as registry.data-dir; from file)",
                         "not used: nacos.core.auth.enabled: true (expected: a property that exists; from commandLineArgs)",

@@ -20,13 +20,11 @@ import io.registry.server.core.service.ReferenceTime;
 import io.registry.server.core.service.ServiceManager;
 
 /**
- * All operators of a node, built over the same core.
+ * The command handlers of a node.
  *
- * @param connections what clients on connections do
- * @param instances instances as callers over HTTP see them
- * @param router who carries out what is asked of instances that live by beats
- * @param services services and clusters as operators see them
- * @param overrides what operators set about instances, for a scope and a time
+ * @param connections for gRPC clients
+ * @param instances for HTTP callers and persistent instances
+ * @param router sends a command about a heartbeat instance to its owner
  */
 public record Operators(
         ConnectionOperator connections,
@@ -35,7 +33,6 @@ public record Operators(
         ServiceOperator services,
         OverrideOperator overrides) {
 
-    /** Builds the operators. */
     public static Operators over(
             NodeId self,
             RegistryLoop loop,
