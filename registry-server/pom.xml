@@ -171,7 +171,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Many of these tests wait, for a socket or a disk. -->
-          <forkCount>3</forkCount>
+          <forkCount>4</forkCount>
           <!-- For the compiler only: each client runs in a process of its own. -->
           <classpathDependencyExcludes>com.alibaba.nacos:nacos-client</classpathDependencyExcludes>
         </configuration>
@@ -182,7 +182,7 @@
         <configuration>
           <classpathDependencyExcludes>com.alibaba.nacos:nacos-client</classpathDependencyExcludes>
           <!-- Most of these tests wait, for a server's start or for what it does after some seconds. -->
-          <forkCount>2</forkCount>
+          <forkCount>3</forkCount>
           <systemPropertyVariables>
             <!-- The clients' jars are resolved by the Maven that runs this build, as it is set up. -->
             <foreign.dependency-plugin>${dependency-plugin.version}</foreign.dependency-plugin>

@@ -51,6 +51,7 @@ class SpringBoot3IT {
         Process application = run(
                 output,
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
                 "-cp",
                 classPath,
                 Main.class.getName(),

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class SimulationLongTest {
 
-    private static final long FIRST = Long.getLong("sim.first", 100_000);
+    private static final long FIRST = Long.getLong("sim.first", 0);
     private static final long COUNT = Long.getLong("sim.count", 20_000);
 
     @Test

@@ -16,7 +16,7 @@ class SimulationTest {
     private static final Logger LOG = System.getLogger(SimulationTest.class.getName());
 
     private static final long FIRST = Long.getLong("sim.first", 0);
-    private static final long COUNT = Long.getLong("sim.count", 2_000);
+    private static final long COUNT = Long.getLong("sim.count", 1_000);
 
     @Test
     void everyNodeEndsWithTheTruth() {

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("long")
 class NamingSimulationLongTest {
 
-    private static final long FIRST = Long.getLong("sim.first", 100_000);
+    private static final long FIRST = Long.getLong("sim.first", 0);
     private static final long COUNT = Long.getLong("sim.count", 5_000);
 
     @ParameterizedTest

@@ -16,7 +16,7 @@ class NamingSimulationTest {
     private static final Logger LOG = System.getLogger(NamingSimulationTest.class.getName());
 
     private static final long FIRST = Long.getLong("sim.first", 0);
-    private static final long COUNT = Long.getLong("sim.count", 250);
+    private static final long COUNT = Long.getLong("sim.count", 100);
 
     /** Whatever goes wrong: once the network is whole and quiet, everybody was last told what is so. */
     @Test

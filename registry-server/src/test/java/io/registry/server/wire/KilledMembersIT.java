@@ -13,6 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -24,16 +25,18 @@ class KilledMembersIT {
 
     @Test
     void noAcknowledgedWriteIsLost() {
-        killAndCompare(2, 1);
+        killAndCompare(round -> round < 2, 1);
     }
 
     @Test
     @Tag("long")
-    void noAcknowledgedWriteIsLostIn200Rounds() {
-        killAndCompare(200, 2);
+    void noAcknowledgedWriteIsLostInManyRounds() {
+        long end = System.nanoTime()
+                + Duration.ofMinutes(Long.getLong("registry.kill.minutes", 5)).toNanos();
+        killAndCompare(round -> System.nanoTime() - end < 0, 2);
     }
 
-    private static void killAndCompare(int rounds, long seed) {
+    private static void killAndCompare(IntPredicate goesOn, long seed) {
         Random random = new Random(seed);
         ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
         try (TestCluster cluster = TestCluster.fork(NODES)) {
@@ -43,7 +46,7 @@ class KilledMembersIT {
                 writer.prepare(cluster.node(i % NODES));
                 writers.add(writer);
             }
-            for (int round = 0; round < rounds; round++) {
+            for (int round = 0; goesOn.test(round); round++) {
                 // All of them every other round, else one, which leads in a third of the cases.
                 List<TestServer> victims =
                         round % 2 == 0 ? List.of(cluster.node(random.nextInt(NODES))) : cluster.nodes();

@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -21,16 +22,18 @@ class KilledServerIT {
 
     @Test
     void noAcknowledgedWriteIsLost() {
-        killAndCompare(3, 1);
+        killAndCompare(round -> round < 3, 1);
     }
 
     @Test
     @Tag("long")
-    void noAcknowledgedWriteIsLostIn200Rounds() {
-        killAndCompare(200, 2);
+    void noAcknowledgedWriteIsLostInManyRounds() {
+        long end = System.nanoTime()
+                + Duration.ofMinutes(Long.getLong("registry.kill.minutes", 5)).toNanos();
+        killAndCompare(round -> System.nanoTime() - end < 0, 2);
     }
 
-    private static void killAndCompare(int rounds, long seed) {
+    private static void killAndCompare(IntPredicate goesOn, long seed) {
         Random random = new Random(seed);
         ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
         try (TestServer server = TestServer.fork()) {
@@ -40,7 +43,7 @@ class KilledServerIT {
                 writer.prepare(server);
                 writers.add(writer);
             }
-            for (int round = 0; round < rounds; round++) {
+            for (int round = 0; goesOn.test(round); round++) {
                 AtomicInteger count = new AtomicInteger();
                 CompletableFuture<?>[] writing = writers.stream()
                         .map(writer ->
