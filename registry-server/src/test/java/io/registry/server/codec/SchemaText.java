@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.ratis.thirdparty.com.google.protobuf.DescriptorProtos.DescriptorProto;
@@ -47,12 +48,13 @@ public final class SchemaText {
             } else if (line.startsWith("message ")) {
                 message = file.addMessageTypeBuilder().setName(line.replaceAll("\\w+ (\\w+) .*", "$1"));
             } else if (line.startsWith("oneof ")) {
-                message.addOneofDeclBuilder().setName(line.replaceAll("\\w+ (\\w+) .*", "$1"));
+                Objects.requireNonNull(message).addOneofDeclBuilder().setName(line.replaceAll("\\w+ (\\w+) .*", "$1"));
                 choice = true;
             } else if (line.equals("}")) {
                 choice = false;
             } else if (field.matches()) {
-                FieldDescriptorProto.Builder added = message.addFieldBuilder()
+                FieldDescriptorProto.Builder added = Objects.requireNonNull(message)
+                        .addFieldBuilder()
                         .setName(field.group(3))
                         .setNumber(Integer.parseInt(field.group(4)))
                         .setLabel(
@@ -64,7 +66,7 @@ public final class SchemaText {
                     added.setOneofIndex(0);
                 } else if ("optional".equals(field.group(1))) {
                     added.setProto3Optional(true).setOneofIndex(message.getOneofDeclCount());
-                    message.addOneofDeclBuilder().setName("_" + field.group(3));
+                    Objects.requireNonNull(message).addOneofDeclBuilder().setName("_" + field.group(3));
                 }
             } else {
                 throw new AssertionError("not understood: " + line);

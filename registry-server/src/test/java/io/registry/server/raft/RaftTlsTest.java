@@ -100,10 +100,10 @@ class RaftTlsTest {
         "REQUIRED, REQUIRED, tls"
     })
     void membersAnswerEachOther(Step caller, Step called, @Nullable String counted) throws IOException {
-        SocketTls tls = tls(called, own);
+        SocketTls tls = tlsUnlessOff(called);
         InetSocketAddress address = serve(tls);
 
-        assertThat(ask(address, tls(caller, own))).isEqualTo(QUESTION);
+        assertThat(ask(address, tlsUnlessOff(caller))).isEqualTo(QUESTION);
 
         if (tls != null) {
             tls.connections()
@@ -171,9 +171,9 @@ class RaftTlsTest {
     @ValueSource(booleans = {false, true})
     void whoListensReadsWhatIsSaidOnlyWithoutTls(boolean encrypted) throws IOException {
         Step step = encrypted ? Step.REQUIRED : Step.OPTIONAL;
-        InetSocketAddress address = serve(tls(step, own));
+        InetSocketAddress address = serve(tlsUnlessOff(step));
         try (Tap tap = new Tap(address, threads)) {
-            assertThat(ask(tap.address(), tls(step, own))).isEqualTo(QUESTION);
+            assertThat(ask(tap.address(), tlsUnlessOff(step))).isEqualTo(QUESTION);
 
             String said = new String(tap.said(), StandardCharsets.ISO_8859_1);
             assertThat(said.contains(QUESTION)).isEqualTo(!encrypted);
@@ -288,10 +288,11 @@ class RaftTlsTest {
         REQUIRED
     }
 
-    private static @Nullable SocketTls tls(Step step, SslManagerBundle certificates) throws SSLException {
-        if (step == Step.OFF) {
-            return null;
-        }
+    private @Nullable SocketTls tlsUnlessOff(Step step) throws SSLException {
+        return step == Step.OFF ? null : tls(step, own);
+    }
+
+    private static SocketTls tls(Step step, SslManagerBundle certificates) throws SSLException {
         SocketTls tls = new SocketTls(step == Step.REQUIRED, step != Step.OPTIONAL);
         tls.use(certificates.getKeyManagerFactory(), certificates.getTrustManagerFactory());
         return tls;

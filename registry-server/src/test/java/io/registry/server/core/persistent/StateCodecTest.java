@@ -73,8 +73,8 @@ class StateCodecTest {
                 .allSatisfy(change -> {
                     PersistentState.Service after = change.after();
                     assertThat(after == null ? PersistentState.Service.EMPTY : after)
-                            .isEqualTo(other.service(change.service()))
-                            .isNotEqualTo(before.service(change.service()));
+                            .isEqualTo(other.service(Objects.requireNonNull(change.service())))
+                            .isNotEqualTo(before.service(Objects.requireNonNull(change.service())));
                 });
         assertThat(store.restore(other)).isEmpty();
     }
