@@ -174,13 +174,24 @@ final class RegistryNode {
     private final Deque<Runnable> closers = new ArrayDeque<>();
 
     /** Locks the data directory and builds the parts; opens no port. */
-    RegistryNode(RegistryProperties properties, MeterRegistry meters, HttpPort http) throws IOException {
+    static RegistryNode create(RegistryProperties properties, MeterRegistry meters, HttpPort http) throws IOException {
+        NodeIdentity identity = lockDataDirectory(properties);
+        try {
+            return new RegistryNode(properties, identity, meters, http);
+        } catch (IOException | RuntimeException e) {
+            identity.close();
+            throw e;
+        }
+    }
+
+    private RegistryNode(RegistryProperties properties, NodeIdentity identity, MeterRegistry meters, HttpPort http)
+            throws IOException {
+        this.identity = identity;
         this.properties = properties;
         this.http = http;
         info = properties.nodeInfo(systemClock.wallMillis());
         tls = new TlsCertificates(properties.tls());
         tls.load();
-        identity = lockDataDirectory(properties);
         RegistryProperties.Limits limits = properties.limits();
 
         // The state of this node, and the loop that writes it.
@@ -340,7 +351,7 @@ final class RegistryNode {
         LOG.info("persistent log: {}", log.describe());
         CompletableFuture<@Nullable Void> loaded = log.start();
         core.replication().keep(snapshot.load());
-        closers.push(() -> stopSteps().run("save the ephemeral instances", SNAPSHOT_TIMEOUT, snapshot::writeNow));
+        closers.push(this::saveSnapshot);
 
         udp.open();
         threads.udp().execute(udp::receive);
@@ -353,6 +364,7 @@ final class RegistryNode {
         closers.push(healthChecks::close);
 
         // Members must reach this node before clients do, and until the last client has left.
+        closers.push(peers::stop);
         if (properties.peersOverHttp()) {
             openHttp();
             openPeers();
@@ -399,7 +411,6 @@ final class RegistryNode {
     }
 
     private void openPeers() {
-        closers.push(peers::stop);
         if (!properties.cluster().alone()) {
             PeerRequestHandler requests = new PeerRequestHandler(
                     core.operators().router(),
@@ -489,6 +500,13 @@ final class RegistryNode {
         core.replication().leave();
         LOG.info("stopping: moving the clients, then closing the ports");
         StopSteps.await("move the clients", properties.balance().leaveWithin().plus(LEAVE_MARGIN), rebalancer::leave);
+    }
+
+    private void saveSnapshot() {
+        // Before that the store is empty, and a failed start would overwrite the last run's instances.
+        if (core.replication().isStarted()) {
+            stopSteps().run("save the ephemeral instances", SNAPSHOT_TIMEOUT, snapshot::writeNow);
+        }
     }
 
     /** Releases what the constructor has acquired. */

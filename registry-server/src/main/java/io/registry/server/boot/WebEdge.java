@@ -55,7 +55,7 @@ class WebEdge {
             LifecycleProperties lifecycle)
             throws IOException {
         TomcatPort port = new TomcatPort((WebServerApplicationContext) context, lifecycle.getTimeoutPerShutdownPhase());
-        return new RegistryNode(RegistryProperties.of(environment), meters, port);
+        return RegistryNode.create(RegistryProperties.of(environment), meters, port);
     }
 
     @Bean

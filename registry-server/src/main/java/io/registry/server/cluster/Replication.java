@@ -37,7 +37,7 @@ public final class Replication implements DistroListener<ServiceKey, ClientData>
     private final DistroProtocol<ServiceKey, ClientData> distro;
     private final CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
     private volatile Collection<SavedRecord<ClientData>> saved = List.of();
-    private boolean started;
+    private volatile boolean started;
 
     public Replication(RegistryLoop loop, Membership membership, DistroProtocol<ServiceKey, ClientData> distro) {
         this.loop = loop;
@@ -56,6 +56,11 @@ public final class Replication implements DistroListener<ServiceKey, ClientData>
             membership.listen(members -> updateMembers());
             updateMembers();
         });
+    }
+
+    /** Whether Distro has taken over the saved records. */
+    public boolean isStarted() {
+        return started;
     }
 
     /** Blocks until the initial load is complete. */

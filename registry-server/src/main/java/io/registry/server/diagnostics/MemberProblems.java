@@ -97,7 +97,7 @@ public final class MemberProblems implements ProblemSource {
                     address,
                     "Member " + address + " cannot receive the records of " + peer.setAside()
                             + " clients and serves their old instances.",
-                    "Update it, if it is older than the others; its log names the clients.",
+                    "Update it, if it is older than the others; the log of the reporting member names the clients.",
                     0));
         }
     }

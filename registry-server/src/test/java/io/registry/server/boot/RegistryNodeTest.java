@@ -92,6 +92,24 @@ class RegistryNodeTest {
         }
     }
 
+    @Test
+    void aStartThatFailsBeforeReplicationKeepsTheSnapshot() throws IOException {
+        try (TestCluster cluster = TestCluster.start(2)) {
+            TestServer node = cluster.node(0);
+            assertThat(send(node, "POST", INSTANCE + "ephemeral")).isEqualTo("ok");
+            node.stop();
+            Path snapshot = node.dataDirectory().resolve("ephemeral.snapshot");
+            byte[] saved = Files.readAllBytes(snapshot);
+
+            try (ServerSocket taken = new ServerSocket(node.port() + 1001, 1, InetAddress.getLoopbackAddress())) {
+                assertThatThrownBy(node::restart)
+                        .hasMessageContainingAll("registry.grpc.cluster-port", ":" + taken.getLocalPort());
+            }
+
+            assertThat(snapshot).hasBinaryContent(saved);
+        }
+    }
+
     /** The name and tags of a sample, without the tag values that differ between runs. */
     private static String series(String sample) {
         return sample.substring(0, sample.lastIndexOf(' ')).replaceAll("(peer|build\\{version)=\"[^\"]*\"", "$1");
