@@ -6,9 +6,11 @@ import io.registry.server.core.command.Readiness;
 import io.registry.server.http.ActuatorGuard;
 import io.registry.server.http.BodyBudget;
 import io.registry.server.http.BrowserHeaders;
+import io.registry.server.http.MalformedRequests;
 import io.registry.server.http.NamingServlet;
 import io.registry.server.http.RootRedirect;
 import io.registry.server.http.Routes;
+import io.registry.server.http.TomcatProtocol;
 import io.registry.server.http.UnreadBodies;
 import io.registry.server.http.admin.ReadinessFilter;
 import jakarta.servlet.Filter;
@@ -23,7 +25,7 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
-import org.springframework.boot.tomcat.ConfigurableTomcatWebServerFactory;
+import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.GracefulShutdownResult;
 import org.springframework.boot.web.server.Ssl;
 import org.springframework.boot.web.server.WebServer;
@@ -102,10 +104,14 @@ class WebEdge {
     }
 
     @Bean
-    WebServerFactoryCustomizer<ConfigurableTomcatWebServerFactory> tomcat(RegistryNode node) {
+    WebServerFactoryCustomizer<TomcatServletWebServerFactory> tomcat(RegistryNode node) {
         return factory -> {
+            factory.setProtocol(TomcatProtocol.class.getName());
             factory.addEngineValves(
-                    new BrowserHeaders(), new UnreadBodies(), new RootRedirect(RegistryNode.CONTEXT_PATH + "/"));
+                    new BrowserHeaders(),
+                    new UnreadBodies(),
+                    new MalformedRequests(),
+                    new RootRedirect(RegistryNode.CONTEXT_PATH + "/"));
             TlsSettings tls = node.properties.tls();
             if (tls.http()) {
                 Ssl ssl = Ssl.forBundle(TlsCertificates.BUNDLE);

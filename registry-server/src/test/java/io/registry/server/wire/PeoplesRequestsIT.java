@@ -174,11 +174,11 @@ class PeoplesRequestsIT {
 
     @Test
     void metadataMayStandInAnAddressAsTheyAre() throws IOException {
-        String line = "POST /nacos/v1/ns/instance?serviceName=" + service + AT + "&metadata={\"a|b\":\"[c]\"}";
+        String line = "POST /nacos/v1/ns/instance?serviceName=" + service + AT + "&metadata={\"a|b\":\"[杭州]\"}";
 
         assertThat(status(line)).contains(" 200 ");
 
-        assertThat(list()).contains("{\"a|b\":\"[c]\"}");
+        assertThat(list()).contains("{\"a|b\":\"[杭州]\"}");
     }
 
     @Test
