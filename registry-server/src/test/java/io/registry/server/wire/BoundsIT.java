@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Walks through the table of bounds in {@code docs/operations.md}, on a server with a small heap. Each row there has one
+ * Walks through the table of bounds in {@code docs/settings.md}, on a server with a small heap. Each row there has one
  * here: either calls that go beyond the bound again and again, or the test that shows it. A bound that is not in the table, and
  * one that is there only, fail {@link #theTableHasTheseRows}.
  */
@@ -77,56 +77,51 @@ class BoundsIT {
     private Map<String, Row> rows() {
         Map<String, Row> rows = new LinkedHashMap<>();
         rows.put("HTTP connections", shownBy("TransportLimitsIT"));
-        rows.put("one HTTP body", shownBy("NodeLimitsIT"));
-        rows.put("HTTP bodies that are arriving", shownBy("NamingServletTest"));
-        rows.put("HTTP answers that are leaving", holds(12, 80, "answers under way: \\d+ bytes", this::unread));
-        rows.put("a page with all instances", holds(8, 50, "this page: more than \\d+", i -> page("500")));
-        rows.put("a list of the names of services, or of clients", shownBy("ListsOfEverythingTest"));
-        rows.put("a list of the instances of a cluster for operators", shownBy("ListsOfEverythingTest"));
-        rows.put("the targets for Prometheus", shownBy("ListsOfEverythingTest"));
-        rows.put("calls that look through everything", shownBy("FewAtATimeTest"));
-        rows.put("a filter of clusters", holds(20, 8, "clusters: \\d+ characters .*4096", i -> list("clusters", i)));
-        rows.put("what a service keeps for filters", holds(100, 15, "", BoundsIT::filtered));
-        rows.put("an application's name", holds(20, 8, "app: \\d+ characters .*256", i -> list("app", i)));
+        rows.put("HTTP request body", shownBy("NodeLimitsIT"));
+        rows.put("HTTP request buffers", shownBy("NamingServletTest"));
+        rows.put("HTTP response buffers", holds(12, 80, "answers under way: \\d+ bytes", this::unread));
+        rows.put("Page with all instances", holds(8, 50, "this page: more than \\d+", i -> page("500")));
+        rows.put("List of service names or clients", shownBy("ListsOfEverythingTest"));
+        rows.put("Admin list of a cluster's instances", shownBy("ListsOfEverythingTest"));
+        rows.put("Prometheus target list", shownBy("ListsOfEverythingTest"));
+        rows.put("Concurrent full scans", shownBy("ConcurrencyLimitTest"));
+        rows.put("Cluster filter", holds(20, 8, "clusters: \\d+ characters .*4096", i -> list("clusters", i)));
+        rows.put("Cached filtered lists per service", holds(100, 15, "", BoundsIT::filtered));
+        rows.put("Application name", holds(20, 8, "app: \\d+ characters .*256", i -> list("app", i)));
         rows.put("gRPC connections", shownBy("ConnectionLimitsIT"));
-        rows.put("gRPC connections of one remote address", shownBy("ConnectionLimitsIT"));
-        rows.put("gRPC connections of one application, as the client names itself", shownBy("ConnectionLimitsIT"));
-        rows.put("gRPC connections that have not said who they are", shownBy("ConnectionLimitsIT"));
-        rows.put("calls of one gRPC connection at once", shownBy("TransportLimitsIT"));
-        rows.put("long answers that one gRPC connection has not taken", shownBy("UnreadAnswersTest"));
-        rows.put("long answers and pushes that all gRPC connections have not taken", shownBy("OutboundBudgetTest"));
-        rows.put("one gRPC message", shownBy("NodeLimitsIT"));
-        rows.put("the headers of one gRPC call", shownBy("TransportLimitsIT"));
-        rows.put("gRPC messages that are not complete", shownBy("UnfinishedMessagesIT"));
-        rows.put("those of one connection", shownBy("UnfinishedMessagesIT"));
+        rows.put("gRPC connections per address", shownBy("ConnectionLimitsIT"));
+        rows.put("gRPC connections per application", shownBy("ConnectionLimitsIT"));
+        rows.put("gRPC connections before setup", shownBy("ConnectionLimitsIT"));
+        rows.put("Concurrent calls per gRPC connection", shownBy("TransportLimitsIT"));
+        rows.put("Unread large responses per gRPC connection", shownBy("UnreadAnswersTest"));
+        rows.put("Unread large gRPC responses and pushes", shownBy("OutboundBudgetTest"));
+        rows.put("gRPC message", shownBy("NodeLimitsIT"));
+        rows.put("gRPC headers", shownBy("TransportLimitsIT"));
+        rows.put("Incomplete gRPC messages", shownBy("UnfinishedMessagesIT"));
+        rows.put("Incomplete gRPC messages per connection", shownBy("UnfinishedMessagesIT"));
+        rows.put("Subscriptions and fuzzy watches", shownBy("SubscriptionLimitTest"));
+        rows.put("Configuration long polls", shownBy("ConfigPollsTest"));
+        rows.put("Unsent datagrams", shownBy("SenderTest"));
+        rows.put("Unacknowledged datagrams", shownBy("UnacknowledgedTest"));
+        rows.put("Queued commands", shownBy("OverloadIT"));
+        rows.put("Names", shownBy("FormatCheckTest"));
+        rows.put("Services", shownBy("NodeLimitsIT"));
+        rows.put("Instances", shownBy("NodeLimitsIT"));
+        rows.put("Instances per batch", holds(20, 8, "1001 instances.*1000", i -> Reply.of(batch("b" + i, 1_001))));
+        rows.put("Metadata of an instance, service or cluster", holds(20, 8, "Metadata.*8192", BoundsIT::registered));
+        rows.put("Override metadata", holds(20, 8, "metadata set for .*: \\d+ char.*8192", BoundsIT::merged));
+        rows.put("Overrides per service", shownBy("KeptTextsTest"));
+        rows.put("Selector expression", holds(20, 8, "selector expression: \\d+ char.*4096", BoundsIT::selected));
+        rows.put("Health check path", holds(20, 8, "healthChecker path: \\d+ char.*2048", i -> checked("path", i)));
         rows.put(
-                "what the subscriptions and fuzzy watches of all clients take in memory, some 600 bytes each",
-                shownBy("SubscriptionLimitTest"));
-        rows.put("polls for configuration that wait", shownBy("ConfigPollsTest"));
-        rows.put("datagrams that wait to be sent", shownBy("SenderTest"));
-        rows.put("datagrams that wait to be acknowledged", shownBy("UnacknowledgedTest"));
-        rows.put("commands that wait", shownBy("OverloadIT"));
-        rows.put("names", shownBy("FormatCheckTest"));
-        rows.put("services", shownBy("NodeLimitsIT"));
-        rows.put("instances", shownBy("NodeLimitsIT"));
-        rows.put("instances of a batch", holds(20, 8, "1001 instances.*1000", i -> Reply.of(batch("b" + i, 1_001))));
-        rows.put(
-                "metadata of an instance, a service or a cluster, keys and values together",
-                holds(20, 8, "Metadata.*8192", BoundsIT::registered));
-        rows.put(
-                "metadata set for an instance", holds(20, 8, "metadata set for .*: \\d+ char.*8192", BoundsIT::merged));
-        rows.put("overrides of a service", shownBy("KeptTextsTest"));
-        rows.put("a selector's expression", holds(20, 8, "selector expression: \\d+ char.*4096", BoundsIT::selected));
-        rows.put("a health check's path", holds(20, 8, "healthChecker path: \\d+ char.*2048", i -> checked("path", i)));
-        rows.put(
-                "a health check's headers",
+                "Health check headers",
                 holds(20, 8, "healthChecker headers: \\d+ char.*4096", i -> checked("headers", i)));
-        rows.put("described clusters of a service", shownBy("KeptTextsTest"));
-        rows.put("namespaces", shownBy("KeptTextsTest"));
-        rows.put("users", shownBy("KeptTextsTest"));
-        rows.put("permissions", shownBy("KeptTextsTest"));
-        rows.put("a text of the configuration", holds(20, 8, "content: \\d+ bytes .*1024000", BoundsIT::configured));
-        rows.put("the persistent state", holds(5, 25, "persistent state: \\d+ and \\d+ more", BoundsIT::filled));
+        rows.put("Configured clusters per service", shownBy("KeptTextsTest"));
+        rows.put("Namespaces", shownBy("KeptTextsTest"));
+        rows.put("Users", shownBy("KeptTextsTest"));
+        rows.put("Permissions", shownBy("KeptTextsTest"));
+        rows.put("Configuration text", holds(20, 8, "content: \\d+ bytes .*1024000", BoundsIT::configured));
+        rows.put("Persistent state", holds(5, 25, "persistent state: \\d+ and \\d+ more", BoundsIT::filled));
         return rows;
     }
 
@@ -158,7 +153,7 @@ class BoundsIT {
 
     @Test
     void theTableHasTheseRows() throws IOException {
-        List<String> lines = Files.readAllLines(Path.of("..", "docs", "operations.md"));
+        List<String> lines = Files.readAllLines(Path.of("..", "docs", "settings.md"));
         List<String> bounds = lines.subList(lines.indexOf("## Bounds"), lines.size()).stream()
                 .dropWhile(line -> !line.startsWith("|---"))
                 .skip(1)
