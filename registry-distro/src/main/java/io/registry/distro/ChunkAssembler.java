@@ -52,7 +52,7 @@ final class ChunkAssembler<K, D> {
         }
         Partial<K, D> record = partials.get(chunk.client());
         if (record == null || (ofOneWrite && !isOfTheSame(record.first, chunk))) {
-            if (record != null && record.first.stamp().isAfter(chunk.stamp())) {
+            if (record != null && record.first.version().isAfter(chunk.version())) {
                 return null;
             }
             record = new Partial<>(chunk, nowMillis);
@@ -71,7 +71,7 @@ final class ChunkAssembler<K, D> {
     }
 
     private static boolean isOfTheSame(Chunk<?, ?> one, Chunk<?, ?> other) {
-        return one.stamp().equals(other.stamp())
+        return one.version().equals(other.version())
                 && Objects.equals(one.base(), other.base())
                 && one.count() == other.count()
                 && one.owner().equals(other.owner())

@@ -19,4 +19,4 @@ public record DistroPorts<K, D>(
         DistroClock clock,
         DistroTimer timer,
         Jitter jitter,
-        Liveness evidence) {}
+        Liveness liveness) {}

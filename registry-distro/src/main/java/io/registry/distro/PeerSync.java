@@ -182,7 +182,7 @@ final class PeerSync<K, D> {
         if (!clients.isEmpty()) {
             RecordUpdate<K, D> first = sent.updates().get(0);
             boolean alone = clients(sent.updates().stream()).size() == 1;
-            isolate(clients, certain && alone ? first.stamp() : null);
+            isolate(clients, certain && alone ? first.version() : null);
         }
         schedule();
     }
@@ -396,7 +396,7 @@ final class PeerSync<K, D> {
         boolean whole = update instanceof Whole<K, D> record && outbox.updates().isLarge(record.record());
         boolean lastChunk = update instanceof Chunk<K, D> chunk && chunk.index() == chunk.count() - 1;
         if (whole || lastChunk) {
-            held.put(update.client(), update.stamp());
+            held.put(update.client(), update.version());
         } else if (update instanceof Whole<K, D>) {
             held.remove(update.client());
         }

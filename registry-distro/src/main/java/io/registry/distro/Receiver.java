@@ -149,8 +149,8 @@ final class Receiver<K, D> {
 
     private @Nullable RecordRequest receiveChunk(NodeId from, Chunk<K, D> chunk) {
         DistroRecord<D> known = replica.store().known(chunk.client());
-        if (known != null && !chunk.stamp().isAfter(known.version())) {
-            if (!chunk.stamp().equals(known.version())) {
+        if (known != null && !chunk.version().isAfter(known.version())) {
+            if (!chunk.version().equals(known.version())) {
                 answerOlder(from, known, differs(known, chunk.sum()), false);
                 return null;
             }
@@ -194,7 +194,7 @@ final class Receiver<K, D> {
                         chunk.kind(),
                         chunk.owner(),
                         chunk.ownerIncarnation(),
-                        chunk.stamp(),
+                        chunk.version(),
                         after,
                         chunk.cause()),
                 changed,
@@ -213,7 +213,7 @@ final class Receiver<K, D> {
     private @Nullable RecordRequest receiveReference(NodeId from, Reference<K, D> reference) {
         DistroRecord<D> known = replica.store().known(reference.client());
         if (known != null) {
-            int order = reference.stamp().compareTo(known.version());
+            int order = reference.version().compareTo(known.version());
             boolean same = known.data() != null && node.data().contentSum(known.data()) == reference.sum();
             if (order == 0 && same) {
                 if (ownership.isOwner(from, reference.owner(), reference.ownerIncarnation())) {
@@ -248,7 +248,7 @@ final class Receiver<K, D> {
                 && !known.isTombstone()
                 && known.kind() == ClientKind.BEAT
                 && node.owns(known)
-                && node.ports().evidence().isAlive(known.client());
+                && node.ports().liveness().isAlive(known.client());
     }
 
     /**
@@ -286,7 +286,7 @@ final class Receiver<K, D> {
                 && record.version().contentTime() > known.version().contentTime()
                 && !record.owner().equals(node.id())
                 && node.data().contentSum(known.data()) != node.data().contentSum(record.data())
-                && node.ports().evidence().isAlive(known.client());
+                && node.ports().liveness().isAlive(known.client());
     }
 
     /**

@@ -21,7 +21,7 @@ public sealed interface RecordUpdate<K, D> {
     ClientId client();
 
     /** The record's version. */
-    Version stamp();
+    Version version();
 
     /** A complete record or tombstone. */
     record Whole<K, D>(DistroRecord<D> record) implements RecordUpdate<K, D> {
@@ -32,7 +32,7 @@ public sealed interface RecordUpdate<K, D> {
         }
 
         @Override
-        public Version stamp() {
+        public Version version() {
             return record.version();
         }
     }
@@ -53,7 +53,7 @@ public sealed interface RecordUpdate<K, D> {
             ClientKind kind,
             NodeId owner,
             long ownerIncarnation,
-            Version stamp,
+            Version version,
             Cause cause,
             @Nullable Version base,
             int index,
@@ -83,6 +83,6 @@ public sealed interface RecordUpdate<K, D> {
      * @param setAside whether the record is quarantined, so that the receiver should not request it
      */
     record Reference<K, D>(
-            ClientId client, NodeId owner, long ownerIncarnation, Version stamp, long sum, boolean setAside)
+            ClientId client, NodeId owner, long ownerIncarnation, Version version, long sum, boolean setAside)
             implements RecordUpdate<K, D> {}
 }

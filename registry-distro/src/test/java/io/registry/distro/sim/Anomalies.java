@@ -86,7 +86,7 @@ public final class Anomalies {
                 if (!isTombstone(update)) {
                     DistroRecord<Parts> held = protocol.record(update.client());
                     records++;
-                    known += held != null && held.version().compareTo(update.stamp()) >= 0 ? 1 : 0;
+                    known += held != null && held.version().compareTo(update.version()) >= 0 ? 1 : 0;
                 }
             }
         }

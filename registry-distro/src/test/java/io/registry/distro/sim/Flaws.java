@@ -85,7 +85,7 @@ public final class Flaws {
     private static <K, D> boolean isUnreadable(List<RecordUpdate<K, D>> updates) {
         for (RecordUpdate<K, D> update : updates) {
             long write = Checksum.of(
-                    Checksum.of(update.client().value()), update.stamp().latest());
+                    Checksum.of(update.client().value()), update.version().latest());
             if (!(update instanceof Reference) && Math.floorMod(write, UNREADABLE_OF) == 0) {
                 return true;
             }

@@ -39,7 +39,7 @@ final class MessageSums {
     private static long of(List<RecordUpdate<String, Parts>> updates) {
         long sum = 0;
         for (RecordUpdate<String, Parts> update : updates) {
-            sum = Checksum.of(sum, Checksum.of(update.client().value().hashCode(), of(update.stamp())));
+            sum = Checksum.of(sum, Checksum.of(update.client().value().hashCode(), of(update.version())));
         }
         return sum;
     }

@@ -63,10 +63,10 @@ final class Shown {
             } else if (update instanceof RecordUpdate.Chunk<String, Parts> piece) {
                 Version base = piece.base();
                 text.append("piece ").append(piece.index() + 1).append('/').append(piece.count());
-                text.append(base == null ? "" : " on " + text(base)).append(' ').append(text(piece.stamp()));
+                text.append(base == null ? "" : " on " + text(base)).append(' ').append(text(piece.version()));
                 text.append(' ').append(piece.puts()).append(" -").append(piece.removed());
             } else {
-                text.append("mention ").append(text(update.stamp()));
+                text.append("mention ").append(text(update.version()));
             }
             text.append(']');
         }

@@ -132,12 +132,12 @@ final class AuditEntries {
         String protocol = "";
         String address = "";
         if (origin != null) {
-            protocol = origin.protocol().word();
+            protocol = origin.protocol().label();
             address = origin.address();
         } else if (HeartbeatIds.isBeat(source.client())) {
-            protocol = Origin.Protocol.HTTP.word();
+            protocol = Origin.Protocol.HTTP.label();
         } else if (!client.endsWith(PERSISTENT_SUFFIX)) {
-            protocol = Origin.Protocol.GRPC.word();
+            protocol = Origin.Protocol.GRPC.label();
             address = ConnectionIds.address(source.client());
         }
         return new AuditEntry(
@@ -185,7 +185,7 @@ final class AuditEntries {
                 "",
                 "",
                 via(origin),
-                origin == null ? "" : origin.protocol().word(),
+                origin == null ? "" : origin.protocol().label(),
                 origin == null ? "" : origin.address(),
                 user(origin),
                 cause,

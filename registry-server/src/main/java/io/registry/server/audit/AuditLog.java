@@ -60,7 +60,7 @@ public final class AuditLog implements Consumer<RegistryEvent> {
     private final AuditConfig config;
     private final LongSupplier wallMillis;
     private final ScheduledExecutorService thread;
-    private final AuditQueue waiting = new AuditQueue(QUEUE_MAX, QUEUE_TEXT_MAX);
+    private final AuditQueue queued = new AuditQueue(QUEUE_MAX, QUEUE_TEXT_MAX);
     private final AtomicInteger waitingRefusals = new AtomicInteger();
     private final AtomicBoolean armed = new AtomicBoolean();
     private final AtomicBoolean hurried = new AtomicBoolean();
@@ -118,7 +118,7 @@ public final class AuditLog implements Consumer<RegistryEvent> {
             waitingRefusals.decrementAndGet();
             uncounted.increment();
         } else {
-            AuditQueue.Room room = waiting.offer(wallMillis.getAsLong(), event);
+            AuditQueue.Room room = queued.offer(wallMillis.getAsLong(), event);
             if (room == AuditQueue.Room.NONE) {
                 if (refusal) {
                     waitingRefusals.decrementAndGet();
@@ -213,8 +213,8 @@ public final class AuditLog implements Consumer<RegistryEvent> {
     }
 
     /** Returns how many events wait to be written. */
-    public int waiting() {
-        return waiting.size();
+    public int queued() {
+        return queued.size();
     }
 
     /** Returns the size on disk. */
@@ -237,9 +237,9 @@ public final class AuditLog implements Consumer<RegistryEvent> {
         hurried.set(false);
         try {
             // Take only the events queued now, so that the loop ends. Later events schedule another drain.
-            for (int left = waiting.size(); left > 0; left -= BATCH) {
+            for (int left = queued.size(); left > 0; left -= BATCH) {
                 List<AuditEntry> entries = new ArrayList<>();
-                waiting.take(Math.min(left, BATCH)).forEach(queued -> addOrCount(queued, entries));
+                queued.take(Math.min(left, BATCH)).forEach(queued -> addOrCount(queued, entries));
                 write(entries);
             }
             refusals.take(wallMillis.getAsLong(), uncounted.sumThenReset());

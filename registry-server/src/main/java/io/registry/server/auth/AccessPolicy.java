@@ -141,7 +141,7 @@ public final class AccessPolicy {
     }
 
     /** Returns whether clients must log in and hold permissions. */
-    public boolean clientsAreAsked() {
+    public boolean clientsMustLogIn() {
         return config.clients() == AccessConfig.Login.REQUIRED;
     }
 

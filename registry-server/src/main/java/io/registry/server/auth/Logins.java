@@ -133,7 +133,7 @@ public final class Logins implements Authenticator {
             loggedFailures.put(both, true);
             LOG.warn(
                     "login refused, unknown user or wrong password: user={} address={}",
-                    LogSanitizer.shown(user),
+                    LogSanitizer.sanitize(user),
                     address);
         }
     }

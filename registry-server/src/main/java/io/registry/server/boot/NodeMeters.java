@@ -108,7 +108,7 @@ final class NodeMeters {
         Gauge.builder("registry.grpc.unfinished", node.grpc::unfinishedBytes)
                 .baseUnit("bytes")
                 .register(meters);
-        Gauge.builder("registry.grpc.leaving", node.grpc::leavingBytes)
+        Gauge.builder("registry.grpc.leaving", node.grpc::outboundBytes)
                 .baseUnit("bytes")
                 .register(meters);
     }
@@ -119,7 +119,7 @@ final class NodeMeters {
         counter("registry.access.reported", node.auth.denials(), DenialReport::count);
         counter("registry.flight.recorder.entries", node.audit, AuditLog::recorded);
         counters("registry.flight.recorder.dropped", "reason", node.audit.dropped());
-        gauge("registry.flight.recorder.waiting", node.audit, AuditLog::waiting);
+        gauge("registry.flight.recorder.waiting", node.audit, AuditLog::queued);
         gauge("registry.flight.recorder.bytes", node.audit, AuditLog::bytes);
         Gauge.builder("registry.health.checks", node.healthChecks::checks)
                 .description("targets of active health checks")

@@ -76,7 +76,7 @@ final class ProblemSources {
                 errors,
                 gaps);
         List<ProblemSource> blocking = List.of(found -> {
-            String trouble = log.trouble();
+            String trouble = log.writeProblem();
             if (trouble != null) {
                 found.accept(new Problem(
                         Kind.CHANGES_REFUSED,

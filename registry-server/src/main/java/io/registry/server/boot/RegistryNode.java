@@ -47,7 +47,7 @@ import io.registry.server.diagnostics.DeniedCalls;
 import io.registry.server.diagnostics.HealthWatch;
 import io.registry.server.diagnostics.ProblemWatch;
 import io.registry.server.grpc.Authorizer;
-import io.registry.server.grpc.ConfigAcceptor;
+import io.registry.server.grpc.ConfigRequests;
 import io.registry.server.grpc.GrpcCounters;
 import io.registry.server.grpc.NamingCalls;
 import io.registry.server.grpc.SdkServer;
@@ -306,7 +306,7 @@ final class RegistryNode {
                 operators.connections(),
                 authorizer,
                 calls,
-                new ConfigAcceptor(configuration, core.configuration(), authorizer),
+                new ConfigRequests(configuration, core.configuration(), authorizer),
                 grpcCounters,
                 new Pushes(info.ip(), identity.id().toString(), identity.incarnation()),
                 loop,
@@ -350,7 +350,7 @@ final class RegistryNode {
         audit.start("incarnation " + identity.incarnation());
         LOG.info("persistent log: {}", log.describe());
         CompletableFuture<@Nullable Void> loaded = log.start();
-        core.replication().keep(snapshot.load());
+        core.replication().restore(snapshot.load());
         closers.push(this::saveSnapshot);
 
         udp.open();
@@ -439,7 +439,7 @@ final class RegistryNode {
         }
         if (properties.peersOverHttp()) {
             // Otherwise the HTTP port would wait for the long polls of the other members.
-            datum.hangUp();
+            datum.closeLinks();
         }
     }
 
@@ -529,7 +529,7 @@ final class RegistryNode {
         DistroStatus status = sampler.latest();
         boolean majority = status == null ? membership.members().size() < 2 : status.majority();
         return majority
-                && raft.isWhole()
+                && raft.isCaughtUp()
                 && local.readiness().isServing()
                 && !local.readiness().isBehind();
     }

@@ -156,8 +156,8 @@ public final class BackupCommand {
                 if (response.statusCode() != 200) {
                     throw AdminClient.refused(response.statusCode(), response.body());
                 }
-                out.println("restore: " + backup.tally().changes() + " of "
-                        + backup.tally().changes() + " changes");
+                out.println("restore: " + backup.counts().changes() + " of "
+                        + backup.counts().changes() + " changes");
                 out.println("restored: " + file);
                 return;
             } catch (TimeoutException e) {
@@ -188,10 +188,10 @@ public final class BackupCommand {
     }
 
     private void show(BackupFile backup) {
-        BackupCounts counts = backup.tally();
-        out.println("backup of cluster " + backup.origin().cluster() + " by node "
-                + backup.origin().node() + " at "
-                + Instant.ofEpochMilli(backup.origin().madeMillis()) + ": "
+        BackupCounts counts = backup.counts();
+        out.println("backup of cluster " + backup.source().cluster() + " by node "
+                + backup.source().node() + " at "
+                + Instant.ofEpochMilli(backup.source().madeMillis()) + ": "
                 + counts.services() + " services, " + counts.instances() + " instances, " + counts.overrides()
                 + " overrides, " + counts.namespaces() + " namespaces, " + counts.switches() + " switches, "
                 + counts.users() + " users, " + counts.configuration() + " configuration entries");

@@ -31,7 +31,7 @@ public final class MemberLoads {
      * @param load null if the call failed
      * @param problem why the call failed; otherwise empty
      */
-    public record Known(ClusterMember member, @Nullable MemberLoad load, String problem) {
+    public record Report(ClusterMember member, @Nullable MemberLoad load, String problem) {
 
         boolean isServing() {
             return load != null && load.serving();
@@ -69,11 +69,11 @@ public final class MemberLoads {
      *
      * @return all members, including this one, ordered by id; never fails
      */
-    public CompletableFuture<List<Known>> everywhere(Duration within) {
+    public CompletableFuture<List<Report>> everywhere(Duration within) {
         byte[] question = PeerCommandCodec.encode(new PeerCommand.Load());
-        List<CompletableFuture<Known>> answers = membership.members().stream()
+        List<CompletableFuture<Report>> answers = membership.members().stream()
                 .map(member -> member.id().equals(membership.self())
-                        ? CompletableFuture.completedFuture(new Known(member, here(), ""))
+                        ? CompletableFuture.completedFuture(new Report(member, here(), ""))
                         : ask(member, question, within))
                 .toList();
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
@@ -86,20 +86,20 @@ public final class MemberLoads {
         return peers.ask(member.id(), question, PeerCalls.DEADLINE).thenApply(MemberLoads::load);
     }
 
-    private CompletableFuture<Known> ask(ClusterMember member, byte[] question, Duration within) {
+    private CompletableFuture<Report> ask(ClusterMember member, byte[] question, Duration within) {
         return peers.ask(member.id(), question, within)
                 .thenApply(MemberLoads::load)
                 .handle((load, failure) -> {
                     if (failure == null) {
-                        return new Known(member, load, "");
+                        return new Report(member, load, "");
                     }
-                    return new Known(
+                    return new Report(
                             member, null, String.valueOf(Failures.cause(failure).getMessage()));
                 });
     }
 
     private static MemberLoad load(byte[] bytes) {
-        PeerReply reply = PeerCommandCodec.carriedOut(bytes);
+        PeerReply reply = PeerCommandCodec.successfulReply(bytes);
         MemberLoad load = reply.load();
         if (load == null) {
             throw new RegistryException(ErrorCode.UNREACHABLE, "reply: without a load (expected: with one)");

@@ -1,7 +1,7 @@
 package io.registry.server.cluster;
 
 import io.registry.distro.model.NodeId;
-import io.registry.server.cluster.MemberLoads.Known;
+import io.registry.server.cluster.MemberLoads.Report;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,9 +13,9 @@ final class MigrationTargets {
     private final Map<HostPort, Integer> clients = new LinkedHashMap<>();
 
     /** Chooses among the other members that accept clients. */
-    static MigrationTargets of(NodeId self, List<Known> members) {
+    static MigrationTargets of(NodeId self, List<Report> members) {
         MigrationTargets targets = new MigrationTargets();
-        for (Known known : members) {
+        for (Report known : members) {
             if (known.isServing() && !known.member().id().equals(self)) {
                 targets.clients.put(HostPort.of(known.member().http()), known.clients());
             }

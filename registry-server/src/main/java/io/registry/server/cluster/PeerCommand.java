@@ -99,7 +99,7 @@ public sealed interface PeerCommand {
     record Records(ServiceKey service, Buckets wanted) implements PeerCommand {}
 
     /** Makes the member fetch buckets from their owners again. The reply carries the number of owners asked. */
-    record AskAgain(Buckets buckets) implements PeerCommand {}
+    record Resync(Buckets buckets) implements PeerCommand {}
 
     /** Requests a page of subscriptions. {@code after} is the last entry of the previous page, or null. */
     record ListSubscriptions(

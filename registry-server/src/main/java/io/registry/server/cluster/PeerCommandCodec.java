@@ -101,7 +101,7 @@ public final class PeerCommandCodec {
             "Problem",
             (out, problem) -> {
                 out.string(1, problem.kind().externalName());
-                out.string(2, problem.severity().word());
+                out.string(2, problem.severity().externalName());
                 out.string(3, problem.subject());
                 out.string(4, problem.text());
                 out.string(5, problem.advice());
@@ -287,9 +287,9 @@ public final class PeerCommandCodec {
                     in -> new PeerCommand.Records(readService(in), buckets(in.repeatedFixed64(9)))),
             new Kind<>(
                     8,
-                    PeerCommand.AskAgain.class,
+                    PeerCommand.Resync.class,
                     (out, command) -> out.repeatedFixed64(9, command.buckets().words()),
-                    in -> new PeerCommand.AskAgain(buckets(in.repeatedFixed64(9)))),
+                    in -> new PeerCommand.Resync(buckets(in.repeatedFixed64(9)))),
             new Kind<>(
                     9,
                     PeerCommand.ListSubscriptions.class,
@@ -324,7 +324,7 @@ public final class PeerCommandCodec {
      * @throws RegistryException {@code UNREACHABLE} if the reply is malformed or a rejection, whose message it then
      *     carries
      */
-    public static PeerReply carriedOut(byte[] bytes) {
+    public static PeerReply successfulReply(byte[] bytes) {
         PeerReply reply;
         try {
             reply = reply(bytes);

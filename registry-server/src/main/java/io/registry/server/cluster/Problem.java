@@ -47,20 +47,20 @@ public record Problem(Kind kind, Severity severity, String subject, String text,
         /** Informational. */
         NOTICE("notice");
 
-        private final String word;
+        private final String externalName;
 
-        Severity(String word) {
-            this.word = word;
+        Severity(String externalName) {
+            this.externalName = externalName;
         }
 
-        public String word() {
-            return word;
+        public String externalName() {
+            return externalName;
         }
 
         /** Returns {@link #WARNING} for an unknown name. */
-        public static Severity of(String word) {
+        public static Severity of(String externalName) {
             return Arrays.stream(values())
-                    .filter(severity -> severity.word.equals(word))
+                    .filter(severity -> severity.externalName.equals(externalName))
                     .findFirst()
                     .orElse(WARNING);
         }

@@ -6,7 +6,7 @@ import io.registry.distro.model.ClientId;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.port.DistroClock;
 import io.registry.distro.port.Jitter;
-import io.registry.server.cluster.MemberLoads.Known;
+import io.registry.server.cluster.MemberLoads.Report;
 import io.registry.server.core.client.ClientManager;
 import io.registry.server.core.client.ClientResets;
 import io.registry.server.core.event.RegistryLoop;
@@ -132,18 +132,18 @@ public final class Rebalancer {
      * @param factor how far above the mean a member counts as overloaded, 0 to 1
      * @return the number of such members; fails with {@code UNREACHABLE} if a member does not reply
      */
-    public CompletableFuture<Integer> even(double factor) {
+    public CompletableFuture<Integer> rebalance(double factor) {
         return loads.everywhere(PeerCalls.DEADLINE).thenCompose(known -> {
-            for (Known each : known) {
+            for (Report each : known) {
                 if (each.load() == null) {
                     throw new RegistryException(
                             ErrorCode.UNREACHABLE, "member " + each.member().http() + ": " + each.problem());
                 }
             }
             LoadDistribution distribution =
-                    new LoadDistribution(known.stream().map(Known::clients).toList());
+                    new LoadDistribution(known.stream().map(Report::clients).toList());
             List<CompletableFuture<MemberLoad>> moving = new ArrayList<>();
-            for (Known each : known) {
+            for (Report each : known) {
                 if (each.clients() > distribution.mean() * (1 + factor) && each.clients() > distribution.share()) {
                     boolean self = each.member().id().equals(membership.self());
                     moving.add(
@@ -165,7 +165,7 @@ public final class Rebalancer {
      */
     public CompletableFuture<@Nullable Void> leave() {
         CompletableFuture<@Nullable Void> gone = new CompletableFuture<>();
-        resets.takeNoMore();
+        resets.rejectNewClients();
         var unused = loads.everywhere(LOAD_DEADLINE)
                 .thenAccept(known -> loop.post(() -> {
                     leaving = true;
@@ -205,10 +205,10 @@ public final class Rebalancer {
         }
     }
 
-    private void consider(List<Known> known) {
+    private void consider(List<Report> known) {
         long now = clock.monotonicMillis();
         List<NodeId> serving = known.stream()
-                .filter(Known::isServing)
+                .filter(Report::isServing)
                 .map(each -> each.member().id())
                 .toList();
         if (serving.size() < known.size() || !serving.equals(settled)) {
@@ -281,7 +281,7 @@ public final class Rebalancer {
                         before, Math.toIntExact(migration.asked() - askedBefore), clock.monotonicMillis()));
     }
 
-    private LoadDistribution distribution(List<Known> known) {
+    private LoadDistribution distribution(List<Report> known) {
         return new LoadDistribution(known.stream()
                 .map(each -> each.member().id().equals(membership.self()) ? migration.staying() : each.clients())
                 .toList());

@@ -46,7 +46,7 @@ public final class Replication implements DistroListener<ServiceKey, ClientData>
     }
 
     /** Sets the records saved before a restart. Call before {@link #start}. */
-    public void keep(Collection<SavedRecord<ClientData>> before) {
+    public void restore(Collection<SavedRecord<ClientData>> before) {
         saved = before;
     }
 

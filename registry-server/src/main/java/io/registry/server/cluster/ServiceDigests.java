@@ -31,10 +31,11 @@ public final class ServiceDigests {
      * @param digest null if the call failed
      * @param problem why the call failed; otherwise empty
      */
-    public record Answered(ClusterMember member, @Nullable ServiceDigest digest, String problem) {}
+    public record MemberDigest(
+            ClusterMember member, @Nullable ServiceDigest digest, String problem) {}
 
     /** The local digest and those of the other members, ordered by id. */
-    public record Comparison(ServiceDigest here, List<Answered> others) {
+    public record Comparison(ServiceDigest here, List<MemberDigest> others) {
 
         public Comparison {
             others = List.copyOf(others);
@@ -67,7 +68,7 @@ public final class ServiceDigests {
     /** Queries the other members in parallel; completes within {@link PeerCalls#DEADLINE}. */
     public CompletableFuture<Comparison> compare(ServiceKey service) {
         byte[] question = PeerCommandCodec.encode(new PeerCommand.Digest(service));
-        List<CompletableFuture<Answered>> answers = membership.others().stream()
+        List<CompletableFuture<MemberDigest>> answers = membership.others().stream()
                 .map(member -> peers.ask(member.id(), question, PeerCalls.DEADLINE)
                         .handle((bytes, failure) -> answered(member, bytes, failure)))
                 .toList();
@@ -79,22 +80,22 @@ public final class ServiceDigests {
                                 answers.stream().map(CompletableFuture::join).toList()));
     }
 
-    private static Answered answered(ClusterMember member, byte @Nullable [] bytes, @Nullable Throwable failure) {
+    private static MemberDigest answered(ClusterMember member, byte @Nullable [] bytes, @Nullable Throwable failure) {
         if (bytes == null) {
             String problem = failure == null
                     ? "no answer"
                     : String.valueOf(Failures.cause(failure).getMessage());
-            return new Answered(member, null, problem);
+            return new MemberDigest(member, null, problem);
         }
         PeerReply reply;
         try {
             reply = PeerCommandCodec.reply(bytes);
         } catch (DecodeException e) {
-            return new Answered(member, null, "reply: " + e.getMessage());
+            return new MemberDigest(member, null, "reply: " + e.getMessage());
         }
         if (reply.digest() == null) {
-            return new Answered(member, null, reply.refusal() + ": " + reply.message());
+            return new MemberDigest(member, null, reply.refusal() + ": " + reply.message());
         }
-        return new Answered(member, reply.digest(), "");
+        return new MemberDigest(member, reply.digest(), "");
     }
 }

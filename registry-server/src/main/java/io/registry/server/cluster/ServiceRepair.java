@@ -6,7 +6,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.distro.DistroProtocol;
 import io.registry.distro.model.Buckets;
 import io.registry.distro.model.ClientId;
-import io.registry.server.cluster.ServiceVerification.Told;
+import io.registry.server.cluster.ServiceVerification.MemberRecords;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.event.Failures;
 import io.registry.server.core.event.RegistryLoop;
@@ -45,7 +45,7 @@ public final class ServiceRepair {
      * @param asked one entry per member, ordered by id; empty if nothing differed
      * @param after the state at most a few seconds later
      */
-    public record Repaired(ServiceVerification before, List<Asked> asked, ServiceVerification after) {
+    public record Repaired(ServiceVerification before, List<ResyncResult> asked, ServiceVerification after) {
 
         public Repaired {
             asked = List.copyOf(asked);
@@ -58,7 +58,7 @@ public final class ServiceRepair {
      * @param owners how many members it asked to resend
      * @param problem why the request failed; otherwise empty
      */
-    public record Asked(ClusterMember member, int owners, String problem) {}
+    public record ResyncResult(ClusterMember member, int owners, String problem) {}
 
     public ServiceRepair(
             RegistryLoop loop,
@@ -90,20 +90,20 @@ public final class ServiceRepair {
     }
 
     /** Asks the other members to resend their records in these buckets; returns how many were asked. */
-    public CompletableFuture<Integer> askAgain(Buckets buckets) {
+    public CompletableFuture<Integer> resync(Buckets buckets) {
         return loop.call(() -> distro.requestResync(buckets).size());
     }
 
     /** Compares the service's records across all members. */
     public CompletableFuture<ServiceVerification> verify(ServiceKey service) {
-        List<Told> nothing = membership.members().stream()
+        List<MemberRecords> nothing = membership.members().stream()
                 .sorted(Comparator.comparing(ClusterMember::id))
-                .map(member -> new Told(member, null, ""))
+                .map(member -> new MemberRecords(member, null, ""))
                 .toList();
         return verify(service, nothing);
     }
 
-    private CompletableFuture<ServiceVerification> verify(ServiceKey service, List<Told> before) {
+    private CompletableFuture<ServiceVerification> verify(ServiceKey service, List<MemberRecords> before) {
         return ask(service, before, Buckets.NONE).thenCompose(reported -> {
             Buckets differing = ServiceVerification.differing(reported);
             if (differing.isEmpty()) {
@@ -130,11 +130,12 @@ public final class ServiceRepair {
             if (before.differing().isEmpty()) {
                 return CompletableFuture.completedFuture(new Repaired(before, List.of(), before));
             }
-            byte[] command = PeerCommandCodec.encode(new PeerCommand.AskAgain(before.differing()));
-            List<CompletableFuture<Asked>> asked = before.members().stream()
+            byte[] command = PeerCommandCodec.encode(new PeerCommand.Resync(before.differing()));
+            List<CompletableFuture<ResyncResult>> asked = before.members().stream()
                     .map(reported -> reported.problem().isEmpty()
-                            ? askAgain(reported.member(), before.differing(), command)
-                            : CompletableFuture.completedFuture(new Asked(reported.member(), 0, reported.problem())))
+                            ? resync(reported.member(), before.differing(), command)
+                            : CompletableFuture.completedFuture(
+                                    new ResyncResult(reported.member(), 0, reported.problem())))
                     .toList();
             return all(asked)
                     .thenCompose(done -> settled(service, before.members(), WAIT.dividedBy(POLL_INTERVAL))
@@ -142,17 +143,19 @@ public final class ServiceRepair {
         });
     }
 
-    private CompletableFuture<Asked> askAgain(ClusterMember member, Buckets buckets, byte[] command) {
+    private CompletableFuture<ResyncResult> resync(ClusterMember member, Buckets buckets, byte[] command) {
         CompletableFuture<Integer> owners = isSelf(member)
-                ? askAgain(buckets)
+                ? resync(buckets)
                 : peers.ask(member.id(), command, PeerCalls.DEADLINE)
-                        .thenApply(bytes -> PeerCommandCodec.carriedOut(bytes).asked());
+                        .thenApply(
+                                bytes -> PeerCommandCodec.successfulReply(bytes).asked());
         return owners.handle((count, failure) ->
-                failure == null ? new Asked(member, count, "") : new Asked(member, 0, problem(failure)));
+                failure == null ? new ResyncResult(member, count, "") : new ResyncResult(member, 0, problem(failure)));
     }
 
     /** Polls until the checksums agree or the attempts run out, then verifies once more. */
-    private CompletableFuture<ServiceVerification> settled(ServiceKey service, List<Told> before, long attempts) {
+    private CompletableFuture<ServiceVerification> settled(
+            ServiceKey service, List<MemberRecords> before, long attempts) {
         CompletableFuture<Boolean> pause = new CompletableFuture<>();
         loop.after(POLL_INTERVAL, () -> pause.complete(true));
         return pause.thenCompose(due -> ask(service, before, Buckets.NONE)).thenCompose(reported -> {
@@ -162,7 +165,7 @@ public final class ServiceRepair {
     }
 
     /** Skips members that already failed, which would only cost another timeout. */
-    private CompletableFuture<List<Told>> ask(ServiceKey service, List<Told> before, Buckets wanted) {
+    private CompletableFuture<List<MemberRecords>> ask(ServiceKey service, List<MemberRecords> before, Buckets wanted) {
         byte[] question = PeerCommandCodec.encode(new PeerCommand.Records(service, wanted));
         return all(before.stream()
                 .map(reported -> reported.problem().isEmpty()
@@ -171,18 +174,21 @@ public final class ServiceRepair {
                 .toList());
     }
 
-    private CompletableFuture<Told> ask(ClusterMember member, ServiceKey service, Buckets wanted, byte[] question) {
+    private CompletableFuture<MemberRecords> ask(
+            ClusterMember member, ServiceKey service, Buckets wanted, byte[] question) {
         CompletableFuture<@Nullable ServiceRecords> records = isSelf(member)
                 ? here(service, wanted).thenApply(found -> found)
                 : peers.ask(member.id(), question, PeerCalls.DEADLINE)
-                        .thenApply(bytes -> PeerCommandCodec.carriedOut(bytes).records());
+                        .thenApply(
+                                bytes -> PeerCommandCodec.successfulReply(bytes).records());
         return records.handle((found, failure) -> reported(member, found, failure));
     }
 
-    private static Told reported(ClusterMember member, @Nullable ServiceRecords records, @Nullable Throwable failure) {
+    private static MemberRecords reported(
+            ClusterMember member, @Nullable ServiceRecords records, @Nullable Throwable failure) {
         return failure == null
-                ? new Told(member, records, records == null ? "no records in the reply" : "")
-                : new Told(member, null, problem(failure));
+                ? new MemberRecords(member, records, records == null ? "no records in the reply" : "")
+                : new MemberRecords(member, null, problem(failure));
     }
 
     private boolean isSelf(ClusterMember member) {
@@ -190,9 +196,9 @@ public final class ServiceRepair {
     }
 
     /** Selects as many differing buckets as hold about {@link #COMPARED_MAX} records. */
-    private static Buckets some(Buckets differing, List<Told> reported) {
+    private static Buckets some(Buckets differing, List<MemberRecords> reported) {
         long most = 1;
-        for (Told each : reported) {
+        for (MemberRecords each : reported) {
             ServiceRecords records = each.records();
             most = Math.max(most, records == null ? 0 : records.count());
         }

@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param members the reply of every member, including this one, ordered by id
  * @param differing the buckets in which the replies differ
- * @param looked the differing buckets that were compared record by record; the rest exceeded the limit
+ * @param compared the differing buckets that were compared record by record; the rest exceeded the limit
  * @param differences the clients in those buckets whose records differ, in order
  */
-public record ServiceVerification(List<Told> members, Buckets differing, Buckets looked, List<Difference> differences) {
+public record ServiceVerification(
+        List<MemberRecords> members, Buckets differing, Buckets compared, List<Difference> differences) {
 
     public ServiceVerification {
         members = List.copyOf(members);
@@ -32,7 +33,8 @@ public record ServiceVerification(List<Told> members, Buckets differing, Buckets
      * @param records null if the call failed
      * @param problem why the call failed; otherwise empty
      */
-    public record Told(ClusterMember member, @Nullable ServiceRecords records, String problem) {}
+    public record MemberRecords(
+            ClusterMember member, @Nullable ServiceRecords records, String problem) {}
 
     /** How a member's copy relates to the newest record. */
     public enum Has {
@@ -57,10 +59,10 @@ public record ServiceVerification(List<Told> members, Buckets differing, Buckets
     }
 
     /** Compares the checksums of all buckets and the records that the replies list. */
-    static ServiceVerification of(List<Told> members, Buckets looked) {
+    static ServiceVerification of(List<MemberRecords> members, Buckets compared) {
         Map<ClientId, Map<NodeId, Entry>> byClient = new TreeMap<>();
         List<NodeId> replied = new ArrayList<>();
-        for (Told each : members) {
+        for (MemberRecords each : members) {
             ServiceRecords records = each.records();
             if (records != null) {
                 NodeId node = each.member().id();
@@ -77,7 +79,7 @@ public record ServiceVerification(List<Told> members, Buckets differing, Buckets
                 differences.add(difference);
             }
         });
-        return new ServiceVerification(members, differing(members), looked, differences);
+        return new ServiceVerification(members, differing(members), compared, differences);
     }
 
     private static @Nullable Difference difference(List<NodeId> replied, Map<NodeId, Entry> entries) {
@@ -108,10 +110,10 @@ public record ServiceVerification(List<Told> members, Buckets differing, Buckets
     }
 
     /** Returns the buckets whose checksums differ among the members that replied. */
-    static Buckets differing(List<Told> members) {
+    static Buckets differing(List<MemberRecords> members) {
         Buckets differing = Buckets.NONE;
         ServiceRecords first = null;
-        for (Told each : members) {
+        for (MemberRecords each : members) {
             ServiceRecords records = each.records();
             if (records == null) {
                 continue;

@@ -24,7 +24,7 @@ public record SubscriptionFilter(String client, @Nullable ServiceKey service, bo
         return new SubscriptionFilter("", service, true);
     }
 
-    public boolean takes(String subscriber, ServiceKey other) {
+    public boolean matches(String subscriber, ServiceKey other) {
         if (service == null) {
             return subscriber.equals(client);
         }

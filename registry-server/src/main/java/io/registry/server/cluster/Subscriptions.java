@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public record Subscriptions(List<Subscription> entries, boolean more) {
 
     /** The maximum number of entries in a reply to another member. */
-    public static final int TOLD_MAX = 20_000;
+    public static final int REPLY_ENTRIES_MAX = 20_000;
 
     /** The maximum number of characters in a reply. At three bytes each, this is well below the frame limit. */
     private static final int CHARACTERS_MAX = 2 * 1024 * 1024;
@@ -20,7 +20,7 @@ public record Subscriptions(List<Subscription> entries, boolean more) {
     }
 
     /** Truncates the page to the size limit of a reply, keeping at least one entry. */
-    public Subscriptions told() {
+    public Subscriptions truncated() {
         long characters = 0;
         for (int i = 0; i < entries.size(); i++) {
             characters += entries.get(i).length();

@@ -31,17 +31,17 @@ public final class ClusterProblems {
     private final DistroClock clock;
 
     /** A problem and the HTTP addresses of the members that report it. */
-    public record Seen(Problem problem, List<String> members) {
+    public record Report(Problem problem, List<String> members) {
 
-        private static final Comparator<Seen> WORST_FIRST =
-                Comparator.comparing(Seen::problem, ProblemWatch.WORST_FIRST);
+        private static final Comparator<Report> WORST_FIRST =
+                Comparator.comparing(Report::problem, ProblemWatch.WORST_FIRST);
 
-        private Seen plus(Seen other) {
+        private Report plus(Report other) {
             List<String> all = new ArrayList<>(members);
             other.members.stream().filter(member -> !members.contains(member)).forEach(all::add);
             // Keep the more severe report and the earlier start time.
             Problem worse = other.problem.severity().compareTo(problem.severity()) < 0 ? other.problem : problem;
-            return new Seen(
+            return new Report(
                     worse.since(Math.min(problem.sinceMillis(), other.problem.sinceMillis())), List.copyOf(all));
         }
     }
@@ -59,17 +59,18 @@ public final class ClusterProblems {
     }
 
     /** Returns the problems of all members, most severe first. */
-    public CompletionStage<List<Seen>> everywhere() {
-        CompletableFuture<List<Seen>> all = CompletableFuture.completedFuture(seen(here.now(), address));
+    public CompletionStage<List<Report>> everywhere() {
+        CompletableFuture<List<Report>> all = CompletableFuture.completedFuture(seen(here.now(), address));
         for (ClusterMember member : membership.others()) {
             all = all.thenCombine(of(member), ClusterProblems::joined);
         }
         return all.thenApply(ClusterProblems::merged);
     }
 
-    private CompletableFuture<List<Seen>> of(ClusterMember member) {
+    private CompletableFuture<List<Report>> of(ClusterMember member) {
         return peers.ask(member.id(), PeerCommandCodec.encode(new PeerCommand.Problems()), PeerCalls.DEADLINE)
-                .thenApply(answer -> seen(PeerCommandCodec.carriedOut(answer).problems(), member.http()))
+                .thenApply(
+                        answer -> seen(PeerCommandCodec.successfulReply(answer).problems(), member.http()))
                 .exceptionally(failure -> seen(List.of(noReply(member, Failures.cause(failure))), address));
     }
 
@@ -85,23 +86,23 @@ public final class ClusterProblems {
                 clock.wallMillis());
     }
 
-    private static List<Seen> seen(List<Problem> problems, String member) {
+    private static List<Report> seen(List<Problem> problems, String member) {
         return problems.stream()
-                .map(problem -> new Seen(problem, List.of(member)))
+                .map(problem -> new Report(problem, List.of(member)))
                 .toList();
     }
 
-    private static List<Seen> joined(List<Seen> some, List<Seen> more) {
-        List<Seen> all = new ArrayList<>(some);
+    private static List<Report> joined(List<Report> some, List<Report> more) {
+        List<Report> all = new ArrayList<>(some);
         all.addAll(more);
         return all;
     }
 
-    private static List<Seen> merged(List<Seen> all) {
-        Map<Id, Seen> byId = new LinkedHashMap<>();
-        for (Seen seen : all) {
-            byId.merge(new Id(seen.problem().kind(), seen.problem().subject()), seen, Seen::plus);
+    private static List<Report> merged(List<Report> all) {
+        Map<Id, Report> byId = new LinkedHashMap<>();
+        for (Report seen : all) {
+            byId.merge(new Id(seen.problem().kind(), seen.problem().subject()), seen, Report::plus);
         }
-        return byId.values().stream().sorted(Seen.WORST_FIRST).toList();
+        return byId.values().stream().sorted(Report.WORST_FIRST).toList();
     }
 }

@@ -56,7 +56,7 @@ public final class DeniedCalls implements Consumer<RegistryEvent>, ProblemSource
     }
 
     @Override
-    public void look(Consumer<Problem> found) {
+    public void collect(Consumer<Problem> found) {
         long now = clock.monotonicMillis();
         callers.values().removeIf(last -> now - last.atMillis() > REPORT_FOR.toMillis());
         callers.forEach((caller, last) -> {
@@ -65,7 +65,7 @@ public final class DeniedCalls implements Consumer<RegistryEvent>, ProblemSource
                     Severity.NOTICE,
                     caller,
                     "Calls from " + caller + " were refused, " + last.count() + " so far, at last "
-                            + LogSanitizer.shown(last.action()) + ": " + last.reason(),
+                            + LogSanitizer.sanitize(last.action()) + ": " + last.reason(),
                     "The administrator finds the user with GET /nacos/v3/admin/core/ops/flight?kind=refused. Give the"
                             + " application the right password, or the user the right.",
                     last.sinceMillis()));

@@ -82,16 +82,16 @@ public final class HealthWatch implements Consumer<RegistryEvent>, ProblemSource
     }
 
     @Override
-    public void look(Consumer<Problem> found) {
+    public void collect(Consumer<Problem> found) {
         unhealthy.entrySet().stream().limit(SERVICES_MAX).forEach(each -> {
             ServiceView view = services.view(each.getKey());
             if (view != null) {
-                look(view, each.getValue(), found);
+                collect(view, each.getValue(), found);
             }
         });
     }
 
-    private static void look(ServiceView view, Map<Id, Long> since, Consumer<Problem> found) {
+    private static void collect(ServiceView view, Map<Id, Long> since, Consumer<Problem> found) {
         int all = view.size();
         int unhealthyCount = since.size();
         List<String> named = since.keySet().stream()

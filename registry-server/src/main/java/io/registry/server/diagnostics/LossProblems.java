@@ -17,7 +17,7 @@ public final class LossProblems implements ProblemSource {
     }
 
     @Override
-    public void look(Consumer<Problem> found) {
+    public void collect(Consumer<Problem> found) {
         for (RetainedLoss loss : protection.list()) {
             int lost = loss.lost().size();
             found.accept(new Problem(

@@ -31,7 +31,7 @@ public final class MemberProblems implements ProblemSource {
     }
 
     @Override
-    public void look(Consumer<Problem> found) {
+    public void collect(Consumer<Problem> found) {
         int members = membership.members().size();
         if (members < 2) {
             return;

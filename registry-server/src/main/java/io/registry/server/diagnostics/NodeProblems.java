@@ -22,7 +22,7 @@ public final class NodeProblems implements ProblemSource {
     }
 
     @Override
-    public void look(Consumer<Problem> found) {
+    public void collect(Consumer<Problem> found) {
         String set = switches.overriddenServerStatus();
         if (set != null && !set.equals("UP")) {
             off(

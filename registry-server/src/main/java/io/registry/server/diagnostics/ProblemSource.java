@@ -8,5 +8,5 @@ import java.util.function.Consumer;
 public interface ProblemSource {
 
     /** Reports the current problems. Must not block unless registered as a blocking source. */
-    void look(Consumer<Problem> found);
+    void collect(Consumer<Problem> found);
 }

@@ -112,7 +112,7 @@ public final class ProblemWatch {
     private void ask(List<ProblemSource> each, List<Problem> found) {
         for (ProblemSource source : each) {
             try {
-                source.look(found::add);
+                source.collect(found::add);
             } catch (RuntimeException e) {
                 if (failing.add(source)) {
                     LOG.error("problem source failed, continuing with the others", e);

@@ -28,7 +28,7 @@ public final class RisingCounter implements ProblemSource {
     }
 
     @Override
-    public void look(Consumer<Problem> found) {
+    public void collect(Consumer<Problem> found) {
         long now = count.getAsLong();
         if (now > known) {
             if (increase == 0) {

@@ -34,7 +34,7 @@ public final class SubscriberProblems implements ProblemSource {
     }
 
     @Override
-    public void look(Consumer<Problem> found) {
+    public void collect(Consumer<Problem> found) {
         long before = clock.wallMillis() - LAG_MAX.toMillis();
         Map<ClientId, List<LaggingSubscription>> byClient = pushes.behind().stream()
                 .filter(behind -> behind.sinceMillis() <= before)
@@ -58,6 +58,6 @@ public final class SubscriberProblems implements ProblemSource {
         ConnectionDetails details = clients.details(client);
         return details == null
                 ? client.value()
-                : LogSanitizer.shown(details.appName()) + " at " + details.remoteIp() + ":" + details.remotePort();
+                : LogSanitizer.sanitize(details.appName()) + " at " + details.remoteIp() + ":" + details.remotePort();
     }
 }

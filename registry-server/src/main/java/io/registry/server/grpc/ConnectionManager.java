@@ -176,7 +176,7 @@ public final class ConnectionManager implements ClientResets {
     }
 
     @Override
-    public void takeNoMore() {
+    public void rejectNewClients() {
         draining = true;
     }
 
@@ -228,7 +228,7 @@ public final class ConnectionManager implements ClientResets {
             proxies.onDisconnect(connection);
         }
         if (connection.timedOut() && !drained) {
-            operator.silent(connection.client());
+            operator.timedOut(connection.client());
         } else {
             operator.gone(connection.client(), drained);
         }
@@ -246,7 +246,7 @@ public final class ConnectionManager implements ClientResets {
             refusal = over("connections from " + ip, ofAddress - 1, limits.perAddress());
         } else if (ofApplication > limits.perApplication()) {
             refusal = over(
-                    "connections of application " + LogSanitizer.shown(application),
+                    "connections of application " + LogSanitizer.sanitize(application),
                     ofApplication - 1,
                     limits.perApplication());
         }
@@ -269,7 +269,7 @@ public final class ConnectionManager implements ClientResets {
 
     private String refused(String text) {
         counters.refusedConnections.increment();
-        if (refusalLog.open()) {
+        if (refusalLog.tryAcquire()) {
             LOG.warn("connection refused (logged at most every 30 s): {}", text);
         }
         return text;

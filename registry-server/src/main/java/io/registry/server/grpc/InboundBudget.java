@@ -90,7 +90,7 @@ final class InboundBudget extends ServerStreamTracer.Factory {
         counters.unfinished.increment();
         String text = "unfinished messages of all connections: " + allBytes.get() + " bytes (expected: at most "
                 + limits.allBytesMax() + "), most of them of this one: " + most.unfinishedBytes();
-        if (log.open()) {
+        if (log.tryAcquire()) {
             LOG.warn("connection closed (logged at most every 30 s): remote={} {}", most.remote(), text);
         }
         manager.evict(most, Status.RESOURCE_EXHAUSTED.withDescription(text));

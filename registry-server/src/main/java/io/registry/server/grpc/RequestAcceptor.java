@@ -53,7 +53,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
             ConnectionManager manager,
             Authorizer authorizer,
             NamingCalls calls,
-            ConfigAcceptor configuration,
+            ConfigRequests configuration,
             GrpcCounters counters,
             LongSupplier nanos) {
         this.readiness = readiness;
@@ -163,7 +163,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
             return rejected(row, error.code(), error.getMessage());
         }
         counters.failures.increment();
-        if (failureLog.open()) {
+        if (failureLog.tryAcquire()) {
             LOG.error("request failed with 500 (logged at most every 30 s): type={}", type, cause);
         }
         return GrpcErrors.failed();

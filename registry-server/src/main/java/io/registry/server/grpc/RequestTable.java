@@ -112,19 +112,19 @@ final class RequestTable {
                     ConfigRequest.Query.class,
                     Rule.DISCOVER,
                     request -> entry(request.entry()),
-                    ConfigAcceptor::query),
+                    ConfigRequests::query),
             config(
                     "ConfigPublishRequest",
                     ConfigRequest.Publish.class,
                     Rule.CONFIGURE,
                     request -> entry(request.entry()),
-                    ConfigAcceptor::publish),
+                    ConfigRequests::publish),
             config(
                     "ConfigRemoveRequest",
                     ConfigRequest.Remove.class,
                     Rule.CONFIGURE,
                     request -> entry(request.entry()),
-                    ConfigAcceptor::remove),
+                    ConfigRequests::remove),
             // Authorized per entry, so one denied entry does not fail the others.
             config(
                     "ConfigBatchListenRequest",
@@ -137,7 +137,7 @@ final class RequestTable {
                     ConfigRequest.Watch.class,
                     Rule.OPEN,
                     RequestTable::everything,
-                    ConfigAcceptor::fuzzyWatch));
+                    ConfigRequests::fuzzyWatch));
 
     /**
      * One request type.
@@ -154,7 +154,7 @@ final class RequestTable {
             Call<Targets, R> call) {}
 
     /** The objects that rows call. */
-    record Targets(NamingCalls naming, ConfigAcceptor configuration) {}
+    record Targets(NamingCalls naming, ConfigRequests configuration) {}
 
     interface Decoder<R> {
         R decode(Envelope message) throws MalformedBodyException;
@@ -196,7 +196,7 @@ final class RequestTable {
     }
 
     private static <R extends ConfigRequest> Row<R> config(
-            String type, Class<R> body, Rule rule, Function<R, Resource> resource, Call<ConfigAcceptor, R> call) {
+            String type, Class<R> body, Rule rule, Function<R, Resource> resource, Call<ConfigRequests, R> call) {
         return new Row<>(
                 type,
                 Objects.requireNonNull(PayloadTypes.configurationAnswer(type), type),
@@ -224,7 +224,7 @@ final class RequestTable {
     }
 
     private static Resource entry(ConfigRequest.Entry entry) {
-        return Resource.of(ConfigAcceptor.key(entry));
+        return Resource.of(ConfigRequests.key(entry));
     }
 
     private static Resource pattern(NamingFuzzyWatchRequest request) {

@@ -81,7 +81,7 @@ final class RightsWatch {
             again = now != seen;
             seen = now;
             Set<Connection> all = ConcurrentHashMap.newKeySet();
-            if (policy.clientsAreAsked()) {
+            if (policy.clientsMustLogIn()) {
                 all.addAll(manager.all());
             }
             unchecked = all;
@@ -96,7 +96,7 @@ final class RightsWatch {
             from.remove(connection);
             return;
         }
-        var unused = operator.held(connection.client()).thenAccept(held -> {
+        var unused = operator.resources(connection.client()).thenAccept(held -> {
             Revoked revoked = revoked(user, held);
             if (revoked != null && connection.registered()) {
                 LOG.info(

@@ -108,7 +108,7 @@ public final class SdkServer {
             ConnectionOperator connections,
             Authorizer authorizer,
             NamingCalls calls,
-            ConfigAcceptor configuration,
+            ConfigRequests configuration,
             GrpcCounters counters,
             Pushes pushes,
             DistroTimer timer,
@@ -204,7 +204,7 @@ public final class SdkServer {
     }
 
     /** Returns the bytes of large outbound messages that clients have not read. */
-    public long leavingBytes() {
+    public long outboundBytes() {
         return manager.outbound().bytes();
     }
 

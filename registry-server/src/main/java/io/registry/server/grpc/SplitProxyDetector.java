@@ -54,7 +54,7 @@ final class SplitProxyDetector {
 
     void onDisconnect(Connection connection) {
         Evidence evidence = connection.proxyEvidence();
-        if (evidence.strayRequest && !evidence.sentRequest && log.open()) {
+        if (evidence.strayRequest && !evidence.sentRequest && log.tryAcquire()) {
             LOG.warn(
                     "gRPC requests arrive on another connection than their client's setup and fail with"
                             + " \"Connection is unregistered.\" A proxy probably splits HTTP/2 streams over connections."

@@ -19,7 +19,7 @@ public final class RateLimitedLog {
     }
 
     /** Acquires the permit if it is available. */
-    public boolean open() {
+    public boolean tryAcquire() {
         long now = nanos.getAsLong();
         long due = next.get();
         return now - due >= 0 && next.compareAndSet(due, now + PAUSE_NANOS);

@@ -86,7 +86,7 @@ final class PeerServer implements Closeable {
             } catch (IOException | RuntimeException | OutOfMemoryError e) {
                 // File descriptors or threads are exhausted. Back off and keep the port open.
                 if (!server.isClosed()) {
-                    if (refusals.open()) {
+                    if (refusals.tryAcquire()) {
                         LOG.warn("cannot accept connections on the Raft port: cause={}", e.toString());
                     }
                     LockSupport.parkNanos(PAUSE_NANOS);
@@ -144,7 +144,7 @@ final class PeerServer implements Closeable {
             }
             return peer;
         } catch (IOException e) {
-            if (refusals.open()) {
+            if (refusals.tryAcquire()) {
                 LOG.warn(
                         "a connection to the Raft port was refused (this warning is rate-limited):"
                                 + " from={} cause={}",

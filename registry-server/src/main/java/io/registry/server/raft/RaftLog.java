@@ -356,7 +356,7 @@ public final class RaftLog implements PersistentLog {
     }
 
     /** Returns the local reason why writes are rejected, or null. Checks the disk but not the quorum. */
-    public @Nullable String trouble() {
+    public @Nullable String writeProblem() {
         if (!disk.hasRoom()) {
             return disk.refusal();
         }
@@ -364,9 +364,9 @@ public final class RaftLog implements PersistentLog {
     }
 
     /** Returns whether this member has caught up, so that data absent here was recently absent in the whole cluster. */
-    public boolean isWhole() {
+    public boolean isCaughtUp() {
         OpenLog open = current;
-        return group == null || open != null && open.machine.isWhole();
+        return group == null || open != null && open.machine.isCaughtUp();
     }
 
     RaftMember member() {

@@ -189,7 +189,7 @@ final class StoreStateMachine extends BaseStateMachine {
     }
 
     /** Returns whether readers see a state that has caught up and is still being updated. Thread-safe. */
-    boolean isWhole() {
+    boolean isCaughtUp() {
         return caughtUp && !halted;
     }
 

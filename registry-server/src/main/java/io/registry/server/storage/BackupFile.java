@@ -39,8 +39,8 @@ import java.util.HexFormat;
 public record BackupFile(
         Path path,
         String name,
-        BackupSource origin,
-        BackupCounts tally,
+        BackupSource source,
+        BackupCounts counts,
         long stateOffset,
         long stateBytes,
         String checksum) {
@@ -58,15 +58,15 @@ public record BackupFile(
      *
      * @param stateBytes the result of {@link #stateBytes(PersistentState)}
      */
-    public static void write(BackupSource origin, PersistentState state, long stateBytes, OutputStream stream)
+    public static void write(BackupSource source, PersistentState state, long stateBytes, OutputStream stream)
             throws IOException {
         DigestOutputStream summed = new DigestOutputStream(stream, Sha256.begin());
         DataOutputStream out = new DataOutputStream(summed);
         out.writeLong(MAGIC);
         out.writeInt(VERSION);
-        out.writeLong(origin.madeMillis());
-        out.writeUTF(origin.cluster());
-        out.writeUTF(origin.node());
+        out.writeLong(source.madeMillis());
+        out.writeUTF(source.cluster());
+        out.writeUTF(source.node());
         out.writeLong(stateBytes);
         StateCodec.write(state.withoutKeys(), out);
         out.flush();
@@ -75,15 +75,15 @@ public record BackupFile(
     }
 
     /** Returns the size of the backup file in bytes. */
-    public static long length(BackupSource origin, long stateBytes) throws IOException {
-        return headerBytes(origin) + stateBytes + SUM_BYTES;
+    public static long length(BackupSource source, long stateBytes) throws IOException {
+        return headerBytes(source) + stateBytes + SUM_BYTES;
     }
 
-    private static long headerBytes(BackupSource origin) throws IOException {
+    private static long headerBytes(BackupSource source) throws IOException {
         Counting counting = new Counting();
         DataOutputStream header = new DataOutputStream(counting);
-        header.writeUTF(origin.cluster());
-        header.writeUTF(origin.node());
+        header.writeUTF(source.cluster());
+        header.writeUTF(source.node());
         return 3L * Long.BYTES + Integer.BYTES + counting.count;
     }
 
@@ -111,19 +111,19 @@ public record BackupFile(
                 throw new UnusableBackupException(name + ": version " + version + " (expected: 1.." + VERSION
                         + "; a newer server has written it)");
             }
-            BackupSource origin = new BackupSource(in.readLong(), in.readUTF(), in.readUTF());
+            BackupSource source = new BackupSource(in.readLong(), in.readUTF(), in.readUTF());
             long stateBytes = in.readLong();
-            long stateOffset = headerBytes(origin);
-            long whole = length(origin, stateBytes);
+            long stateOffset = headerBytes(source);
+            long whole = length(source, stateBytes);
             if (stateBytes < 0 || length != whole) {
                 throw new UnusableBackupException(name + ": length " + length + " (expected: " + whole
                         + (length < whole ? "; it is cut off)" : " bytes)"));
             }
             String checksum = checksum(path, name, length);
             Counted counted = new Counted();
-            BackupFile file = new BackupFile(path, name, origin, counted.tally(), stateOffset, stateBytes, checksum);
+            BackupFile file = new BackupFile(path, name, source, counted.tally(), stateOffset, stateBytes, checksum);
             file.read(counted);
-            return new BackupFile(path, name, origin, counted.tally(), stateOffset, stateBytes, checksum);
+            return new BackupFile(path, name, source, counted.tally(), stateOffset, stateBytes, checksum);
         } catch (EOFException | UTFDataFormatException e) {
             throw new UnusableBackupException(name + ": cut off or damaged (expected: a whole backup)");
         }

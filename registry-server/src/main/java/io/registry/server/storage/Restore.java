@@ -96,8 +96,8 @@ public final class Restore {
                             + " cluster, or what an"
                             + " unfinished restore of the same file has left)");
         }
-        Steps steps = new Steps(file.tally().changes());
-        if (file.tally().configuration() > 0) {
+        Steps steps = new Steps(file.counts().changes());
+        if (file.counts().configuration() > 0) {
             steps.await(readers.get());
         }
         file.read(new StateCommands(steps::propose));

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * <p><b>Threading</b>: pushes are accepted on the loop, then encoded and sent on a sender thread. A receiver thread
  * posts acknowledgements to the loop.
  */
-public final class UdpEndpoint implements HttpSubscriptions.Ways, AutoCloseable {
+public final class UdpEndpoint implements HttpSubscriptions.PusherFactory, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(UdpEndpoint.class);
 

@@ -80,7 +80,7 @@ class AuditLogTest {
         ConfigEntry entry = new ConfigEntry("text", "md5", "text", "", "", 0, 0, 1);
 
         log.accept(new RegistryEvent.ConfigChanged(new ConfigChange(new ConfigKey("", "g", "d"), null, entry)));
-        int queued = log.waiting();
+        int queued = log.queued();
         disk.complete(true);
         log.close();
 
@@ -202,13 +202,13 @@ class AuditLogTest {
             recorder.accept(new RegistryEvent.InstanceChanged(
                     ORDERS, large, larger, new Source(CLIENT, "published", null, null)));
         }
-        int waiting = recorder.waiting();
+        int waiting = recorder.queued();
         over.countDown();
         recorder.written().join();
 
         assertThat(waiting).isEqualTo((1 << 24) / 2_048);
         assertThat(recorder.droppedCount()).isEqualTo(20_000 - waiting);
-        assertThat(recorder.waiting()).isZero();
+        assertThat(recorder.queued()).isZero();
         recorder.close();
     }
 

@@ -202,7 +202,7 @@ class OrphanPolicyTest {
     }
 
     private static List<String> shown(Trio.Node node) {
-        return node.foundation.services().viewOrAbsent(ORDERS).instances().stream()
+        return node.local.services().viewOrAbsent(ORDERS).instances().stream()
                 .map(Instance::address)
                 .sorted()
                 .toList();

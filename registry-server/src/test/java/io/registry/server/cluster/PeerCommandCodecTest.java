@@ -60,7 +60,7 @@ class PeerCommandCodecTest {
                 new PeerCommand.Drain(70_000),
                 new PeerCommand.Records(ORDERS, Buckets.NONE),
                 new PeerCommand.Records(ORDERS, Buckets.NONE.with(0).with(255)),
-                new PeerCommand.AskAgain(Buckets.ALL),
+                new PeerCommand.Resync(Buckets.ALL),
                 new PeerCommand.ListSubscriptions(SubscriptionFilter.of(ORDERS), null),
                 new PeerCommand.ListSubscriptions(SubscriptionFilter.containing(ORDERS), SUBSCRIPTION),
                 new PeerCommand.ListSubscriptions(SubscriptionFilter.ofClient("1_10.0.0.1_5"), null),

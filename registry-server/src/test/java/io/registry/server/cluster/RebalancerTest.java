@@ -147,11 +147,11 @@ class RebalancerTest {
         time.advance(Duration.ofMinutes(5));
         assertThat(movesMillis).isEmpty();
 
-        assertThat(nodes.get(1).rebalancer.even(0.1)).isCompletedWithValue(1);
+        assertThat(nodes.get(1).rebalancer.rebalance(0.1)).isCompletedWithValue(1);
         time.advance(Duration.ofMinutes(5));
 
         assertThat(counts()).containsExactly(10, 10, 10);
-        assertThat(nodes.get(1).rebalancer.even(0.1)).isCompletedWithValue(0);
+        assertThat(nodes.get(1).rebalancer.rebalance(0.1)).isCompletedWithValue(0);
     }
 
     @Test
@@ -265,7 +265,7 @@ class RebalancerTest {
         }
 
         @Override
-        public void takeNoMore() {
+        public void rejectNewClients() {
             takesNoMore = true;
         }
 

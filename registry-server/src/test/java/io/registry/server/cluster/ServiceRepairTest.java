@@ -96,11 +96,7 @@ class ServiceRepairTest {
                 .containsExactly("n1 2", "n2 2", "n3 2");
         assertThat(repaired.after().isEqual()).isTrue();
         for (int node = 1; node <= 3; node++) {
-            assertThat(trio.node(node)
-                            .foundation
-                            .services()
-                            .viewOrAbsent(orders)
-                            .size())
+            assertThat(trio.node(node).local.services().viewOrAbsent(orders).size())
                     .isEqualTo(2);
         }
 
@@ -121,7 +117,7 @@ class ServiceRepairTest {
 
         assertThat(repaired(2).after().isEqual()).isTrue();
 
-        assertThat(trio.node(3).foundation.services().viewOrAbsent(orders).hasInstances())
+        assertThat(trio.node(3).local.services().viewOrAbsent(orders).hasInstances())
                 .isFalse();
     }
 
@@ -139,8 +135,7 @@ class ServiceRepairTest {
         assertThat(repaired.after().differing()).isEqualTo(Buckets.NONE);
         assertThat(repaired.after().members().get(2).problem()).isEqualTo("cut off: n3");
         assertThat(repaired.asked().get(2).problem()).isEqualTo("cut off: n3");
-        assertThat(trio.node(2).foundation.services().viewOrAbsent(orders).size())
-                .isEqualTo(1);
+        assertThat(trio.node(2).local.services().viewOrAbsent(orders).size()).isEqualTo(1);
     }
 
     @Test
@@ -168,7 +163,7 @@ class ServiceRepairTest {
         ServiceRepair repair = new ServiceRepair(
                 trio.node(1).loop,
                 trio.node(1).distro,
-                trio.node(1).foundation.services(),
+                trio.node(1).local.services(),
                 new CoreFixture.Lone(N1),
                 (peer, command, deadline) -> new CompletableFuture<>());
 

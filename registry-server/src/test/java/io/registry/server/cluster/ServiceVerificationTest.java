@@ -9,7 +9,7 @@ import io.registry.distro.model.NodeId;
 import io.registry.distro.model.Version;
 import io.registry.server.cluster.ServiceRecords.Entry;
 import io.registry.server.cluster.ServiceVerification.Has;
-import io.registry.server.cluster.ServiceVerification.Told;
+import io.registry.server.cluster.ServiceVerification.MemberRecords;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -53,7 +53,7 @@ class ServiceVerificationTest {
 
     @Test
     void whoHasNotAnsweredLacksNothingButTheWholeIsNotEqual() {
-        Told silent = new Told(member(N3), null, "no answer");
+        MemberRecords silent = new MemberRecords(member(N3), null, "no answer");
 
         ServiceVerification found = found(told(N1, entry(N1, 5, 1)), told(N2, entry(N1, 5, 1)), silent);
 
@@ -61,12 +61,12 @@ class ServiceVerificationTest {
         assertThat(found.isEqual()).isFalse();
     }
 
-    private static ServiceVerification found(Told... told) {
+    private static ServiceVerification found(MemberRecords... told) {
         return ServiceVerification.of(List.of(told), Buckets.ALL);
     }
 
-    private static Told told(NodeId node, Entry... entries) {
-        return new Told(
+    private static MemberRecords told(NodeId node, Entry... entries) {
+        return new MemberRecords(
                 member(node),
                 new ServiceRecords(
                         BucketSums.ZERO,

@@ -49,7 +49,7 @@ public final class Trio {
 
         public final NodeId id;
         public final RegistryLoop loop;
-        public final LocalState foundation;
+        public final LocalState local;
         public final DistroProtocol<ServiceKey, ClientData> distro;
         public final Core core;
         public final ServiceRepair repair;
@@ -57,29 +57,29 @@ public final class Trio {
         private Node(NodeId id, Trio trio) {
             this.id = id;
             loop = new RegistryLoop(trio.time, 1_000);
-            foundation = LocalState.over(loop, trio.time);
+            local = LocalState.over(loop, trio.time);
             distro = new DistroProtocol<>(
                     id,
                     1,
                     DistroConfig.defaults(),
-                    foundation.ports((peer, message) -> trio.send(id, peer, message), bound -> 0),
-                    foundation.replicas());
+                    local.ports((peer, message) -> trio.send(id, peer, message), bound -> 0),
+                    local.replicas());
             Membership membership = new Members(id);
             PeerCalls peers = (peer, command, deadline) -> trio.ask(id, peer, command);
             core = Core.over(
-                    foundation,
+                    local,
                     id,
                     distro,
                     new Core.Dependencies(
                             membership,
                             peers,
-                            new UnkeptLog(loop, foundation.store(), foundation.services()::changed, () -> true),
+                            new UnkeptLog(loop, local.store(), local.services()::changed, () -> true),
                             () -> trio.time.monotonicMillis() * 1_000_000,
                             new NoMetrics()),
                     PushConfig.defaults(),
                     new NodeLimits(100, 1_000, 200, 1_024));
             core.connect(List.of());
-            repair = new ServiceRepair(loop, distro, foundation.services(), membership, peers);
+            repair = new ServiceRepair(loop, distro, local.services(), membership, peers);
         }
 
         private CompletableFuture<byte[]> answer(byte[] question) {
@@ -88,8 +88,8 @@ public final class Trio {
                 return repair.here(records.service(), records.wanted())
                         .thenApply(found -> PeerCommandCodec.encode(PeerReply.of(found)));
             }
-            if (command instanceof PeerCommand.AskAgain again) {
-                return repair.askAgain(again.buckets())
+            if (command instanceof PeerCommand.Resync again) {
+                return repair.resync(again.buckets())
                         .thenApply(asked -> PeerCommandCodec.encode(PeerReply.asked(asked)));
             }
             throw new IllegalArgumentException("command: " + command + " (expected: of a repair)");

@@ -97,7 +97,7 @@ final class GrpcFixture {
         return new Authorizer(policy, refused -> {});
     }
 
-    static ConfigAcceptor configCalls(CoreFixture core, Authorizer authorizer) {
+    static ConfigRequests configCalls(CoreFixture core, Authorizer authorizer) {
         ConfigOperator configuration = new ConfigOperator(
                 core.store,
                 new UnkeptLog(core.loop, core.store, core.services::changed, () -> true),
@@ -107,7 +107,7 @@ final class GrpcFixture {
                 () -> 1,
                 () -> true,
                 1_000);
-        return new ConfigAcceptor(configuration, new ConfigListeners(core.loop, core.pushes), authorizer);
+        return new ConfigRequests(configuration, new ConfigListeners(core.loop, core.pushes), authorizer);
     }
 
     private static CompletableFuture<byte[]> noPeer(NodeId peer, byte[] command, Duration deadline) {

@@ -268,12 +268,12 @@ class HealthChecksTest {
 
     @Test
     void theSwitchStopsChecksAndTheirConsequences() {
-        core.switches.setHere("check", "false");
+        core.switches.setLocal("check", "false");
         put(orders, "10.0.0.1", false);
         pass(20);
         assertThat(asked).isEmpty();
 
-        core.switches.setHere("check", "true");
+        core.switches.setLocal("check", "true");
         pass(20);
 
         assertThat(healthy(orders)).isTrue();

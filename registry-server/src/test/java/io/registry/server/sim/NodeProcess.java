@@ -120,7 +120,7 @@ final class NodeProcess {
     void begin(Collection<SavedRecord<ClientData>> kept) {
         core.connect(List.of(event -> index.strike()));
         new EmptyServiceSweep(loop, clock, local.services(), local.store(), EMPTY_SERVICE_EXPIRES).start();
-        core.replication().keep(kept);
+        core.replication().restore(kept);
         core.replication().whenReady().thenRun(this::serve);
         core.replication().start();
         if (!world.make().waits()) {
@@ -339,7 +339,7 @@ final class NodeProcess {
         }
 
         @Override
-        public void takeNoMore() {
+        public void rejectNewClients() {
             draining = true;
         }
     }

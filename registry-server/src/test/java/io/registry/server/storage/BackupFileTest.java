@@ -40,12 +40,12 @@ class BackupFileTest {
 
         restore(file, store, Long.MAX_VALUE);
 
-        assertThat(file.origin()).isEqualTo(ORIGIN);
-        assertThat(file.tally().services()).isEqualTo(state.services().size()).isGreaterThan(100);
-        assertThat(file.tally().overrides()).isPositive();
-        assertThat(file.tally().namespaces()).isEqualTo(state.namespaces().size());
-        assertThat(file.tally().switches()).isEqualTo(state.switches().size());
-        assertThat(file.tally().users()).isEqualTo(state.accounts().users().size());
+        assertThat(file.source()).isEqualTo(ORIGIN);
+        assertThat(file.counts().services()).isEqualTo(state.services().size()).isGreaterThan(100);
+        assertThat(file.counts().overrides()).isPositive();
+        assertThat(file.counts().namespaces()).isEqualTo(state.namespaces().size());
+        assertThat(file.counts().switches()).isEqualTo(state.switches().size());
+        assertThat(file.counts().users()).isEqualTo(state.accounts().users().size());
         assertThat(state.accounts().keys()).isNotEmpty();
         assertThat(store.state()).isEqualTo(state.withoutKeys());
         assertThat(bytes(store.state())).isEqualTo(bytes(state));
@@ -62,7 +62,7 @@ class BackupFileTest {
 
     @Test
     void nothingCanBeSavedToo() throws IOException {
-        assertThat(check(bytes(PersistentState.EMPTY)).tally()).isEqualTo(new BackupCounts(0, 0, 0, 0, 0, 0, 0, 0));
+        assertThat(check(bytes(PersistentState.EMPTY)).counts()).isEqualTo(new BackupCounts(0, 0, 0, 0, 0, 0, 0, 0));
     }
 
     @Test
@@ -109,7 +109,7 @@ class BackupFileTest {
 
         assertThatThrownBy(() -> restore(file, store, 20))
                 .isInstanceOf(RegistryException.class)
-                .hasMessage("restore unfinished, 20 of " + file.tally().changes()
+                .hasMessage("restore unfinished, 20 of " + file.counts().changes()
                         + " changes made: gone (repeat it with the same file)");
         assertThat(store.state()).isNotEqualTo(state);
         restore(file, store, Long.MAX_VALUE);

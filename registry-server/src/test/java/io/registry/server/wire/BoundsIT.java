@@ -76,8 +76,8 @@ class BoundsIT {
 
     private Map<String, Row> rows() {
         Map<String, Row> rows = new LinkedHashMap<>();
-        rows.put("HTTP connections", shownBy("TransportLimitsIT"));
-        rows.put("HTTP request body", shownBy("NodeLimitsIT"));
+        rows.put("HTTP connections", shownBy("TransportLimitsTest"));
+        rows.put("HTTP request body", shownBy("NodeLimitsWireTest"));
         rows.put("HTTP request buffers", shownBy("NamingServletTest"));
         rows.put("HTTP response buffers", holds(12, 80, "answers under way: \\d+ bytes", this::unread));
         rows.put("Page with all instances", holds(8, 50, "this page: more than \\d+", i -> page("500")));
@@ -88,25 +88,25 @@ class BoundsIT {
         rows.put("Cluster filter", holds(20, 8, "clusters: \\d+ characters .*4096", i -> list("clusters", i)));
         rows.put("Cached filtered lists per service", holds(100, 15, "", BoundsIT::filtered));
         rows.put("Application name", holds(20, 8, "app: \\d+ characters .*256", i -> list("app", i)));
-        rows.put("gRPC connections", shownBy("ConnectionLimitsIT"));
-        rows.put("gRPC connections per address", shownBy("ConnectionLimitsIT"));
-        rows.put("gRPC connections per application", shownBy("ConnectionLimitsIT"));
-        rows.put("gRPC connections before setup", shownBy("ConnectionLimitsIT"));
-        rows.put("Concurrent calls per gRPC connection", shownBy("TransportLimitsIT"));
+        rows.put("gRPC connections", shownBy("ConnectionLimitsTest"));
+        rows.put("gRPC connections per address", shownBy("ConnectionLimitsTest"));
+        rows.put("gRPC connections per application", shownBy("ConnectionLimitsTest"));
+        rows.put("gRPC connections before setup", shownBy("ConnectionLimitsTest"));
+        rows.put("Concurrent calls per gRPC connection", shownBy("TransportLimitsTest"));
         rows.put("Unread large responses per gRPC connection", shownBy("UnreadAnswersTest"));
         rows.put("Unread large gRPC responses and pushes", shownBy("OutboundBudgetTest"));
-        rows.put("gRPC message", shownBy("NodeLimitsIT"));
-        rows.put("gRPC headers", shownBy("TransportLimitsIT"));
+        rows.put("gRPC message", shownBy("NodeLimitsWireTest"));
+        rows.put("gRPC headers", shownBy("TransportLimitsTest"));
         rows.put("Incomplete gRPC messages", shownBy("UnfinishedMessagesIT"));
         rows.put("Incomplete gRPC messages per connection", shownBy("UnfinishedMessagesIT"));
         rows.put("Subscriptions and fuzzy watches", shownBy("SubscriptionLimitTest"));
         rows.put("Configuration long polls", shownBy("ConfigPollsTest"));
         rows.put("Unsent datagrams", shownBy("SenderTest"));
         rows.put("Unacknowledged datagrams", shownBy("UnacknowledgedTest"));
-        rows.put("Queued commands", shownBy("OverloadIT"));
+        rows.put("Queued commands", shownBy("OverloadTest"));
         rows.put("Names", shownBy("FormatCheckTest"));
-        rows.put("Services", shownBy("NodeLimitsIT"));
-        rows.put("Instances", shownBy("NodeLimitsIT"));
+        rows.put("Services", shownBy("NodeLimitsWireTest"));
+        rows.put("Instances", shownBy("NodeLimitsWireTest"));
         rows.put("Instances per batch", holds(20, 8, "1001 instances.*1000", i -> Reply.of(batch("b" + i, 1_001))));
         rows.put("Metadata of an instance, service or cluster", holds(20, 8, "Metadata.*8192", BoundsIT::registered));
         rows.put("Override metadata", holds(20, 8, "metadata set for .*: \\d+ char.*8192", BoundsIT::merged));

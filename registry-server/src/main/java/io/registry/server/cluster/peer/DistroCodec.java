@@ -344,7 +344,7 @@ final class DistroCodec {
             }
         } else if (value instanceof RecordUpdate.Chunk<ServiceKey, ClientData> chunk) {
             begin(out, CHUNK, chunk.client(), chunk.kind());
-            owner(out, chunk.owner(), chunk.ownerIncarnation(), chunk.stamp());
+            owner(out, chunk.owner(), chunk.ownerIncarnation(), chunk.version());
             out.int64(7, number(chunk.cause()));
             out.optionalMessage(8, version, chunk.base());
             out.int64(9, chunk.index());
@@ -354,7 +354,7 @@ final class DistroCodec {
             out.fixed64(13, chunk.sum());
         } else if (value instanceof RecordUpdate.Reference<ServiceKey, ClientData> reference) {
             begin(out, REFERENCE, reference.client(), ClientKind.CONNECTION);
-            owner(out, reference.owner(), reference.ownerIncarnation(), reference.stamp());
+            owner(out, reference.owner(), reference.ownerIncarnation(), reference.version());
             out.fixed64(13, reference.sum());
             out.bool(14, reference.setAside());
         } else {

@@ -132,7 +132,7 @@ final class IncomingStream implements PeerLink.Listener {
             message = known.codec.decode(frame, Session.HEAD_BYTES, frame.length - Session.EXTRA_BYTES);
         } catch (MalformedMessageException e) {
             known.counters.malformed.increment();
-            if (port.log().open()) {
+            if (port.log().tryAcquire()) {
                 LOG.warn(
                         "cannot decode a message, the peer will resend its records separately: peer={} cause={}",
                         known.session.peer(),

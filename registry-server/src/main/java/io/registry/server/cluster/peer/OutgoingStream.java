@@ -192,7 +192,7 @@ final class OutgoingStream {
         } catch (RuntimeException e) {
             // A local bug: keep the stream open.
             counters.malformed.increment();
-            if (port.log().open()) {
+            if (port.log().tryAcquire()) {
                 LOG.error("message not sent, as it cannot be encoded: peer={}", peer, e);
             }
             return null;
@@ -202,7 +202,7 @@ final class OutgoingStream {
             return frame;
         }
         counters.tooLong.increment();
-        if (port.log().open()) {
+        if (port.log().tryAcquire()) {
             LOG.error(
                     "message not sent, as it is too long for a peer: peer={} bytes={} (expected: at most {})",
                     peer,

@@ -352,7 +352,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
         @Override
         public void refused(IncomingStream stream, String cause) {
             refusals.increment();
-            if (rejectionLog.open()) {
+            if (rejectionLog.tryAcquire()) {
                 LOG.warn(
                         "stream of another node refused (logged at most every 30 s):" + " from={} cause={}",
                         stream.remote(),

@@ -20,5 +20,5 @@ public interface ClientResets {
     boolean reset(ClientId client, @Nullable String host, int port);
 
     /** Rejects new clients from now on, for shutdown. */
-    void takeNoMore();
+    void rejectNewClients();
 }

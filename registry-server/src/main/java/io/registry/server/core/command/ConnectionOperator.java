@@ -104,7 +104,7 @@ public final class ConnectionOperator {
      * Like {@link #gone}, for a connection that timed out. If this node sees no majority, the client may be alive on
      * the other side of a partition, so its instances stay until a majority is back.
      */
-    public void silent(ClientId client) {
+    public void timedOut(ClientId client) {
         gone(client, () -> !distro.mayForget());
     }
 
@@ -138,7 +138,7 @@ public final class ConnectionOperator {
     }
 
     /** Returns a connection's publications, subscriptions and watches; empty for an unknown connection. */
-    public CompletionStage<ConnectionResources> held(ClientId client) {
+    public CompletionStage<ConnectionResources> resources(ClientId client) {
         return loop.call(() -> new ConnectionResources(
                 distro.record(client) == null
                         ? Set.of()

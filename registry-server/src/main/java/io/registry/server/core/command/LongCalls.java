@@ -73,7 +73,7 @@ final class LongCalls {
             Duration left = Duration.ofMillis(Math.max(0, queued.untilMillis() - clock.monotonicMillis()));
             byte[] command = PeerCommandCodec.encode(queued.question().apply(left));
             var unused = peers.ask(member, command, left.plus(grace))
-                    .thenApply(PeerCommandCodec::carriedOut)
+                    .thenApply(PeerCommandCodec::successfulReply)
                     .whenComplete((reply, failure) -> {
                         if (failure == null) {
                             queued.reply().complete(reply);

@@ -54,9 +54,7 @@ public final class PeerRequestHandler implements PeerCalls.Answers {
         on(
                 PeerCommand.Records.class,
                 query -> repair.here(query.service(), query.wanted()).thenApply(PeerReply::of));
-        on(
-                PeerCommand.AskAgain.class,
-                resync -> repair.askAgain(resync.buckets()).thenApply(PeerReply::asked));
+        on(PeerCommand.Resync.class, resync -> repair.resync(resync.buckets()).thenApply(PeerReply::asked));
         on(PeerCommand.ListSubscriptions.class, search::here);
         on(PeerCommand.Problems.class, query -> CompletableFuture.completedFuture(PeerReply.of(problems.get())));
         on(PeerCommand.ReadsConfig.class, probe -> CompletableFuture.completedFuture(PeerReply.asked(0)));

@@ -82,8 +82,8 @@ public final class SubscriberSearch {
     /** Returns one page to another member. */
     CompletableFuture<PeerReply> here(PeerCommand.ListSubscriptions command) {
         return CompletableFuture.supplyAsync(
-                () -> PeerReply.of(here(command.filter(), command.after(), Subscriptions.TOLD_MAX)
-                        .told()),
+                () -> PeerReply.of(here(command.filter(), command.after(), Subscriptions.REPLY_ENTRIES_MAX)
+                        .truncated()),
                 thread);
     }
 
@@ -91,7 +91,7 @@ public final class SubscriberSearch {
         Subscriptions.First first = new Subscriptions.First(after, max);
         for (HttpSubscriptions.Subscription subscription : http.all()) {
             HttpSubscriptions.Endpoint endpoint = subscription.endpoint();
-            if (filter.takes(endpoint.address(), subscription.service())) {
+            if (filter.matches(endpoint.address(), subscription.service())) {
                 first.add(new Subscription(
                         endpoint.address(),
                         false,
@@ -105,7 +105,7 @@ public final class SubscriberSearch {
         }
         clients.connections()
                 .forEach((client, details) -> pushes.subscriptions(client).forEach((service, filters) -> {
-                    if (filter.takes(client.value(), service)) {
+                    if (filter.matches(client.value(), service)) {
                         filters.forEach(clusters -> first.add(new Subscription(
                                 client.value(),
                                 true,
@@ -182,7 +182,8 @@ public final class SubscriberSearch {
             long left = Math.max(0, untilMillis - clock.monotonicMillis());
             Duration deadline = Duration.ofMillis(Math.min(left, PeerCalls.DEADLINE.toMillis()));
             return peers.ask(member.id(), question, deadline)
-                    .thenApplyAsync(bytes -> PeerCommandCodec.carriedOut(bytes).subscriptions(), thread)
+                    .thenApplyAsync(
+                            bytes -> PeerCommandCodec.successfulReply(bytes).subscriptions(), thread)
                     .handleAsync(
                             (found, failure) -> {
                                 if (found == null) {

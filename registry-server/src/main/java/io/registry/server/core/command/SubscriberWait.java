@@ -121,7 +121,7 @@ public final class SubscriberWait implements DistroListener<ServiceKey, ClientDa
     private CompletableFuture<SubscriberAcks> onThisNode(ServiceKey service, Duration timeout) {
         CompletableFuture<SubscriberAcks> acks = new CompletableFuture<>();
         try {
-            pushes.awaitSeen(service, timeout, found -> acks.complete(named(found)));
+            pushes.awaitAcks(service, timeout, found -> acks.complete(named(found)));
         } catch (RegistryException e) {
             acks.completeExceptionally(e);
         }

@@ -29,11 +29,11 @@ public final class SwitchOperator {
      */
     public CompletionStage<@Nullable Void> set(String entry, String value, boolean hereOnly) {
         if (hereOnly) {
-            switches.setHere(entry, value);
+            switches.setLocal(entry, value);
             return CompletableFuture.completedFuture(null);
         }
         return log.propose(new PersistentCommand.SetSwitch(entry, value)).thenApply(change -> {
-            switches.clearHere(entry);
+            switches.clearLocal(entry);
             return null;
         });
     }

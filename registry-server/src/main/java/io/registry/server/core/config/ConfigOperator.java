@@ -141,7 +141,7 @@ public final class ConfigOperator {
                 md5(bytes),
                 TYPES.contains(draft.type()) ? draft.type() : PLAIN,
                 checked("encryptedDataKey", draft.encryptedDataKey()),
-                LogSanitizer.shown(draft.application()),
+                LogSanitizer.sanitize(draft.application()),
                 now,
                 now,
                 id);

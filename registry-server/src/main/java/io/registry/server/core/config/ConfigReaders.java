@@ -52,7 +52,7 @@ public final class ConfigReaders {
                                         + " has not confirmed that it supports configuration (expected: all members, of this version): "
                                         + Failures.cause(failure).getMessage());
                     }
-                    PeerCommandCodec.carriedOut(answer);
+                    PeerCommandCodec.successfulReply(answer);
                     return null;
                 });
     }

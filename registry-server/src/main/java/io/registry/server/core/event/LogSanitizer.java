@@ -8,7 +8,7 @@ public final class LogSanitizer {
     private LogSanitizer() {}
 
     /** Truncates the text and replaces control characters and line breaks with spaces. */
-    public static String shown(String text) {
+    public static String sanitize(String text) {
         String start = text.length() <= SHOWN_MAX ? text : text.substring(0, SHOWN_MAX) + "...";
         return start.replaceAll("[\\p{Cntrl}\\x85\\u2028\\u2029]", " ");
     }

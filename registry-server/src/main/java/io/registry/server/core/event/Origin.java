@@ -31,16 +31,16 @@ public record Origin(
         PEER(2, "peer");
 
         private final int number;
-        private final String word;
+        private final String label;
 
-        Protocol(int number, String word) {
+        Protocol(int number, String label) {
             this.number = number;
-            this.word = word;
+            this.label = label;
         }
 
         /** Returns the name used in API responses. */
-        public String word() {
-            return word;
+        public String label() {
+            return label;
         }
 
         /** Returns the number used between members. */

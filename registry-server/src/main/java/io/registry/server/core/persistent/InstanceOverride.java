@@ -36,12 +36,12 @@ public record InstanceOverride(
     }
 
     /** Returns whether this override has expired. */
-    public boolean isOver(long wallMillis) {
+    public boolean isExpired(long wallMillis) {
         return expiresAtMillis != NEVER && expiresAtMillis <= wallMillis;
     }
 
     /** Applies this override to an instance. */
-    public Instance over(Instance registered) {
+    public Instance applyTo(Instance registered) {
         Map<String, String> merged = registered.metadata();
         if (!metadata.isEmpty()) {
             merged = new LinkedHashMap<>(merged);

@@ -54,14 +54,14 @@ public record PersistentState(
         /** Returns {@link InstanceOverride#NONE} if the override is absent or expired. */
         public InstanceOverride override(OverrideTarget target, long wallMillis) {
             InstanceOverride override = overrides.get(target);
-            return override == null || override.isOver(wallMillis) ? InstanceOverride.NONE : override;
+            return override == null || override.isExpired(wallMillis) ? InstanceOverride.NONE : override;
         }
 
         /** Removes expired overrides; returns this object if there are none. */
         public Service at(long wallMillis) {
             TreePMap<OverrideTarget, InstanceOverride> left = overrides;
             for (Map.Entry<OverrideTarget, InstanceOverride> each : overrides.entrySet()) {
-                if (each.getValue().isOver(wallMillis)) {
+                if (each.getValue().isExpired(wallMillis)) {
                     left = left.minus(each.getKey());
                 }
             }
@@ -83,7 +83,7 @@ public record PersistentState(
 
         private Instance applyOverride(OverrideTarget target, Instance under) {
             InstanceOverride override = overrides.get(target);
-            return override == null ? under : override.over(under);
+            return override == null ? under : override.applyTo(under);
         }
     }
 

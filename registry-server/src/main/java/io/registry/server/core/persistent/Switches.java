@@ -45,12 +45,12 @@ public final class Switches {
     }
 
     /** Sets a switch on this node only, until the process ends. */
-    public void setHere(String entry, String value) {
+    public void setLocal(String entry, String value) {
         local.put(entry, value);
     }
 
     /** Removes the local value, so that a newer replicated value takes effect. */
-    public void clearHere(String entry) {
+    public void clearLocal(String entry) {
         local.remove(entry);
     }
 

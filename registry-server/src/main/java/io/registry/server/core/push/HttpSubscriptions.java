@@ -49,7 +49,7 @@ public final class HttpSubscriptions {
     public record Subscription(ServiceKey service, String clusters, Endpoint endpoint) {}
 
     /** Creates pushers for endpoints. */
-    public interface Ways {
+    public interface PusherFactory {
         /** Returns a pusher. {@code ready} runs on the loop when it becomes ready after it has reported otherwise. */
         Pusher to(Endpoint endpoint, Runnable ready);
     }
@@ -69,10 +69,10 @@ public final class HttpSubscriptions {
     private final RegistryLoop loop;
     private final DistroClock clock;
     private final PushService pushes;
-    private final Ways pushers;
+    private final PusherFactory pushers;
     private final Map<Key, Lease> leases = new ConcurrentHashMap<>();
 
-    public HttpSubscriptions(RegistryLoop loop, DistroClock clock, PushService pushes, Ways pushers) {
+    public HttpSubscriptions(RegistryLoop loop, DistroClock clock, PushService pushes, PusherFactory pushers) {
         this.loop = loop;
         this.clock = clock;
         this.pushes = pushes;

@@ -276,7 +276,7 @@ public final class PushService implements Consumer<RegistryEvent> {
     }
 
     /** Calls back when the current subscribers have acknowledged the current revision or the timeout expires. */
-    public void awaitSeen(ServiceKey service, Duration timeout, Consumer<AckStatus> then) {
+    public void awaitAcks(ServiceKey service, Duration timeout, Consumer<AckStatus> then) {
         Topic topic = topics.get(service);
         waits.await(service, services.revision(service), topic == null ? Set.of() : topic.slots, timeout, then);
     }

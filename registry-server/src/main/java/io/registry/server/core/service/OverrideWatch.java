@@ -207,7 +207,7 @@ public final class OverrideWatch implements Consumer<RegistryEvent> {
         service.expired = false;
         service.nextEndMillis = Long.MAX_VALUE;
         for (InstanceOverride override : overrides.values()) {
-            if (override.isOver(wall)) {
+            if (override.isExpired(wall)) {
                 service.expired = true;
             } else if (override.expiresAtMillis() != InstanceOverride.NEVER) {
                 service.nextEndMillis = Math.min(service.nextEndMillis, override.expiresAtMillis());
@@ -256,7 +256,7 @@ public final class OverrideWatch implements Consumer<RegistryEvent> {
         List<PersistentCommand.Ended> ended = new ArrayList<>();
         for (Map.Entry<OverrideTarget, InstanceOverride> each : overrides.entrySet()) {
             OverrideTarget target = each.getKey();
-            boolean over = each.getValue().isOver(wall);
+            boolean over = each.getValue().isExpired(wall);
             String address = target.lifeline();
             if (ended.size() < ENDED_MAX && (over || (address != null && gone.contains(address)))) {
                 ended.add(new PersistentCommand.Ended(target, each.getValue().setAtMillis()));

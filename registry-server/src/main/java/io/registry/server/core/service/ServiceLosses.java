@@ -290,7 +290,7 @@ final class ServiceLosses {
         List<InstanceBytes> left = published.publication().instances().stream()
                 .filter(instance -> !unwanted.test(instance.instance().key()))
                 .toList();
-        return new Published(published.stamp(), Publication.of(left));
+        return new Published(published.version(), Publication.of(left));
     }
 
     /** Returns the IP address that all the client's instances share, or else the address of its connection. */

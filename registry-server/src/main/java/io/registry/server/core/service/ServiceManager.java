@@ -389,7 +389,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
                         target.ip(),
                         target.port(),
                         target.cluster(),
-                        override.isOver(wallMillis) ? "expired" : "removed"));
+                        override.isExpired(wallMillis) ? "expired" : "removed"));
             }
         });
     }

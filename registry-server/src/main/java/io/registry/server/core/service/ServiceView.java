@@ -291,7 +291,7 @@ public final class ServiceView {
             for (InstanceBytes instance : published.publication().instances()) {
                 newest.merge(
                         instance.instance().key(),
-                        new Candidate(published.stamp(), instance),
+                        new Candidate(published.version(), instance),
                         (a, b) -> a.version().compareTo(b.version()) >= 0 ? a : b);
             }
         }

@@ -185,9 +185,9 @@ public final class BackupRoutes {
         try {
             receive(request.getInputStream(), length, file);
             BackupFile backup = BackupFile.check(file, "backup");
-            LOG.info("restore begins: changes={} from={}", backup.tally().changes(), backup.origin());
+            LOG.info("restore begins: changes={} from={}", backup.counts().changes(), backup.source());
             restore.run(backup);
-            LOG.info("restore is complete: changes={}", backup.tally().changes());
+            LOG.info("restore is complete: changes={}", backup.counts().changes());
             return ResultBody.success(shown(backup));
         } catch (UnusableBackupException e) {
             throw new RegistryException(ErrorCode.INVALID_PARAMETER, String.valueOf(e.getMessage()));
@@ -228,7 +228,7 @@ public final class BackupRoutes {
     }
 
     private static Utf8Json shown(BackupFile backup) {
-        BackupCounts counts = backup.tally();
+        BackupCounts counts = backup.counts();
         return new Utf8Json(256)
                 .beginObject()
                 .field("changes", counts.changes())

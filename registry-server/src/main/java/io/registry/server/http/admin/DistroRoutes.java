@@ -111,7 +111,7 @@ public final class DistroRoutes {
         Utf8Json body = new Utf8Json(1024).beginObject();
         digest(body, comparison.here());
         body.field("equal", comparison.isEqual()).name("members").beginArray();
-        for (ServiceDigests.Answered answered : comparison.others()) {
+        for (ServiceDigests.MemberDigest answered : comparison.others()) {
             ServiceDigest digest = answered.digest();
             body.beginObject()
                     .field("id", answered.member().id().value())

@@ -121,7 +121,7 @@ public final class LoaderRoutes {
         if (!(factor >= 0 && factor <= 1)) {
             throw refused("loaderFactor", Double.toString(factor), "0 to 1");
         }
-        int moving = call.await(rebalancer.even(factor));
+        int moving = call.await(rebalancer.rebalance(factor));
         return moving == 0 ? "ignore" : "ok";
     }
 
@@ -172,9 +172,9 @@ public final class LoaderRoutes {
 
     /** The statistics cover only the members that answered. */
     private Utf8Json members(HttpCall call) {
-        List<MemberLoads.Known> members = call.await(loads.everywhere(PeerCalls.DEADLINE));
+        List<MemberLoads.Report> members = call.await(loads.everywhere(PeerCalls.DEADLINE));
         int[] counts = members.stream()
-                .map(MemberLoads.Known::load)
+                .map(MemberLoads.Report::load)
                 .filter(Objects::nonNull)
                 .mapToInt(MemberLoad::clients)
                 .toArray();
@@ -190,7 +190,7 @@ public final class LoaderRoutes {
                 .field("threshold", average * (1 + FACTOR))
                 .name("detail")
                 .beginArray();
-        for (MemberLoads.Known known : members) {
+        for (MemberLoads.Report known : members) {
             MemberLoad load = known.load();
             if (load != null) {
                 body.beginObject()

@@ -27,12 +27,12 @@ public final class ProblemRoutes {
     }
 
     private Answer problems(HttpCall call) {
-        List<ClusterProblems.Seen> all = call.await(problems.everywhere());
+        List<ClusterProblems.Report> all = call.await(problems.everywhere());
         Utf8Json body = new Utf8Json(1024).beginArray();
-        for (ClusterProblems.Seen seen : all) {
+        for (ClusterProblems.Report seen : all) {
             Problem problem = seen.problem();
             body.beginObject()
-                    .field("severity", problem.severity().word())
+                    .field("severity", problem.severity().externalName())
                     .field("kind", problem.kind().externalName())
                     .field("subject", problem.subject())
                     .field("text", problem.text())

@@ -72,7 +72,7 @@ public final class VerifyRoutes {
                 .field("differed", repaired.before().differing().size())
                 .name("asked")
                 .beginArray();
-        for (ServiceRepair.Asked asked : repaired.asked()) {
+        for (ServiceRepair.ResyncResult asked : repaired.asked()) {
             body.beginObject()
                     .field("id", asked.member().id().value())
                     .field("address", asked.member().http());
@@ -90,7 +90,7 @@ public final class VerifyRoutes {
 
     private static void write(ServiceVerification found, Utf8Json body) {
         body.field("equal", found.isEqual()).name("members").beginArray();
-        for (ServiceVerification.Told report : found.members()) {
+        for (ServiceVerification.MemberRecords report : found.members()) {
             ServiceRecords records = report.records();
             body.beginObject()
                     .field("id", report.member().id().value())
@@ -108,7 +108,7 @@ public final class VerifyRoutes {
         List<ServiceVerification.Difference> differences = found.differences();
         body.endArray()
                 .field("differingBuckets", found.differing().size())
-                .field("lookedAtBuckets", found.looked().size())
+                .field("lookedAtBuckets", found.compared().size())
                 .field("differences", differences.size())
                 .name("differing")
                 .beginArray();

@@ -181,7 +181,7 @@ public final class ConfigPolls implements LongPollHandler, Consumer<RegistryEven
     private void check(HttpCall call, WatchedEntry each) {
         ConfigKey key =
                 ConfigNames.key(each.tenant(), each.key().group(), each.key().dataId());
-        if (policy.clientsAreAsked() && !policy.allows(call.caller(), Rule.DISCOVER, Resource.of(key))) {
+        if (policy.clientsMustLogIn() && !policy.allows(call.caller(), Rule.DISCOVER, Resource.of(key))) {
             throw new RegistryException(ErrorCode.FORBIDDEN, AccessPolicy.NOT_ALLOWED);
         }
     }

@@ -54,7 +54,7 @@ final class PeerContainer {
     }
 
     void stop() {
-        servlet.hangUp();
+        servlet.closeLinks();
         try {
             tomcat.stop();
             tomcat.destroy();

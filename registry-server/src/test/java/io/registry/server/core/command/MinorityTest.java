@@ -51,7 +51,7 @@ class MinorityTest {
         trio.cutOff.add(node.id);
         trio.time.advance(Duration.ofSeconds(20));
 
-        connections.silent(client);
+        connections.timedOut(client);
 
         trio.time.advance(Duration.ofMinutes(5));
         assertThat(shown()).isEqualTo("[10.0.0.2:8080 true]");
@@ -62,7 +62,7 @@ class MinorityTest {
     }
 
     private String shown() {
-        return node.foundation.services().viewOrAbsent(ORDERS).instances().stream()
+        return node.local.services().viewOrAbsent(ORDERS).instances().stream()
                 .map(MinorityTest::described)
                 .toList()
                 .toString();

@@ -39,7 +39,7 @@ class AwaitSeenTest {
     private CompletableFuture<AckStatus> leave(Duration timeout) {
         core.operators.connections().deregister(CoreFixture.CALLER, publisher.client, orders);
         CompletableFuture<AckStatus> seen = new CompletableFuture<>();
-        core.loop.post(() -> core.pushes.awaitSeen(orders, timeout, seen::complete));
+        core.loop.post(() -> core.pushes.awaitAcks(orders, timeout, seen::complete));
         return seen;
     }
 

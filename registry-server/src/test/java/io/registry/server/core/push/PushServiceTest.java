@@ -285,12 +285,12 @@ class PushServiceTest {
         core.time.advance(Duration.ofSeconds(7));
         acknowledge(true);
         subscriber.pushes.clear();
-        core.switches.setHere(Switches.PUSH_ENABLED, "false");
+        core.switches.setLocal(Switches.PUSH_ENABLED, "false");
         publish(1);
         core.time.advance(Duration.ofMinutes(1));
         assertThat(subscriber.pushes).isEmpty();
 
-        core.switches.setHere(Switches.PUSH_ENABLED, "true");
+        core.switches.setLocal(Switches.PUSH_ENABLED, "true");
         core.time.advance(Duration.ofSeconds(2));
 
         assertThat(subscriber.pushes).hasSize(1);

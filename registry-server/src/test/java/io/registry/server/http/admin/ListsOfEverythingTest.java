@@ -104,7 +104,7 @@ class ListsOfEverythingTest {
             }
 
             @Override
-            public void takeNoMore() {}
+            public void rejectNewClients() {}
         };
         BalanceConfig config = new BalanceConfig(false, Duration.ZERO, 1, Duration.ZERO);
         return new Rebalancer(node.loop, node.time, bound -> 0, alone, loads(), node.clients, resets, config);

@@ -50,9 +50,9 @@ class SwitchValidatorTest {
     @Test
     void whatWasSetIsShown() {
         Switches switches = new Switches(new PersistentStore());
-        switches.setHere("httpHealthParams", "{\"max\":3000,\"min\":500,\"factor\":0.85}");
-        switches.setHere("limitedUrlMap", "/x:418");
-        switches.setHere("masters", "a,b");
+        switches.setLocal("httpHealthParams", "{\"max\":3000,\"min\":500,\"factor\":0.85}");
+        switches.setLocal("limitedUrlMap", "/x:418");
+        switches.setLocal("masters", "a,b");
 
         assertThat(new String(SwitchValidator.show(switches).toBytes(), StandardCharsets.UTF_8))
                 .contains("\"httpHealthParams\":{\"max\":3000,\"min\":500,\"factor\":0.85}")
@@ -74,20 +74,20 @@ class SwitchValidatorTest {
         assertThat(refusal(gate, "GET", "/v1/ns/instance/list")).isEmpty();
         assertThat(refusal(gate, "GET", "/prometheus")).isEmpty();
 
-        switches.setHere("overriddenServerStatus", "READ_ONLY");
+        switches.setLocal("overriddenServerStatus", "READ_ONLY");
         assertThat(refusal(gate, "GET", "/v1/ns/instance/list")).isEmpty();
         assertThat(refusal(gate, "POST", "/v1/ns/instance"))
                 .isEqualTo("503 server is READ_ONLYnow, please try again later!");
 
-        switches.setHere("overriddenServerStatus", "DOWN");
+        switches.setLocal("overriddenServerStatus", "DOWN");
         assertThat(refusal(gate, "GET", "/v2/ns/instance/list"))
                 .isEqualTo("503 {\"code\":30000,\"message\":\"server error\","
                         + "\"data\":\"server is DOWNnow, please try again later!\"}");
         assertThat(refusal(gate, "PUT", "/v1/ns/operator/switches")).isEmpty();
         assertThat(refusal(gate, "GET", "/v1/console/health/liveness")).isEmpty();
 
-        switches.setHere("overriddenServerStatus", "null");
-        switches.setHere("limitedUrlMap", "/nacos/v1/ns/service/names:418");
+        switches.setLocal("overriddenServerStatus", "null");
+        switches.setLocal("limitedUrlMap", "/nacos/v1/ns/service/names:418");
         assertThat(refusal(gate, "GET", "/v1/ns/service/names")).isEqualTo("418 ");
         assertThat(refusal(gate, "GET", "/v1/ns/service/list")).isEmpty();
     }

@@ -55,7 +55,7 @@ class NamingPartsTest {
     @Test
     void theLeastVersionIsASwitch() {
         Switches switches = new Switches(new PersistentStore());
-        switches.setHere("pushJavaVersion", "2.0.0");
+        switches.setLocal("pushJavaVersion", "2.0.0");
 
         assertThat(new PushAgents(switches).listens("Nacos-Java-Client:v1.4.6")).isFalse();
         assertThat(new PushAgents(switches).listens("Nacos-Java-Client:v2.0.0")).isTrue();

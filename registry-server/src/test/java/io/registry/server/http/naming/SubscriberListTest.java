@@ -40,7 +40,7 @@ class SubscriberListTest {
     private final Map<NodeId, List<Subscription>> others = new TreeMap<>(Map.of(N2, List.of(), N3, List.of()));
 
     /** How many subscriptions the others tell at once. */
-    private int told = Subscriptions.TOLD_MAX;
+    private int told = Subscriptions.REPLY_ENTRIES_MAX;
 
     private int questions;
     private final HttpSubscriptions http =
@@ -83,7 +83,7 @@ class SubscriberListTest {
         PeerCommand.ListSubscriptions command = (PeerCommand.ListSubscriptions) PeerCommandCodec.command(question);
         Subscriptions.First first = new Subscriptions.First(command.after(), told);
         there.stream()
-                .filter(each -> command.filter().takes(each.client(), each.service()))
+                .filter(each -> command.filter().matches(each.client(), each.service()))
                 .forEach(first::add);
         return CompletableFuture.completedFuture(PeerCommandCodec.encode(PeerReply.of(first.toSubscriptions())));
     }
@@ -202,9 +202,11 @@ class SubscriberListTest {
                         .toList(),
                 false);
 
-        assertThat(all.told().entries()).hasSize(2);
-        assertThat(all.told().more()).isTrue();
-        assertThat(new Subscriptions(all.entries().subList(0, 1), false).told().more())
+        assertThat(all.truncated().entries()).hasSize(2);
+        assertThat(all.truncated().more()).isTrue();
+        assertThat(new Subscriptions(all.entries().subList(0, 1), false)
+                        .truncated()
+                        .more())
                 .isFalse();
     }
 }

@@ -41,7 +41,7 @@ public final class DatumServlet extends HttpServlet {
     }
 
     /** Closes incoming links and rejects new ones, so that no long poll delays the HTTP server's shutdown. */
-    public void hangUp() {
+    public void closeLinks() {
         HttpPort attached = port.getAndSet(null);
         if (attached != null) {
             attached.hangUp();

@@ -103,7 +103,7 @@ final class HttpPort implements LinkPort {
 
     @Override
     public void close() {
-        servlet.hangUp();
+        servlet.closeLinks();
     }
 
     /** Closes incoming links and rejects new ones. */

@@ -14,14 +14,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Names and addresses that are none, or hard to tell from separators, on every path they can come by. */
 @ExtendWith(SharedServer.class)
-class IdentityIT {
+class IdentityTest {
 
     private final Http http;
     private final Naming client;
     private final Naming observer;
     private final Doors doors;
 
-    IdentityIT(TestServer server) {
+    IdentityTest(TestServer server) {
         http = new Http(server);
         client = Naming.on(server.port());
         observer = Naming.on(server.port());

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What a node takes at most, where the limits are set low: each refusal says what there is and what is expected. */
-class NodeLimitsIT {
+class NodeLimitsWireTest {
 
     private static final String NO_MORE_SERVICES = "services of this node: 3 (expected: fewer than 3 to add one)";
     private static final String NO_MORE_INSTANCES = "instances of this node: 4 and 1 more (expected: at most 4)";

@@ -17,13 +17,13 @@ import tools.jackson.databind.JsonNode;
 
 /** What a protection threshold makes of a service with few healthy instances: items S17 to S19. */
 @ExtendWith(SharedServer.class)
-class ProtectionWireIT {
+class ProtectionWireTest {
 
     private final String service = Unique.name("svc");
     private final Naming client;
     private final Http http;
 
-    ProtectionWireIT(TestServer server) {
+    ProtectionWireTest(TestServer server) {
         client = Naming.on(server.port());
         http = new Http(server);
     }

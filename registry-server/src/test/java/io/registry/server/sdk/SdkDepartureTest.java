@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Leaving so that nobody calls who has left. */
 @ExtendWith(SharedServer.class)
-class SdkDepartureIT {
+class SdkDepartureTest {
 
     private static final Duration SOON = Duration.ofSeconds(10);
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Connections from many addresses that break at once: what consumers are shown of them, and what operators see. */
-class MassLossIT {
+class MassLossWireTest {
 
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final int MANY = 12;

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A starting node may not have loaded its users yet. Callers give up on a 403, so it must answer 503. */
-class LoginAtStartIT {
+class LoginAtStartTest {
 
     @Test
     void aCorrectPasswordIsNeverDenied() {

@@ -15,13 +15,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What pages can do through the browser of somebody who reaches a node, where clients need no login. */
 @ExtendWith(SharedServer.class)
-class BrowserIT {
+class BrowserTest {
 
     private static final String LIST = "GET /nacos/v1/ns/instance/list?serviceName=orders";
 
     private final TestServer server;
 
-    BrowserIT(TestServer server) {
+    BrowserTest(TestServer server) {
         this.server = server;
     }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** The limits that the transports keep, before a request is one: connections, calls of a connection, headers, bodies. */
-class TransportLimitsIT {
+class TransportLimitsTest {
 
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final int HTTP_CONNECTIONS_MAX = 12;

@@ -24,14 +24,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transport and connection, the items C01 to C34 that need no server of their own. */
 @ExtendWith(SharedServer.class)
-class ConnectionWireIT {
+class ConnectionWireTest {
 
     private static final String EMPTY = "{\"headers\":{},\"module\":\"internal\"}";
 
     private final int port;
     private final List<AutoCloseable> opened = new ArrayList<>();
 
-    ConnectionWireIT(TestServer server) {
+    ConnectionWireTest(TestServer server) {
         port = server.port();
     }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Silent connections, items C21 to C24: with short times, and once with the real ones. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(SharedServer.class)
-class IdleWireIT {
+class IdleWireTest {
 
     private static final Duration PROBE_AFTER = Duration.ofSeconds(2);
     private static final Duration WAIT = Duration.ofSeconds(1);

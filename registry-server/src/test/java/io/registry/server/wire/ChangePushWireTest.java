@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a change of a large service costs those who understand changes, and those who do not. */
 @ExtendWith(SharedServer.class)
-class ChangePushIT {
+class ChangePushWireTest {
 
     private static final int INSTANCES = 2_000;
     private static final int BATCH = 1_000;
@@ -61,7 +61,7 @@ class ChangePushIT {
                         service,
                         Naming.GROUP,
                         IntStream.range(from, from + BATCH)
-                                .mapToObj(ChangePushIT::one)
+                                .mapToObj(ChangePushWireTest::one)
                                 .toList());
             }
             subscriber.subscribe(service, Naming.GROUP, change -> {});

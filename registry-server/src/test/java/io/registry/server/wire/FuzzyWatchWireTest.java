@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Fuzzy watch, items F01 to F10. */
 @ExtendWith(SharedServer.class)
-class FuzzyWatchWireIT {
+class FuzzyWatchWireTest {
 
     private static final String SYNC = "NamingFuzzyWatchSyncRequest";
     private static final String CHANGE = "NamingFuzzyWatchChangeNotifyRequest";
@@ -32,7 +32,7 @@ class FuzzyWatchWireIT {
     private final Naming publisher;
     private final TestServer server;
 
-    FuzzyWatchWireIT(TestServer server) {
+    FuzzyWatchWireTest(TestServer server) {
         this.server = server;
         watcher = Naming.on(server.port());
         publisher = Naming.on(server.port()).group(group);

@@ -13,14 +13,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A node without access control: items A07 and A08. */
 @ExtendWith(SharedServer.class)
-class AccessWireIT {
+class AccessWireTest {
 
     private static final String TOKEN = "a.b.c";
 
     private final TestServer server;
     private final Http http;
 
-    AccessWireIT(TestServer server) {
+    AccessWireTest(TestServer server) {
         this.server = server;
         this.http = new Http(server);
     }

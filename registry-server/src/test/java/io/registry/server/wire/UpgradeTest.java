@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  * <p>The namespace and user "snapshot" exist only in the Raft snapshot, because their log segment was compacted. Those
  * named "tail" exist only in the log after it, which also removes one instance of the snapshot.
  */
-class UpgradeIT {
+class UpgradeTest {
     private static final String RELEASED_LOGIN = "Basic "
             + Base64.getEncoder().encodeToString("nacos:password of the release".getBytes(StandardCharsets.UTF_8));
 
@@ -98,7 +98,7 @@ class UpgradeIT {
     }
 
     private static byte[] resource(String name) throws IOException {
-        try (InputStream in = UpgradeIT.class.getResourceAsStream("/upgrade/" + name)) {
+        try (InputStream in = UpgradeTest.class.getResourceAsStream("/upgrade/" + name)) {
             return in.readAllBytes();
         }
     }

@@ -25,14 +25,14 @@ import tools.jackson.databind.JsonNode;
 
 /** Registration, items R01 to R30. */
 @ExtendWith(SharedServer.class)
-class RegistrationWireIT {
+class RegistrationWireTest {
 
     private final String service = Unique.name("svc");
     private final int port;
     private final Naming client;
     private final Naming observer;
 
-    RegistrationWireIT(TestServer server) {
+    RegistrationWireTest(TestServer server) {
         port = server.port();
         client = Naming.on(port);
         observer = Naming.on(port);

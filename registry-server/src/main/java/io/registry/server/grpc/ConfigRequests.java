@@ -28,7 +28,7 @@ import java.util.concurrent.CompletionStage;
  *
  * <p><b>Threading</b>: from any thread; nothing blocks.
  */
-public final class ConfigAcceptor {
+public final class ConfigRequests {
 
     /** The most entries that clients put in one listen request. */
     private static final int ENTRIES_MAX = 10_000;
@@ -37,7 +37,7 @@ public final class ConfigAcceptor {
     private final ConfigListeners listeners;
     private final Authorizer authorizer;
 
-    public ConfigAcceptor(ConfigOperator configuration, ConfigListeners listeners, Authorizer authorizer) {
+    public ConfigRequests(ConfigOperator configuration, ConfigListeners listeners, Authorizer authorizer) {
         this.configuration = configuration;
         this.listeners = listeners;
         this.authorizer = authorizer;

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests as people, scripts and clients of other servers send them, without a login, and what comes of them. */
 @ExtendWith(SharedServer.class)
-class PeoplesRequestsIT {
+class PeoplesRequestsTest {
 
     private static final String AT = "&ip=127.0.0.9&port=80";
 
@@ -32,7 +32,7 @@ class PeoplesRequestsIT {
     private final Http http;
     private final String service = Unique.name("people");
 
-    PeoplesRequestsIT(TestServer server) {
+    PeoplesRequestsTest(TestServer server) {
         this.server = server;
         this.http = new Http(server);
     }

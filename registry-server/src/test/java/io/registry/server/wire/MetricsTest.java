@@ -7,7 +7,7 @@ import io.registry.server.testkit.TestServer;
 import org.junit.jupiter.api.Test;
 
 /** What a node tells of itself, and that discovery for Prometheus can be switched off. */
-class MetricsIT {
+class MetricsTest {
 
     @Test
     void figuresFollowWhatClientsDoAndDiscoveryIsOffWhereItIsSetSo() {

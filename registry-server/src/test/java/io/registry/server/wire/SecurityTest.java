@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What servers of this protocol have been attacked by, by the numbers of the list of such attacks. */
-class SecurityIT {
+class SecurityTest {
 
     private static final String LIST = "/v1/ns/instance/list?serviceName=orders";
     private static final String USERS = "/v3/auth/user/list";

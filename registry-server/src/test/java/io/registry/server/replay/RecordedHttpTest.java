@@ -19,7 +19,7 @@ import tools.jackson.databind.JsonNode;
  * Replays recorded requests in their order and compares the answers. Each is a test of its own, named by its number in the
  * conformance checklist; a later one may need what an earlier one left.
  */
-class RecordedHttpIT {
+class RecordedHttpTest {
 
     private static final List<String> FIRST_AND_SECOND_API =
             List.of("1-v1.jsonl", "2-catalog.jsonl", "3-operate.jsonl", "4-v2.jsonl", "5-odd.jsonl");

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Pings of the transport, with nothing else on it: item C28. */
-class PingWireIT {
+class PingWireTest {
 
     /** Clients ping every six minutes; this is more often than the library allows by itself. */
     private static final Duration EVERY = Duration.ofSeconds(61);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What is particular to this client; what all clients do alike is in the contract. */
 @ExtendWith(SharedServer.class)
-class SdkIT {
+class SdkTest {
 
     private static final Duration SOON = Duration.ofSeconds(5);
 

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** A node that is given more commands than may wait refuses the rest, in the answer's own type, and keeps what it took. */
-class OverloadIT {
+class OverloadTest {
 
     private static final Duration REFUSAL_MAX = Duration.ofSeconds(60);
     private static final int CONNECTIONS = 16;

@@ -22,7 +22,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Query, list, subscribe and push: items Q01 to Q09 and S01 to S16. */
 @ExtendWith(SharedServer.class)
-class QueryPushWireIT {
+class QueryPushWireTest {
 
     private static final Duration QUIET = Duration.ofMillis(1_500);
 
@@ -31,7 +31,7 @@ class QueryPushWireIT {
     private final Naming client;
     private final Naming publisher;
 
-    QueryPushWireIT(TestServer server) {
+    QueryPushWireTest(TestServer server) {
         port = server.port();
         client = Naming.on(port);
         publisher = Naming.on(port);

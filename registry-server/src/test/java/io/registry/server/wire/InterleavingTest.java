@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>What each client does follows from the seed; how they meet does not. {@code -Dregistry.test.seed=N} runs that
  * seed alone.
  */
-class InterleavingIT {
+class InterleavingTest {
 
     private static final int GRPC_CLIENTS = 6;
     private static final int HTTP_CLIENTS = 3;

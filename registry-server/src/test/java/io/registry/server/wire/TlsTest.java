@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ports that speak TLS, with certificates that are made for the test. */
-class TlsIT {
+class TlsTest {
 
     private static final Duration SOON = Duration.ofSeconds(20);
 

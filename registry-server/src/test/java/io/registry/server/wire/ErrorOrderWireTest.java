@@ -21,12 +21,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * in its own answer type, since clients repeat what was answered with {@code ErrorResponse} four times.
  */
 @ExtendWith(SharedServer.class)
-class ErrorOrderWireIT {
+class ErrorOrderWireTest {
 
     private final SdkConnection fresh;
     private final Naming client;
 
-    ErrorOrderWireIT(TestServer server) {
+    ErrorOrderWireTest(TestServer server) {
         fresh = SdkConnection.open(server.port());
         client = Naming.on(server.port());
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * they are. What the check can know it refuses with 300, so that a client tries its next server at once; what only the
  * setup tells ends the stream, with the reason as its status, and the transport.
  */
-class ConnectionLimitsIT {
+class ConnectionLimitsTest {
 
     private static final Duration SOON = Duration.ofSeconds(10);
     private static final String HERE = "127.0.0.1";

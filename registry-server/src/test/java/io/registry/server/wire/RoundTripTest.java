@@ -36,7 +36,7 @@ import tools.jackson.databind.json.JsonMapper;
  * -Dregistry.texts.seed=} runs from that seed, {@code -Dregistry.texts.seeds=} sets how many the long form takes.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class RoundTripIT {
+class RoundTripTest {
 
     /** Short enough that nobody's beats are missed before its end. */
     private static final int ROUNDS_PER_SEED = 25;
