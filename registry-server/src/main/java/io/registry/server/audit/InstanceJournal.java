@@ -89,7 +89,7 @@ public final class InstanceJournal implements Consumer<RegistryEvent> {
     private static void write(RegistryEvent loss) {
         if (loss instanceof RegistryEvent.LossHeld held) {
             LOG.warn(
-                    "loss held, what was lost is shown until it is back or time is over: service={} lost={} living={}"
+                    "mass-loss protection started, lost instances stay listed until they return or expire: service={} lost={} living={}"
                             + " addresses={} cause={}",
                     held.service(),
                     held.lost(),
@@ -98,7 +98,7 @@ public final class InstanceJournal implements Consumer<RegistryEvent> {
                     held.cause());
         } else if (loss instanceof RegistryEvent.LossReleased released) {
             LOG.info(
-                    "loss held no longer: service={} gone={} cause={}",
+                    "mass-loss protection ended: service={} gone={} cause={}",
                     released.service(),
                     released.gone().size(),
                     released.why());

@@ -178,7 +178,7 @@ public final class Rebalancer {
                     double perSecond = Math.max(
                             LEAVE_PER_SECOND_MIN,
                             2_000.0 * count / Math.max(1, config.leaveWithin().toMillis()));
-                    LOG.info("clients are told to move: clients={} perSecond={}", count, Math.round(perSecond));
+                    LOG.info("migrating all clients: clients={} perSecond={}", count, Math.round(perSecond));
                     awaitGone(
                             gone, clock.monotonicMillis() + config.leaveWithin().toMillis());
                     migration.begin(count, true, targets, perSecond, () -> {});

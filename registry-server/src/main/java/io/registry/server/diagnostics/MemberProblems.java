@@ -42,7 +42,7 @@ public final class MemberProblems implements ProblemSource {
                     Kind.NO_MAJORITY,
                     Severity.CRITICAL,
                     address(membership.self()),
-                    "This member hears fewer than " + (members / 2 + 1) + " of the " + members
+                    "This member reaches fewer than " + (members / 2 + 1) + " of the " + members
                             + " members, itself included. Persistent instances, settings and accounts cannot be changed.",
                     "Start the members that are down, or repair the network between them.",
                     0));
@@ -67,7 +67,7 @@ public final class MemberProblems implements ProblemSource {
                     Kind.MEMBER_DOWN,
                     Severity.WARNING,
                     address,
-                    "Member " + address + " is not heard. Its clients use the others.",
+                    "Member " + address + " is unreachable. Its clients use the others.",
                     "Start it again. If it will not come back, remove it from the cluster.",
                     clock.wallMillis() - member.silentMillis()));
             return;

@@ -87,7 +87,7 @@ final class AnswerWriter implements WriteListener {
         } else if (budget.take(answer)) {
             writeLong(answer, budget, async);
         } else {
-            String text = "answers under way: " + budget.bytesMax() + " bytes (expected: fewer, try again later)";
+            String text = "responses in flight: " + budget.bytesMax() + " bytes (expected: fewer, try again later)";
             writeNow(HttpErrors.answer(dialect, ErrorCode.OVER_LIMIT, text), async);
         }
     }

@@ -26,6 +26,6 @@ final class DiskReserve {
     /** Returns the error message for a rejected write. */
     String refusal() {
         return "the disk of " + directory + " has " + directory.getUsableSpace() + " bytes left (expected: at least "
-                + bytes + "; writes are taken again when there is room)";
+                + bytes + "; writes resume when space is free)";
     }
 }

@@ -79,7 +79,7 @@ final class LogFiles {
             channel.force(true);
         }
         LOG.warn(
-                "the last entry of the log was not written whole, and is cut off; it was never acknowledged: file={}"
+                "truncated the incomplete last entry of the Raft log; it was never acknowledged: file={}"
                         + " offset={} bytes={}",
                 file,
                 end,

@@ -79,7 +79,7 @@ class BoundsIT {
         rows.put("HTTP connections", shownBy("TransportLimitsTest"));
         rows.put("HTTP request body", shownBy("NodeLimitsWireTest"));
         rows.put("HTTP request buffers", shownBy("NamingServletTest"));
-        rows.put("HTTP response buffers", holds(12, 80, "answers under way: \\d+ bytes", this::unread));
+        rows.put("HTTP response buffers", holds(12, 80, "responses in flight: \\d+ bytes", this::unread));
         rows.put("Page with all instances", holds(8, 50, "this page: more than \\d+", i -> page("500")));
         rows.put("List of service names or clients", shownBy("ListsOfEverythingTest"));
         rows.put("Admin list of a cluster's instances", shownBy("ListsOfEverythingTest"));

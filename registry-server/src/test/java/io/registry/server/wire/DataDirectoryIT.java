@@ -42,8 +42,8 @@ class DataDirectoryIT {
 
         assertThat(shown()).isEqualTo(3);
         assertThat(server.log())
-                .contains("the last entry of the log was not written whole, and is cut off; it was never acknowledged:"
-                        + " file=" + open + " offset=" + used + " bytes=5")
+                .contains("truncated the incomplete last entry of the Raft log; it was never acknowledged:" + " file="
+                        + open + " offset=" + used + " bytes=5")
                 .doesNotContain("\tat ");
     }
 
@@ -108,7 +108,7 @@ class DataDirectoryIT {
             assertThat(refused.statusCode()).isEqualTo(500);
             assertThat(refused.body())
                     .startsWith("errCode: 500, errMsg: the disk of ")
-                    .contains("bytes left (expected: at least 67108864; writes are taken again when there is room)");
+                    .contains("bytes left (expected: at least 67108864; writes resume when space is free)");
             assertThat(shown()).isEqualTo(2);
             WireAssert.ephemeralTrafficGoesOn(server);
 

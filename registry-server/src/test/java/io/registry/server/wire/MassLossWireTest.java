@@ -78,11 +78,15 @@ class MassLossWireTest {
         try (Naming consumer = Naming.on(server.port())) {
             assertThat(consumer.query("let-go").addresses()).isEmpty();
         }
-        Await.until("both lines", SOON, () -> server.log().contains("loss held no longer: service=public@@G1@@let-go"));
+        Await.until(
+                "both lines",
+                SOON,
+                () -> server.log().contains("mass-loss protection ended: service=public@@G1@@let-go"));
         assertThat(server.log())
-                .containsPattern("WARN .*loss held, .*service=public@@G1@@let-go lost=\\d+ living=\\d+ addresses=\\d+"
-                        + " cause=disconnected")
-                .contains("loss held no longer: service=public@@G1@@let-go gone=" + MANY
+                .containsPattern(
+                        "WARN .*mass-loss protection started, .*service=public@@G1@@let-go lost=\\d+ living=\\d+ addresses=\\d+"
+                                + " cause=disconnected")
+                .contains("mass-loss protection ended: service=public@@G1@@let-go gone=" + MANY
                         + " cause=an operator has ended it");
     }
 

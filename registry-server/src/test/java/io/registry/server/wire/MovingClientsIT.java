@@ -111,7 +111,7 @@ class MovingClientsIT {
 
         for (TestServer node : cluster.nodes()) {
             node.stop();
-            assertThat(node.log()).contains("clients are told to move: clients=");
+            assertThat(node.log()).contains("migrating all clients: clients=");
             node.restart();
         }
 

@@ -80,7 +80,7 @@ class ProblemsIT {
         assertThat(before.output()).doesNotContain("CRITICAL", "WARNING  member");
 
         cluster.node(2).kill();
-        String third = "Member " + cluster.node(2).address() + " is not heard.";
+        String third = "Member " + cluster.node(2).address() + " is unreachable.";
         Await.until(
                 "the third is missed",
                 SOON,
@@ -95,7 +95,7 @@ class ProblemsIT {
         assertThat(ended.status()).isEqualTo(1);
         assertThat(ended.output())
                 .startsWith("CRITICAL since ")
-                .contains("This member hears fewer than 2 of the 3 members", third);
+                .contains("This member reaches fewer than 2 of the 3 members", third);
         assertThat(status(cluster.node(1).address()).status())
                 .as("of who does not answer")
                 .isEqualTo(2);
