@@ -43,7 +43,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- With a common pool of one thread, as on two cores, every CompletableFuture would start a thread of its own. -->
-    <test.jvm-options>-XX:+EnableDynamicAgentLoading -XX:+UseParallelGC -Xms256m -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</test.jvm-options>
+    <test.jvm-options>-XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -Xms384m -Xmn192m -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</test.jvm-options>
     <!-- In a JVM that lives for minutes the optimizing compiler costs more than it saves. Simulations turn it on. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>
     <error-prone.checks>-XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:EqualsGetClass:OFF -Xep:OperatorPrecedence:OFF</error-prone.checks>

@@ -164,6 +164,24 @@
               </target>
             </configuration>
           </execution>
+          <execution>
+            <!-- Otherwise the first servers of all forks would start slowly, while one of them makes the archive. -->
+            <id>class-archive</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${maven.test.skip}</skip>
+              <target unless="skipTests">
+                <exec executable="sh" dir="${project.build.directory}" osfamily="unix" failonerror="true">
+                  <env key="JAVA_HOME" value="${java.home}"/>
+                  <env key="JAVA_OPTS" value="${server.jvm-options}"/>
+                  <arg line="bin/registry --registry.rehearsal=true --server.port=0"/>
+                </exec>
+              </target>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -181,6 +199,8 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <classpathDependencyExcludes>com.alibaba.nacos:nacos-client</classpathDependencyExcludes>
+          <!-- The executable jar hides its classes from nodes that start in the test's JVM. -->
+          <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <!-- Most of these tests wait, for a server's start or for what it does after some seconds. -->
           <forkCount>3</forkCount>
           <systemPropertyVariables>

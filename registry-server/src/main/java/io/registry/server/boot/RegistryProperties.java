@@ -33,7 +33,7 @@ import org.springframework.util.unit.DataSize;
 
 /**
  * All settings of the server. Each has a default; a value that is out of range, malformed or unknown stops the start.
- * The manual explains each setting, and a test keeps its table equal to this class.
+ * The manual explains each setting, and a test pins their names and defaults.
  *
  * @param port the HTTP port; 0 for any free one
  * @param incarnationGap how long an instance may be absent before its overrides are dropped
