@@ -46,6 +46,9 @@
     <test.jvm-options>-XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -Xms384m -Xmn192m -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</test.jvm-options>
     <!-- In a JVM that lives for minutes the optimizing compiler costs more than it saves. Simulations turn it on. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>
+    <!-- A test that is chosen by name is in only one of the modules that are built. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
     <error-prone.checks>-XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:EqualsGetClass:OFF -Xep:OperatorPrecedence:OFF</error-prone.checks>
 
     <spring-boot.version>4.1.2</spring-boot.version>
