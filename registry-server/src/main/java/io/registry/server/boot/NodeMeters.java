@@ -79,6 +79,10 @@ final class NodeMeters {
         gauge("registry.instances", local.services(), ServiceManager::instanceCount);
         gauge("registry.instances.unhealthy", node.unhealthy, HealthWatch::size);
         gauge("registry.persistent.bytes", local.store(), PersistentStore::bytes);
+        gauge(
+                "registry.configuration.entries",
+                local.store(),
+                s -> s.state().configuration().size());
         gauge("registry.connections", clients, c -> c.connections().size());
         gauge(
                 "registry.clients",

@@ -28,4 +28,17 @@ class MetricsTest {
             assertThat(http.exchange("GET", "/prometheus").statusCode()).isEqualTo(404);
         }
     }
+
+    @Test
+    void configurationEntriesAreCountedUntilRemoved() {
+        try (TestServer server = TestServer.start()) {
+            Http http = new Http(server);
+
+            http.send("POST", "/v1/cs/configs", "group", "G", "dataId", "orders", "content", "a=1");
+            assertThat(http.send("GET", "/actuator/prometheus").lines()).contains("registry_configuration_entries 1.0");
+
+            http.send("DELETE", "/v1/cs/configs", "group", "G", "dataId", "orders");
+            assertThat(http.send("GET", "/actuator/prometheus").lines()).contains("registry_configuration_entries 0.0");
+        }
+    }
 }
