@@ -43,8 +43,11 @@ final class AnswerWriter implements WriteListener {
         this.answer = answer;
         this.budget = budget;
         this.parts = answer.parts();
+        HttpServletRequest request = (HttpServletRequest) async.getRequest();
+        // Only Tomcat's own stream discards the body of a response to HEAD.
+        boolean head = request.getMethod().equals("HEAD");
         this.direct =
-                async.getRequest().getServletConnection() instanceof DirectConnection connection ? connection : null;
+                !head && request.getServletConnection() instanceof DirectConnection connection ? connection : null;
     }
 
     /** Answers a request that is not yet asynchronous. A long response that exceeds the budget becomes an error. */

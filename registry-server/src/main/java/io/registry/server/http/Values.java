@@ -51,6 +51,7 @@ public final class Values {
     public static RegistryException refusal(String name, String value, String expected) {
         return new RegistryException(
                 ErrorCode.INVALID_PARAMETER,
-                "Parameter '" + name + "': " + MetadataText.shown(value) + " (expected: " + expected + ")");
+                "Parameter '" + MetadataText.shown(name) + "': " + MetadataText.shown(value) + " (expected: " + expected
+                        + ")");
     }
 }

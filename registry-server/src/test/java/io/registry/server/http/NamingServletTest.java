@@ -99,6 +99,7 @@ class NamingServletTest {
                 .add("GET", "/v2/ns/echo", Access.OPEN, Dialect.ENVELOPE, echo)
                 .add("DELETE", "/v2/ns/echo", Access.OPEN, Dialect.ENVELOPE, echo)
                 .add("GET", "/v1/ns/long", Access.OPEN, Dialect.NAMING_V1, call -> Answer.json(LONG, LONG, LONG))
+                .add("HEAD", "/v1/ns/long", Access.OPEN, Dialect.NAMING_V1, call -> Answer.json(new byte[20_000]))
                 .add("GET", "/v1/ns/refuse", Access.OPEN, Dialect.NAMING_V1, call -> {
                     throw new RegistryException(ErrorCode.KIND_MISMATCH, "no");
                 })
@@ -349,6 +350,14 @@ class NamingServletTest {
 
             assertThat(bodies.replace(NUMBERS, "numbers")).isEqualTo("|[numbers]|[numbers]");
         }
+    }
+
+    @Test
+    void aLongResponseToHeadHasNoBody() throws IOException {
+        assertThat(raw("HEAD", "/v1/ns/long", "", ""))
+                .startsWith("HTTP/1.1 200")
+                .contains("Content-Length: 20000")
+                .endsWith("\r\n\r\n");
     }
 
     @Test
