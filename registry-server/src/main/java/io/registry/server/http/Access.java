@@ -1,15 +1,16 @@
 package io.registry.server.http;
 
 import io.registry.server.auth.Rule;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
  * The access requirement of a route. The constants and factories mirror those of {@link Rule}.
  *
  * @param subject finds the resource that a call accesses
- * @param exempt selects calls that are open despite the rule
+ * @param ruleOfCall chooses the rule for one call: {@code rule}, unless the call is exempt from it
  */
-public record Access(Rule rule, Subject subject, Predicate<HttpCall> exempt) {
+public record Access(Rule rule, Subject subject, Function<HttpCall, Rule> ruleOfCall) {
 
     public static final Access OPEN = of(Rule.OPEN, Subject.ALL);
 
@@ -50,15 +51,20 @@ public record Access(Rule rule, Subject subject, Predicate<HttpCall> exempt) {
     }
 
     private static Access of(Rule rule, Subject subject) {
-        return new Access(rule, subject, call -> false);
+        return new Access(rule, subject, call -> rule);
     }
 
     /** Returns a copy that exempts the given calls. */
     public Access openWhere(Predicate<HttpCall> calls) {
-        return new Access(rule, subject, calls);
+        return except(calls, Rule.OPEN);
+    }
+
+    /** Returns a copy that applies another rule to the given calls. */
+    public Access except(Predicate<HttpCall> calls, Rule other) {
+        return new Access(rule, subject, call -> calls.test(call) ? other : rule(call));
     }
 
     Rule rule(HttpCall call) {
-        return exempt.test(call) ? Rule.OPEN : rule;
+        return ruleOfCall.apply(call);
     }
 }

@@ -12,7 +12,9 @@ import io.registry.server.http.Route;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.SdkConnection;
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -133,6 +135,28 @@ class AccessMatrixTest {
             Row row = Row.of("operator", "discover", "all");
             for (String path : List.of("/v1/ns/operator/metrics", "/v2/ns/ops/metrics", "/v3/admin/ns/ops/metrics")) {
                 findWrong(row, Said.UNSPACED, "GET", path + "?onlyStatus=false", "", wrong);
+            }
+
+            assertThat(wrong).isEmpty();
+        }
+
+        @Test
+        void disablingAHealthCheckNeedsOnlyAnOperator() {
+            Map<String, String> wrong = new TreeMap<>();
+            Map<String, String> needs = Map.of(
+                    "{\"type\":\"NONE\"}",
+                    "operator",
+                    "{\"type\":\"TCP\"}",
+                    "checker",
+                    "{\"type\":\"NONE\",\"type\":\"HTTP\"}",
+                    "checker");
+            Said said = Said.UNSPACED;
+            for (String path : List.of("/v1/ns/cluster", "/v3/admin/ns/cluster", "/v3/console/ns/service/cluster")) {
+                needs.forEach((checker, need) -> {
+                    String query =
+                            "?healthChecker=" + URLEncoder.encode(checker, StandardCharsets.UTF_8) + "&" + said.query();
+                    findWrong(Row.of(need, "operate", "service"), said, "PUT", path + query, said.form(), wrong);
+                });
             }
 
             assertThat(wrong).isEmpty();

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Requests as people, scripts and clients of other servers send them, without a login, and what comes of them. */
 @ExtendWith(SharedServer.class)
@@ -93,6 +94,70 @@ class PeoplesRequestsTest {
             done("DELETE " + path + "?" + named + AT + "&clusterName=MY_CLUSTER");
             assertThat(done("GET /v1/ns/instance/list?" + named)).contains("\"hosts\":[]");
         }
+    }
+
+    /** Hyperf's driver probes for the service and the instance, and throws on any answer that it does not expect. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void hyperfRegistersWithoutALogin(boolean ephemeral) {
+        String named = "?serviceName={s}&groupName=api&namespaceId=";
+        String metadata = "&metadata=" + encoded("{\"protocol\":\"jsonrpc-http\"}");
+        HttpResponse<String> absent = call("GET /v1/ns/service" + named);
+        assertThat(absent.statusCode()).isIn(400, 404, 500);
+        assertThat(absent.body().indexOf("not found")).isPositive();
+        if (!ephemeral) {
+            assertThat(done("POST /v1/ns/service" + named + metadata + "&protectThreshold=0"))
+                    .isEqualTo("ok");
+        }
+        assertThat(call("GET /v1/ns/instance" + named + AT).statusCode()).isEqualTo(404);
+
+        assertThat(done("POST /v1/ns/instance" + named + AT + metadata + "&ephemeral=" + ephemeral))
+                .isEqualTo("ok");
+
+        done("GET /v1/ns/service" + named);
+        done("GET /v1/ns/instance" + named + AT);
+        assertThat(done("GET /v1/ns/instance/list" + named)).contains("127.0.0.9", "jsonrpc-http");
+        done("DELETE /v1/ns/instance" + named + AT);
+    }
+
+    @Test
+    void nacosControllerCreatesAnUncheckedServiceWithoutALogin() {
+        // 410 would switch it to the v3 API.
+        assertThat(call("GET /v1/ns/service").statusCode()).isEqualTo(400);
+        String named = "groupName=DEFAULT_GROUP&namespaceId=&serviceName=" + service;
+        assertThat(asController("GET", "/v1/ns/service", named)).contains("service not found");
+
+        assertThat(asController("POST", "/v1/ns/service", named)).isEqualTo("ok");
+        String cluster = "checkPort=80&clusterName=DEFAULT&healthChecker=" + encoded("{\"type\":\"NONE\"}")
+                + "&namespaceId=&serviceName=" + service + "&useInstancePort4Check=true";
+        assertThat(asController("PUT", "/v1/ns/cluster", cluster)).isEqualTo("ok");
+        done("POST /v1/ns/instance?" + named + AT + "&ephemeral=false");
+
+        assertThat(asController("GET", "/v1/ns/service", named)).contains("\"healthChecker\":{\"type\":\"NONE\"}");
+        assertThat(asController("GET", "/v1/ns/instance/list", named + "&healthyOnly=false"))
+                .contains("127.0.0.9", "\"healthy\":true");
+        done("DELETE /v1/ns/instance?" + named + AT);
+    }
+
+    /** nacos-controller sends empty credentials, and repeats the query in the body of a write. */
+    private String asController(String method, String path, String query) {
+        return http.anonymous(HttpRequest.newBuilder(server.url(path + "?" + query))
+                        .headers("userName", "", "password", "", "Accept", "application/json")
+                        .header("Accept-Encoding", "gzip, deflate, br")
+                        .header("Content-Type", "application/x-www-form-urlencoded")
+                        .method(method, HttpRequest.BodyPublishers.ofString(method.equals("GET") ? "" : query)))
+                .body();
+    }
+
+    /** nacos-sync reads pages of 100 until one is short. */
+    @Test
+    void nacosSyncPagesThroughTheCatalogWithoutALogin() {
+        done("POST /v1/ns/instance?serviceName={s}&groupName={s}" + AT);
+        String page = "GET /v1/ns/catalog/services?app=unknown&namespaceId=public&groupNameParam={s}&pageSize=100";
+
+        assertThat(done(page + "&pageNo=1"))
+                .contains("\"count\":1", "\"name\":\"" + service + "\"", "\"groupName\":\"" + service + "\"");
+        assertThat(done(page + "&pageNo=2")).contains("\"serviceList\":[]");
     }
 
     @Test
@@ -387,6 +452,29 @@ class PeoplesRequestsTest {
         assertThat(http.exchange("GET", "/v2/core/loader/reloadClient", "connectionId", "x")
                         .body())
                 .contains("connectionId: x (expected: ");
+    }
+
+    @Test
+    void theV2LoaderMigratesOneClientOrAll() {
+        try (TestServer own = TestServer.start();
+                Naming first = Naming.on(own.port())) {
+            Http admin = new Http(own);
+            String id = new JsonMapper()
+                    .readTree(admin.send("GET", "/v2/core/loader/current"))
+                    .propertyNames()
+                    .iterator()
+                    .next();
+
+            assertThat(admin.send("GET", "/v2/core/loader/reloadClient", "connectionId", id))
+                    .isEqualTo("success");
+            first.connection().awaitPush("ConnectResetRequest");
+
+            try (Naming second = Naming.on(own.port())) {
+                assertThat(admin.send("GET", "/v2/core/loader/reloadCurrent", "count", 0))
+                        .isEqualTo("success");
+                second.connection().awaitPush("ConnectResetRequest");
+            }
+        }
     }
 
     private static String encoded(String text) {

@@ -64,13 +64,8 @@ public final class AdminServiceRoutes {
                             Dialect.ENVELOPE,
                             call -> ResultBody.success(new Utf8Json(32).value(Selector.TYPES)));
         }
-        routes.add("PUT", "/v3/admin/ns/cluster", Access.check(Subject.SERVICE), Dialect.ENVELOPE, forms::updateCluster)
-                .add(
-                        "PUT",
-                        "/v3/console/ns/service/cluster",
-                        Access.check(Subject.SERVICE),
-                        Dialect.ENVELOPE,
-                        forms::updateCluster)
+        routes.add("PUT", "/v3/admin/ns/cluster", Checkers.ACCESS, Dialect.ENVELOPE, forms::updateCluster)
+                .add("PUT", "/v3/console/ns/service/cluster", Checkers.ACCESS, Dialect.ENVELOPE, forms::updateCluster)
                 .add(
                         "PUT",
                         "/v3/admin/ns/health/instance",

@@ -3,14 +3,31 @@ package io.registry.server.http.naming;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.proto.json.Utf8Json;
+import io.registry.server.auth.Rule;
 import io.registry.server.core.persistent.HealthCheck;
+import io.registry.server.http.Access;
 import io.registry.server.http.JsonText;
+import io.registry.server.http.Subject;
 import io.registry.server.http.Values;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Parses and renders the {@code healthChecker} parameter. */
 final class Checkers {
+
+    /** Matched before authorization, so it accepts only the plain form and parses no JSON. */
+    private static final Pattern DISABLED = Pattern.compile("\\{\\s*\"type\"\\s*:\\s*\"(NONE|none)\"\\s*}");
+
+    /**
+     * Setting a check always needs a login, because the server then connects to other hosts. Disabling it causes no
+     * connection, and nacos-controller does that for every service before it registers an instance.
+     */
+    static final Access ACCESS = Access.check(Subject.SERVICE)
+            .except(
+                    call -> DISABLED.matcher(call.params().text("healthChecker", ""))
+                            .matches(),
+                    Rule.OPERATE);
 
     private Checkers() {}
 

@@ -22,7 +22,7 @@ public final class ClusterRoutes {
     }
 
     public void addTo(Routes routes) {
-        routes.add("PUT", "/v1/ns/cluster", Access.check(Subject.SERVICE), Dialect.NAMING_V1, this::update)
+        routes.add("PUT", "/v1/ns/cluster", Checkers.ACCESS, Dialect.NAMING_V1, this::update)
                 .add("PUT", "/v1/ns/health", Access.operate(Subject.SERVICE), Dialect.NAMING_V1, this::setHealth)
                 .add(
                         "PUT",
