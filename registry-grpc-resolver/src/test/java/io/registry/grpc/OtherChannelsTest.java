@@ -40,10 +40,18 @@ class OtherChannelsTest {
     }
 
     private static void assertAnotherChannelCanBeMade() {
-        ManagedChannel channel =
-                ManagedChannelBuilder.forAddress("127.0.0.1", 1).usePlaintext().build();
+        assertAuthority(ManagedChannelBuilder.forAddress("localhost", 50051), "localhost:50051");
+        assertAuthority(ManagedChannelBuilder.forAddress("127.0.0.1", 1), "127.0.0.1:1");
+        assertAuthority(ManagedChannelBuilder.forAddress("::1", 1), "[::1]:1");
+        assertAuthority(ManagedChannelBuilder.forTarget("localhost:1"), "localhost:1");
+        assertAuthority(ManagedChannelBuilder.forTarget("dns:///localhost:1"), "localhost:1");
+    }
+
+    /** The channel stays idle and never connects. */
+    private static void assertAuthority(ManagedChannelBuilder<?> builder, String authority) {
+        ManagedChannel channel = builder.usePlaintext().build();
         try {
-            assertThat(channel.authority()).isEqualTo("127.0.0.1:1");
+            assertThat(channel.authority()).isEqualTo(authority);
         } finally {
             channel.shutdownNow();
         }

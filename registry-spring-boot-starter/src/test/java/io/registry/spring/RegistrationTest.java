@@ -8,8 +8,13 @@ import io.registry.api.NamingService;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Departure;
+import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +24,10 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -93,6 +100,33 @@ class RegistrationTest {
             reached.completeExceptionally(new RegistryException(ErrorCode.FORBIDDEN, "as scripted"));
             Applications.await(
                     "refused", () -> context.getBean(Registration.class).instance() == null);
+        }
+    }
+
+    /** With the real client. Waiting for either timeout of a minute would exceed the limit of the test. */
+    @ParameterizedTest
+    @ValueSource(strings = {"{refusing}", "{silent}", "{refusing},{silent}"})
+    @Timeout(50)
+    void anUnreachableRegistryDelaysNeitherStartNorStop(String servers) throws IOException {
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        try (ServerSocket silent = new ServerSocket(0, 50, loopback);
+                Socket refusing = new Socket()) {
+            refusing.bind(new InetSocketAddress(loopback, 0));
+            Applications applications =
+                    new Applications(servers.replace("{silent}", "127.0.0.1:" + silent.getLocalPort())
+                            .replace("{refusing}", "127.0.0.1:" + refusing.getLocalPort()));
+
+            try (ConfigurableApplicationContext context = applications.start(
+                    Application.class,
+                    WebApplicationType.NONE,
+                    "--registry.client.properties.nacos.server.grpc.port.offset=0",
+                    "--registry.client.properties.nacos.remote.client.grpc.timeout=60000",
+                    "--registry.registration.leave-timeout=60s",
+                    "--registry.registration.port=8080")) {
+                assertThat(context.getBean(Registration.class).instance()).isNotNull();
+                assertThat(context.getBean(NamingService.class).status().server())
+                        .isEmpty();
+            }
         }
     }
 

@@ -16,9 +16,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.web.client.RestClient;
 
@@ -45,6 +48,17 @@ class SpringBoot3IT {
 
     @Test
     void anApplicationOfSpringBoot3IsFoundAndLeaves(@TempDir Path directory) throws Exception {
+        assertFoundAndLeaves(directory, "--spring.main.banner-mode=off");
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"--management.server.port=0", "--spring.main.lazy-initialization=true"})
+    void soIsOneWithASecondWebServerOrLazyBeans(String setting, @TempDir Path directory) throws Exception {
+        assertFoundAndLeaves(directory, setting);
+    }
+
+    private static void assertFoundAndLeaves(Path directory, String setting) throws Exception {
         String classPath = classPath(directory);
         assertThat(classPath).contains("spring-boot-3.5").doesNotContain("spring-boot-4");
         Path output = directory.resolve("output");
@@ -55,6 +69,7 @@ class SpringBoot3IT {
                 "-cp",
                 classPath,
                 Main.class.getName(),
+                setting,
                 "--server.port=0",
                 "--server.address=127.0.0.1",
                 "--spring.application.name=older",

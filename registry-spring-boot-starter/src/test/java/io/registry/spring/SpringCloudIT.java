@@ -14,8 +14,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.cloud.client.ServiceInstance;
@@ -70,10 +73,22 @@ class SpringCloudIT {
 
     @Test
     void noCallFailsWhenAProviderStopsInOrder() throws Exception {
+        assertNoCallFails("--spring.application.name=consumer");
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"weighted", "zone-preference"})
+    void noCallFailsWithAnotherBalancerEither(String balancer) throws Exception {
+        assertNoCallFails(
+                "--spring.application.name=consumer", "--spring.cloud.loadbalancer.configurations=" + balancer);
+    }
+
+    private void assertNoCallFails(String... consumerSettings) throws Exception {
         ConfigurableApplicationContext leaving = applications.start();
         String staying = Applications.port(applications.start());
         RestClient byName = applications
-                .start(Consumer.class, WebApplicationType.SERVLET, "--spring.application.name=consumer")
+                .start(Consumer.class, WebApplicationType.SERVLET, consumerSettings)
                 .getBean(RestClient.Builder.class)
                 .baseUrl("http://" + applications.service)
                 .build();

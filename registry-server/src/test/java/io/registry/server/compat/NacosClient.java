@@ -194,6 +194,11 @@ final class NacosClient implements AutoCloseable {
         return call("fuzzy-watch", servicePattern, groupPattern, name);
     }
 
+    /** Calls the {@code NamingMaintainService} of a Nacos client; {@code value} is empty if the operation takes none. */
+    List<String> maintain(String operation, String group, String service, String value) {
+        return call("maintain", operation, service, group, value);
+    }
+
     String status() {
         return call("status").get(0);
     }

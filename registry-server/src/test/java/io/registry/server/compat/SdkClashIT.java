@@ -12,9 +12,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The SDK works beside whatever versions of common libraries an application has, even where theirs come first. */
 class SdkClashIT {
@@ -70,10 +73,40 @@ class SdkClashIT {
     @ParameterizedTest(name = "{0}")
     @MethodSource("libraries")
     void sdkWorksBehindOtherLibraries(String name, List<String> libraries) {
+        assertSdkWorks(name, classPath(name, libraries));
+    }
+
+    @Tag("long")
+    @Test
+    void sdkWorksBehindTheTransportOfGrpc175() {
+        assertSdkWorks("grpc-1.75", classPath("grpc-1.75", List.of("io.grpc:grpc-netty-shaded:1.75.0")));
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"1.63.0", "1.75.0", "1.81.0"})
+    void sdkWorksWithGrpcPinnedByItsBom(String version) {
+        String name = "grpc-bom-" + version;
+        String classPath = MavenArtifacts.classPath(name, """
+                <dependencyManagement><dependencies><dependency>
+                  <groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>%s</version>
+                  <type>pom</type><scope>import</scope>
+                </dependency></dependencies></dependencyManagement>
+                <dependencies>
+                  <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
+                  <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
+                </dependencies>
+                """.formatted(version));
+
+        assertThat(classPath).contains("grpc-api-" + version, "grpc-core-" + version, "grpc-stub-" + version);
+        assertSdkWorks(name, classPath);
+    }
+
+    private static void assertSdkWorks(String name, String classPath) {
         Host host = Host.of("10.1.1.1", 8080);
-        Host other = Host.of("10.1.1.2", 8080).persistent();
+        Host other = Host.of("127.0.0.9", 8080).persistent();
         try (CutProxy network = CutProxy.to(server.port());
-                NacosClient client = NacosClient.startSdkBehind(classPath(name, libraries), network.address())) {
+                NacosClient client = NacosClient.startSdkBehind(classPath, network.address())) {
             client.subscribe(GROUP, name, "", name);
             client.register(GROUP, name, host);
             client.register(GROUP, name + "-p", other);

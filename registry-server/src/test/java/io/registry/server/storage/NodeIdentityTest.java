@@ -2,6 +2,7 @@ package io.registry.server.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.registry.distro.model.NodeId;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeIdentityTest {
@@ -106,5 +108,20 @@ class NodeIdentityTest {
         try (NodeIdentity known = NodeIdentity.take(copy, false)) {
             assertThat(known.id()).isEqualTo(id);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"data, data, data/lock", "data, data/new, data/new", "data/raft, data, data/raft"})
+    void aReadOnlyDirectoryIsRefusedWithTheReason(String readOnly, String configured, String denied)
+            throws IOException {
+        Path locked = Files.createDirectories(parent.resolve(readOnly));
+        assumeTrue(locked.toFile().setReadOnly() && !Files.isWritable(locked), "permissions do not bind this user");
+        Path directory = parent.resolve(configured);
+
+        assertThatThrownBy(() -> NodeIdentity.take(directory, false))
+                .isInstanceOf(IOException.class)
+                .hasMessage("registry.data-dir: " + directory + " cannot be used: " + parent.resolve(denied)
+                        + ": permission denied (expected: a directory that the user of this process may write;"
+                        + " set registry.data-dir)");
     }
 }

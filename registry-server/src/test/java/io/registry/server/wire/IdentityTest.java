@@ -11,6 +11,10 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Names and addresses that are none, or hard to tell from separators, on every path they can come by. */
 @ExtendWith(SharedServer.class)
@@ -64,6 +68,32 @@ class IdentityTest {
                         .as(name)
                         .containsAnyOf(
                                 "Param 'ip' is required.", "Required parameter 'ip' type String is not present"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"port\":80}", "{\"ip\":null,\"port\":80}", "{\"ip\":\"\",\"port\":80}"})
+    void aGrpcRegistrationWithoutAnAddressIsRefused(String json) {
+        String service = Unique.name("address");
+        ObjectNode instance = (ObjectNode) new JsonMapper().readTree(json);
+        ObjectNode persistent = instance.deepCopy().put("ephemeral", false);
+        List<Object> batch = List.of(Naming.instance("127.0.0.9", 80), instance);
+
+        assertThat(List.of(
+                        client.send("InstanceRequest", service, "type", "registerInstance", "instance", instance),
+                        client.send(
+                                "PersistentInstanceRequest",
+                                service,
+                                "type",
+                                "registerInstance",
+                                "instance",
+                                persistent),
+                        client.send(
+                                "BatchInstanceRequest", service, "type", "batchRegisterInstance", "instances", batch)))
+                .allSatisfy(answer -> {
+                    assertThat(answer.resultCode()).isEqualTo(500);
+                    assertThat(answer.toString()).contains("Param 'ip' is required.");
+                });
+        assertThat(observer.query(service).hosts()).isEmpty();
     }
 
     @Test

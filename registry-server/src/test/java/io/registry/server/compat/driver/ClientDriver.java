@@ -18,10 +18,12 @@ import java.util.Map;
 public final class ClientDriver {
 
     private final NamingService naming;
+    private final Maintenance maintenance;
     private final Conversation conversation;
     private final Map<String, EventListener> listeners = new HashMap<>();
 
-    private ClientDriver(NamingService naming, Conversation conversation) {
+    private ClientDriver(NamingService naming, Maintenance maintenance, Conversation conversation) {
+        this.maintenance = maintenance;
         this.naming = naming;
         this.conversation = conversation;
     }
@@ -34,7 +36,8 @@ public final class ClientDriver {
     public static void main(String[] args) throws NacosException, IOException {
         Conversation conversation = Conversation.begin();
         NamingService naming = NacosFactory.createNamingService(Conversation.properties(args));
-        conversation.answerAll(new ClientDriver(naming, conversation)::run);
+        Maintenance maintenance = new Maintenance(Conversation.properties(args));
+        conversation.answerAll(new ClientDriver(naming, maintenance, conversation)::run);
         // The test went away, or lets the process end; the client has non-daemon threads.
         Runtime.getRuntime().halt(0);
     }
@@ -93,6 +96,7 @@ public final class ClientDriver {
             }
             case "fuzzy-watch" ->
                 FuzzyWatching.watch(naming, args.get(0), args.get(1), words -> conversation.event(args.get(2), words));
+            case "maintain" -> maintenance.run(args.get(0), args.get(1), args.get(2), args.get(3));
             case "status" -> List.of(naming.getServerStatus());
             case "shutdown" -> {
                 naming.shutDown();
@@ -117,7 +121,7 @@ public final class ClientDriver {
                 .toList());
     }
 
-    private static Instance instance(String word) {
+    static Instance instance(String word) {
         Host host = Host.parse(word);
         Instance instance = new Instance();
         instance.setIp(host.ip());

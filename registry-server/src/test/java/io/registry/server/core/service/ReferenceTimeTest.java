@@ -8,6 +8,8 @@ import io.registry.server.core.CoreFixture;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ReferenceTimeTest {
 
@@ -85,5 +87,26 @@ class ReferenceTimeTest {
                 .isLessThan(1_002);
         wallMillis = 5_000;
         assertThat(views.get(3).answer("", false, time).lastRefTime()).isEqualTo(5_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, -1", "0, -900", "60000, 0", "60000, -900"})
+    void aChangedListIsNewerAfterTheClockIsSetBackOrAMemberThatWasAheadLeaves(long aheadMillis, long stepMillis) {
+        CoreFixture core = new CoreFixture();
+        CoreFixture.Receiver client = core.connect("client");
+        ServiceKey orders = CoreFixture.service("orders");
+        long first = wallMillis + aheadMillis;
+        time.follow(first);
+        List<Long> times = new ArrayList<>();
+        for (int port = 80; port < 83; port++) {
+            core.operators
+                    .connections()
+                    .register(CoreFixture.CALLER, client.client, orders, CoreFixture.instance("10.0.0.1", port));
+            times.add(core.services.viewOrAbsent(orders).answer("", false, time).lastRefTime());
+            wallMillis = 1_000 + stepMillis;
+            time.follow(wallMillis);
+        }
+
+        assertThat(times).containsExactly(first, first + 1, first + 2);
     }
 }
