@@ -126,6 +126,27 @@ class SlowHttpTest {
     }
 
     @Test
+    void aServerThatOnlyRejectsDoesNotServeItsProbation() {
+        String empty = "{\"name\":\"s\",\"groupName\":\"G\",\"hosts\":[]}";
+        begin(() -> proxy.query(service("s")));
+        answer(empty.replace("[]", "[{\"ip\":\"10.0.0.1\",\"port\":80}]"));
+        begin(() -> proxy.query(service("s")));
+        answer(503, "starting");
+        // Restarted without its accounts: no provider can register either.
+        for (int i = 0; i < 10; i++) {
+            begin(() -> proxy.query(service("s")));
+            answer(403, "user not found!");
+            time.pass(1_000);
+        }
+
+        var first = call(() -> proxy.query(service("s")));
+        answer(empty);
+
+        assertThat(first).isCompleted();
+        assertThat(first.join().hosts().instances()).extracting(Instance::ip).containsExactly("10.0.0.1");
+    }
+
+    @Test
     void listsAreNotAskedForAfterTheEnd() {
         begin(() -> proxy.subscribe(service("first")));
         begin(() -> proxy.subscribe(service("second")));

@@ -148,7 +148,10 @@ public final class HttpCaller {
         Witness known = witnesses.get(name);
         if (known == null || answer.process().isEmpty() && known.isSilent()) {
             known = new Witness(loop, answer.process().isEmpty() ? SILENCE_MAX : NAMED_SILENCE_MAX);
-            witnesses.put(name, known);
+            // Probation starts with the first success: a server that rejects this client may reject providers too.
+            if (answer.succeeded()) {
+                witnesses.put(name, known);
+            }
         }
         known.heard();
         return known;
