@@ -104,6 +104,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <forkCount>2</forkCount>
           <systemPropertyVariables>
             <!-- The jars of Spring Boot 3 are resolved by the Maven that runs this build, as it is set up. -->
             <foreign.dependency-plugin>${dependency-plugin.version}</foreign.dependency-plugin>

@@ -79,7 +79,7 @@ class SlowReaderIT {
             Http http = new Http(server);
 
             int version = 0;
-            while (!server.log().contains("leaves no room for others")) {
+            while (!server.log().contains("client does not read and outbound memory is full")) {
                 version++;
                 ok("InstanceResponse", changing.register("small", small(version)));
                 ok("InstanceResponse", changing.register("large", small(version)));
