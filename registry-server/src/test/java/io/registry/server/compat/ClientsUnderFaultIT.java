@@ -52,9 +52,9 @@ class ClientsUnderFaultIT {
 
     @Test
     void faultsStrikeByChance() {
-        long seed = Long.getLong("registry.fault.seed", 2);
+        long seed = Long.getLong("tests.fault.seed", 2);
         try (FaultProgram program = new FaultProgram(cluster, seed, kinds(cluster.addresses()))) {
-            program.run(Duration.ofMinutes(Integer.getInteger("registry.fault.client-minutes", 5)));
+            program.run(Duration.ofMinutes(Integer.getInteger("tests.fault.client-minutes", 5)));
 
             System.out.println(program.summary());
         }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Three real processes under faults and clients. {@code -Dregistry.fault.seed} and {@code -Dregistry.fault.minutes} choose
+ * Three real processes under faults and clients. {@code -Dtests.fault.seed} and {@code -Dtests.fault.minutes} choose
  * what the long run does.
  */
 class FaultIT {
@@ -58,9 +58,9 @@ class FaultIT {
     @Test
     @Tag("long")
     void allIsWholeAgainAfterManyFaultsByChance() {
-        long seed = Long.getLong("registry.fault.seed", 1);
-        int minutes = Integer.getInteger("registry.fault.minutes", 10);
-        System.out.println("faults by chance: -Dregistry.fault.seed=" + seed + " -Dregistry.fault.minutes=" + minutes);
+        long seed = Long.getLong("tests.fault.seed", 1);
+        int minutes = Integer.getInteger("tests.fault.minutes", 10);
+        System.out.println("faults by chance: -Dtests.fault.seed=" + seed + " -Dtests.fault.minutes=" + minutes);
         try (TestCluster cluster = TestCluster.forkBreakable(3, LEASE);
                 FaultProgram program = new FaultProgram(cluster, seed, FaultProgram.ownKinds(cluster, seed, 4))) {
             program.run(Duration.ofMinutes(minutes));

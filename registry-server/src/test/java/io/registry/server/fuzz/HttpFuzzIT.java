@@ -29,7 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Sends a real server process what no client should send. Whatever it is: no answer says that the server broke, none
  * shows its insides, nothing of it stays, and the heap does not grow. A failure names the seed and the request;
- * {@code -Dregistry.fuzz.seed=} runs from that seed, {@code -Dregistry.fuzz.seeds=} sets how many the long form takes.
+ * {@code -Dtests.fuzz.seed=} runs from that seed, {@code -Dtests.fuzz.seeds=} sets how many the long form takes.
  */
 class HttpFuzzIT {
 
@@ -60,13 +60,13 @@ class HttpFuzzIT {
 
     @Test
     void randomRequestsBreakNothingAndLeaveNothing() throws IOException, InterruptedException {
-        run(Long.getLong("registry.fuzz.seed", 1L), 3);
+        run(Long.getLong("tests.fuzz.seed", 1L), 3);
     }
 
     @Test
     @Tag("long")
     void manyMoreRandomRequestsBreakNothingAndLeaveNothing() throws IOException, InterruptedException {
-        run(Long.getLong("registry.fuzz.seed", 1_000L), Integer.getInteger("registry.fuzz.seeds", 60));
+        run(Long.getLong("tests.fuzz.seed", 1_000L), Integer.getInteger("tests.fuzz.seeds", 60));
     }
 
     @Test

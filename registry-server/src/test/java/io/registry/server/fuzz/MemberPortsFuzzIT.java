@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Strangers at the two ports that members have for each other, of a real cluster. Whatever they say, and however many they
  * are: every connection is closed, none is told anything of the cluster, nothing of it stays, and the members go on.
- * {@code -Dregistry.fuzz.seed=} runs from a seed, {@code -Dregistry.fuzz.seeds=} sets how many the long form takes.
+ * {@code -Dtests.fuzz.seed=} runs from a seed, {@code -Dtests.fuzz.seeds=} sets how many the long form takes.
  */
 class MemberPortsFuzzIT {
 
@@ -57,13 +57,13 @@ class MemberPortsFuzzIT {
 
     @Test
     void s08AndS09StrangersGetNothing() throws Exception {
-        run(Long.getLong("registry.fuzz.seed", 1), 1);
+        run(Long.getLong("tests.fuzz.seed", 1), 1);
     }
 
     @Test
     @Tag("long")
     void strangersGetNothingForLong() throws Exception {
-        run(Long.getLong("registry.fuzz.seed", 1000), Integer.getInteger("registry.fuzz.seeds", 20));
+        run(Long.getLong("tests.fuzz.seed", 1000), Integer.getInteger("tests.fuzz.seeds", 20));
     }
 
     @Test

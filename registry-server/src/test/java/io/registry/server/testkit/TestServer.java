@@ -36,7 +36,7 @@ public final class TestServer implements AutoCloseable {
     /** Where active checks may go. */
     private static final String CHECKED = "--registry.health-check.networks=";
 
-    private static final Path JAR = Path.of(System.getProperty("registry.jar", "target/registry-server.jar"));
+    private static final Path JAR = Path.of(System.getProperty("tests.jar", "target/registry-server.jar"));
 
     private static final Pattern HEAP_USED = Pattern.compile("used (\\d+)K");
 

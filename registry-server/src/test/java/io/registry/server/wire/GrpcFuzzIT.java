@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Random and broken messages on both calls. Whatever comes, the server goes on to serve others, answers with a code of
  * the protocol or of the transport, writes no stack trace, and keeps nothing once the senders are gone.
- * {@code -Dregistry.test.seed=N} runs one seed alone.
+ * {@code -Dtests.test.seed=N} runs one seed alone.
  */
 class GrpcFuzzIT {
 
@@ -37,7 +37,7 @@ class GrpcFuzzIT {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void nothingBreaks(long seed) {
-        fuzz(Long.getLong("registry.test.seed", seed), 1_500);
+        fuzz(Long.getLong("tests.test.seed", seed), 1_500);
     }
 
     @Test

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * answers and what the clients know to be true; on the way nobody's own writes were hidden from it and no push went
  * back in time.
  *
- * <p>What each client does follows from the seed; how they meet does not. {@code -Dregistry.test.seed=N} runs that
+ * <p>What each client does follows from the seed; how they meet does not. {@code -Dtests.test.seed=N} runs that
  * seed alone.
  */
 class InterleavingTest {
@@ -51,12 +51,12 @@ class InterleavingTest {
     }
 
     static List<Long> seeds() {
-        Long only = Long.getLong("registry.test.seed");
+        Long only = Long.getLong("tests.test.seed");
         return only != null ? List.of(only) : seeds(1, 10);
     }
 
     static List<Long> manySeeds() {
-        return seeds(1_000, Integer.getInteger("registry.test.seeds", 100));
+        return seeds(1_000, Integer.getInteger("tests.test.seeds", 100));
     }
 
     @ParameterizedTest
@@ -99,7 +99,7 @@ class InterleavingTest {
             actAll(actors, steps);
             allTrue(services, actors, subscribers);
         } catch (AssertionError e) {
-            throw new AssertionError("seed " + seed + " (-Dregistry.test.seed=" + seed + "): " + e.getMessage(), e);
+            throw new AssertionError("seed " + seed + " (-Dtests.test.seed=" + seed + "): " + e.getMessage(), e);
         } finally {
             actors.forEach(Actor::close);
         }

@@ -29,7 +29,7 @@ class KilledServerIT {
     @Tag("long")
     void noAcknowledgedWriteIsLostInManyRounds() {
         long end = System.nanoTime()
-                + Duration.ofMinutes(Long.getLong("registry.kill.minutes", 5)).toNanos();
+                + Duration.ofMinutes(Long.getLong("tests.kill.minutes", 5)).toNanos();
         killAndCompare(round -> System.nanoTime() - end < 0, 2);
     }
 

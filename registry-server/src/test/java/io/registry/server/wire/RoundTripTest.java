@@ -33,7 +33,7 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Instances that are registered with all kinds of texts, by every way in: what is accepted comes back as it was in every
  * list, and what is refused changes nothing and says what was wrong. A failure names the seed; {@code
- * -Dregistry.texts.seed=} runs from that seed, {@code -Dregistry.texts.seeds=} sets how many the long form takes.
+ * -Dtests.texts.seed=} runs from that seed, {@code -Dtests.texts.seeds=} sets how many the long form takes.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RoundTripTest {
@@ -128,19 +128,19 @@ class RoundTripTest {
 
     @Test
     void whatIsAcceptedComesBackAndWhatIsRefusedChangesNothing() {
-        run(Long.getLong("registry.texts.seed", 1), 6);
+        run(Long.getLong("tests.texts.seed", 1), 6);
     }
 
     @Test
     @Tag("long")
     void soItIsWithManyMoreTexts() {
-        run(Long.getLong("registry.texts.seed", 1_000), Integer.getInteger("registry.texts.seeds", 500));
+        run(Long.getLong("tests.texts.seed", 1_000), Integer.getInteger("tests.texts.seeds", 500));
     }
 
     /** Half a character can be sent by an escape of JSON, in every parameter that holds some. */
     @Test
     void whatIsSaidOfAServiceComesBackToo() {
-        Random random = new Random(Long.getLong("registry.texts.seed", 1));
+        Random random = new Random(Long.getLong("tests.texts.seed", 1));
         List<String> paths = List.of("/v1/ns/service", "/v2/ns/service", "/v3/admin/ns/service");
         for (int round = 0; round < 30; round++) {
             String path = paths.get(round % 3);
@@ -185,7 +185,7 @@ class RoundTripTest {
                     Naming observer = Naming.on(server.port())) {
                 new Episode(random, doors, observer, seed % 4 == 0).run();
             } catch (AssertionError e) {
-                throw new AssertionError("-Dregistry.texts.seed=" + seed + ": " + e.getMessage(), e);
+                throw new AssertionError("-Dtests.texts.seed=" + seed + ": " + e.getMessage(), e);
             }
         }
     }

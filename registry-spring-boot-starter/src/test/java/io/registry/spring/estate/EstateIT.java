@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What applications notice of a registry that comes and goes: nothing. {@code -Dregistry.estate.seed} and {@code
- * -Dregistry.estate.minutes} choose what the long run does.
+ * What applications notice of a registry that comes and goes: nothing. {@code -Dtests.estate.seed} and {@code
+ * -Dtests.estate.minutes} choose what the long run does.
  */
 class EstateIT {
 
@@ -25,9 +25,9 @@ class EstateIT {
     @Test
     @Tag("long")
     void callsFindSomebodyWhateverHappensToTheRegistry() {
-        long seed = Long.getLong("registry.estate.seed", System.nanoTime());
-        int minutes = Integer.getInteger("registry.estate.minutes", 60);
-        System.out.println("by chance: -Dregistry.estate.seed=" + seed + " -Dregistry.estate.minutes=" + minutes);
+        long seed = Long.getLong("tests.estate.seed", System.nanoTime());
+        int minutes = Integer.getInteger("tests.estate.minutes", 60);
+        System.out.println("by chance: -Dtests.estate.seed=" + seed + " -Dtests.estate.minutes=" + minutes);
         try (Estate estate = new Estate(20, seed)) {
             estate.suffer(Duration.ofMinutes(minutes));
 
