@@ -46,6 +46,11 @@ public final class ServiceInfoJson {
                 .toBytes();
     }
 
+    /** The same as {@link #tail}; kept because it is released. */
+    public static byte[] tailV1(long lastRefTimeMillis, boolean reachProtectionThreshold) {
+        return tail(lastRefTimeMillis, reachProtectionThreshold);
+    }
+
     /**
      * Encodes the edits of a delta as properties with a leading comma.
      *
