@@ -17,7 +17,7 @@
     <!-- Tests with this tag are left out, unless the profile of that name is on. -->
     <excludedGroups>long</excludedGroups>
     <!-- Most of these tests wait for a timer of the client. -->
-    <forkCount>3</forkCount>
+    <forkCount>4</forkCount>
   </properties>
 
   <dependencies>
