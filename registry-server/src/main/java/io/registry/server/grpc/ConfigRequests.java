@@ -12,14 +12,18 @@ import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.push.ConfigListenerView;
 import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.core.push.ConfigListeners.Named;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -126,10 +130,18 @@ public final class ConfigRequests {
         if (refusal != null && admitted.isEmpty()) {
             throw refusal;
         }
-        List<Named> all = admitted.stream().map(Map.Entry::getKey).toList();
         if (!listen.listen()) {
+            List<Named> all = admitted.stream().map(Map.Entry::getKey).toList();
             return listeners.cancel(caller.client(), all).thenApply(done -> ConfigAnswers.changed(List.of()));
         }
+        Map<Named, ConfigListenerView> all = new LinkedHashMap<>();
+        admitted.forEach(each -> all.put(
+                each.getKey(),
+                new ConfigListenerView(
+                        caller.origin().address(),
+                        caller.application(),
+                        Origin.Protocol.GRPC,
+                        Objects.requireNonNullElse(each.getValue().md5(), ""))));
         // Listen first and compare afterwards, so no change is missed in between.
         return listeners
                 .listen(caller.client(), all)

@@ -5,11 +5,13 @@ import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.ConfigKey;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * content and listens again. A client that misses every notification catches up with its next listen request, some
  * minutes later.
  *
- * <p><b>Threading</b>: on the loop, except {@link #listen} and {@link #cancel}.
+ * <p><b>Threading</b>: on the loop, except the methods that return a stage.
  */
 public final class ConfigListeners implements Consumer<RegistryEvent> {
 
@@ -35,9 +37,19 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
      */
     public record Named(ConfigKey key, String tenant) {}
 
+    /** The listeners of one entry; {@code total} also counts those beyond the requested maximum. */
+    public record Listing(int total, List<ConfigListenerView> listeners) {}
+
+    /** The open HTTP long polls. */
+    public interface Polls {
+        /** Returns at most {@code max} listeners of an entry. Must not block. */
+        Listing list(ConfigKey key, int max);
+    }
+
     private static final class Listener {
         final Subscribed client;
         final Named named;
+        ConfigListenerView view;
 
         /** Id of the last unacknowledged push, or 0. */
         long outstanding;
@@ -45,9 +57,10 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         int attempts;
         boolean due;
 
-        Listener(Subscribed client, Named named) {
+        Listener(Subscribed client, Named named, ConfigListenerView view) {
             this.client = client;
             this.named = named;
+            this.view = view;
         }
     }
 
@@ -71,27 +84,28 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
     }
 
     /** Adds listeners. Every change after the stage completes is notified. */
-    public CompletionStage<Boolean> listen(ClientId client, List<Named> entries) {
+    public CompletionStage<Boolean> listen(ClientId client, Map<Named, ConfigListenerView> entries) {
         return loop.call(() -> {
             if (pushes.pusher(client) != null) {
-                entries.forEach(named -> add(client, named));
+                entries.forEach((named, view) -> add(client, named, view));
             }
             return true;
         });
     }
 
-    private void add(ClientId client, Named named) {
+    private void add(ClientId client, Named named, ConfigListenerView view) {
         Subscribed subscribed = clients.get(client);
         Listener known = subscribed == null ? null : subscribed.entries.get(named.key());
         if (known != null && known.named.equals(named)) {
             // The response to this request reports any change, so stop resending.
             known.outstanding = 0;
+            known.view = view;
             return;
         }
         pushes.reserve(client, known == null ? bytes(named) : 0);
         Subscribed of = subscribed == null ? new Subscribed(client) : subscribed;
         clients.put(client, of);
-        Listener listener = new Listener(of, named);
+        Listener listener = new Listener(of, named, view);
         of.entries.put(named.key(), listener);
         byKey.computeIfAbsent(named.key(), key -> new LinkedHashMap<>()).put(client, listener);
     }
@@ -116,6 +130,20 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
                 }
             }
             return true;
+        });
+    }
+
+    /** Returns at most {@code max} listeners of an entry on this member: connections first, then long polls. */
+    public CompletionStage<Listing> list(ConfigKey key, int max, Polls polls) {
+        return loop.call(() -> {
+            Collection<Listener> connected = byKey.getOrDefault(key, Map.of()).values();
+            Listing polling = polls.list(key, Math.max(0, max - connected.size()));
+            return new Listing(
+                    connected.size() + polling.total(),
+                    Stream.concat(
+                                    connected.stream().limit(max).map(listener -> listener.view),
+                                    polling.listeners().stream())
+                            .toList());
         });
     }
 

@@ -81,11 +81,19 @@ final class ConfigCalls {
                 params.text("encryptedDataKey", ""),
                 either(params, "appName", "src_user", ""));
         try {
-            call.await(configuration.publish(key, draft, call.header("casMd5")));
+            call.await(configuration.publish(key, draft, casMd5(call)));
         } catch (RegistryException e) {
             throw e.code() == ErrorCode.ILLEGAL_STATE ? casFailed(call) : e;
         }
         changed(call, key);
+    }
+
+    /** In v1 and v2 only the header counts, as in Nacos. */
+    private static String casMd5(HttpCall call) {
+        String header = call.header("casMd5");
+        return header.isBlank() && call.path().startsWith("/v3/")
+                ? call.params().text("casMd5", "")
+                : header;
     }
 
     /** Returns the error for a failed compare-and-set. Clients recognize it by its status. */

@@ -9,8 +9,12 @@ import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.push.ConfigListenerView;
+import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.http.Answer;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.LongPollHandler;
@@ -21,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading</b>: thread-safe. Change events arrive on the loop.
  */
-public final class ConfigPolls implements LongPollHandler, Consumer<RegistryEvent> {
+public final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consumer<RegistryEvent> {
 
     private static final String LISTENED = "Listening-Configs";
     private static final char FIELD = '\u0002';
@@ -72,6 +77,21 @@ public final class ConfigPolls implements LongPollHandler, Consumer<RegistryEven
         final Map<ConfigKey, WatchedEntry> entries = new ConcurrentHashMap<>();
         volatile Cancellable end = () -> {};
         long bytes;
+        final String address;
+        final String application;
+
+        Poll(HttpCall call) {
+            address = call.remoteAddress();
+            application = LogSanitizer.sanitize(call.header("Client-AppName"));
+        }
+
+        ConfigListenerView view(ConfigKey key) {
+            return new ConfigListenerView(
+                    address,
+                    application,
+                    Origin.Protocol.HTTP,
+                    Objects.requireNonNull(entries.get(key)).md5());
+        }
     }
 
     private final ConfigOperator configuration;
@@ -130,7 +150,7 @@ public final class ConfigPolls implements LongPollHandler, Consumer<RegistryEven
 
     @Override
     public CompletionStage<Answer> begin(HttpCall call) {
-        Poll poll = new Poll();
+        Poll poll = new Poll(call);
         List<WatchedEntry> watched = new ArrayList<>();
         RegistryException refusal = null;
         for (WatchedEntry each : watched(call)) {
@@ -224,6 +244,14 @@ public final class ConfigPolls implements LongPollHandler, Consumer<RegistryEven
             ConfigKey key = changed.change().key();
             notifyPolls(key, byKey.getOrDefault(key, Set.of()).toArray(new Poll[0]), 0);
         }
+    }
+
+    @Override
+    public ConfigListeners.Listing list(ConfigKey key, int max) {
+        List<Poll> polls = List.copyOf(byKey.getOrDefault(key, Set.of()));
+        return new ConfigListeners.Listing(
+                polls.size(),
+                polls.stream().limit(max).map(poll -> poll.view(key)).toList());
     }
 
     private void notifyPolls(ConfigKey key, Poll[] polls, int from) {

@@ -1,0 +1,21 @@
+package io.registry.server.core.push;
+
+import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.core.event.Origin;
+
+/**
+ * A client that listens to a configuration entry.
+ *
+ * @param address its IP address
+ * @param application the name that it reported; may be empty
+ * @param md5 of the text that it held at its last listen request or poll; empty if it held none
+ */
+public record ConfigListenerView(String address, String application, Origin.Protocol protocol, String md5) {
+    private static final int MD5_LENGTH = 32;
+
+    /** Bounds and sanitizes the strings that the client chose. */
+    public ConfigListenerView {
+        application = LogSanitizer.sanitize(application);
+        md5 = LogSanitizer.sanitize(md5.length() > MD5_LENGTH ? md5.substring(0, MD5_LENGTH) + "..." : md5);
+    }
+}
