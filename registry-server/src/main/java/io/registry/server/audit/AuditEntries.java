@@ -7,12 +7,15 @@ import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.Source;
+import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.persistent.InstanceOverride;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Converts events to audit entries, which get their numbers when they are written. */
@@ -27,10 +30,17 @@ final class AuditEntries {
         return !(event instanceof RegistryEvent.ServiceChanged
                 || event instanceof RegistryEvent.ServicePresence
                 || event instanceof RegistryEvent.OverridesChanged
+                || event instanceof RegistryEvent.DrainsChanged
                 || event instanceof RegistryEvent.ConfigChanged);
     }
 
     static int count(RegistryEvent event) {
+        if (event instanceof RegistryEvent.Drained drained) {
+            return drained.drain().ips().size();
+        }
+        if (event instanceof RegistryEvent.DrainEnded ended) {
+            return ended.drain().ips().size();
+        }
         return event instanceof RegistryEvent.LossReleased released
                 ? released.gone().size()
                 : 1;
@@ -91,6 +101,13 @@ final class AuditEntries {
                     "scope=" + ended.scope(),
                     0));
         }
+        if (event instanceof RegistryEvent.Drained drained) {
+            return ofDrain(atMillis, AuditEntry.Kind.DRAINED, drained.drain(), drained.origin(), "drained");
+        }
+        if (event instanceof RegistryEvent.DrainEnded ended) {
+            String cause = ended.origin() == null ? "expired" : "removed";
+            return ofDrain(atMillis, AuditEntry.Kind.DRAIN_ENDED, ended.drain(), ended.origin(), cause);
+        }
         if (event instanceof RegistryEvent.Operated done) {
             return List.of(of(
                     atMillis,
@@ -118,6 +135,27 @@ final class AuditEntries {
                     0));
         }
         return List.of();
+    }
+
+    /** Returns one entry per host, so that a search for any of them finds the drain. */
+    private static List<AuditEntry> ofDrain(
+            long atMillis, AuditEntry.Kind kind, Drain drain, @Nullable Origin origin, String cause) {
+        String expiry =
+                drain.expiresAtMillis() == InstanceOverride.NEVER ? "" : " expiresAtMillis=" + drain.expiresAtMillis();
+        List<AuditEntry> entries = new ArrayList<>();
+        for (String ip : drain.ips()) {
+            List<Integer> ports = drain.addresses().stream()
+                    .filter(address -> address.ip().equals(ip) && address.port() != Drain.Address.ALL_PORTS)
+                    .map(Drain.Address::port)
+                    .toList();
+            String listed = ports.isEmpty()
+                    ? "all"
+                    : ports.stream().map(String::valueOf).collect(Collectors.joining(","));
+            String detail = "id=" + drain.id() + expiry + " ports=" + listed;
+            entries.add(
+                    of(atMillis, kind, null, ip, ports.size() == 1 ? ports.get(0) : 0, "", origin, cause, detail, 0));
+        }
+        return entries;
     }
 
     /** Returns an entry about the node itself. */

@@ -35,6 +35,11 @@ public record AuditEntry(
         String detail,
         long count) {
 
+    /** Returns whether this is about a drain of several or all ports of a host. */
+    boolean spansPorts() {
+        return port == 0 && (kind == Kind.DRAINED || kind == Kind.DRAIN_ENDED);
+    }
+
     /** Adds the number and time from the frame header. */
     AuditEntry withHeader(long asNumber, long whenMillis) {
         return copy(asNumber, whenMillis, count);
@@ -92,7 +97,11 @@ public record AuditEntry(
         /** Events were dropped instead of recorded. */
         DROPPED(10),
         /** An override ended. */
-        OVERRIDE_ENDED(11);
+        OVERRIDE_ENDED(11),
+        /** A drain was started or replaced. */
+        DRAINED(12),
+        /** A drain expired or was removed. */
+        DRAIN_ENDED(13);
 
         private final int number;
 

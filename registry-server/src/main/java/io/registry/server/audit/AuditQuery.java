@@ -34,7 +34,7 @@ public record AuditQuery(
                                 && entry.group().equals(service.group())
                                 && entry.namespace().equals(service.namespace())))
                 && (ip == null || entry.ip().equals(ip))
-                && (port == 0 || entry.port() == port)
+                && (port == 0 || entry.port() == port || entry.spansPorts())
                 && (user == null || entry.user().equals(user))
                 && (kind == null || entry.kind() == kind);
     }

@@ -4,6 +4,7 @@ import io.registry.server.auth.AccessConfig;
 import io.registry.server.core.Core;
 import io.registry.server.core.LocalState;
 import io.registry.server.core.command.ClientCatalog;
+import io.registry.server.core.command.DrainOperator;
 import io.registry.server.core.command.InstanceOperator;
 import io.registry.server.core.command.MassLossOperator;
 import io.registry.server.core.command.NamespaceOperator;
@@ -40,6 +41,7 @@ import io.registry.server.http.naming.BeatRoutes;
 import io.registry.server.http.naming.CatalogRoutes;
 import io.registry.server.http.naming.ClientInstanceRoutes;
 import io.registry.server.http.naming.ClusterRoutes;
+import io.registry.server.http.naming.DrainRoutes;
 import io.registry.server.http.naming.FormInstances;
 import io.registry.server.http.naming.FormServices;
 import io.registry.server.http.naming.HeartbeatApi;
@@ -103,6 +105,9 @@ final class NodeRoutes {
         new AdminInstanceRoutes(instanceForms, instances, services).addTo(routes);
         new AdminServiceRoutes(serviceForms, catalog, subscribers).addTo(routes);
         new OverrideRoutes(core.operators().overrides()).addTo(routes);
+        ClientCatalog clients = new ClientCatalog(core.clients(), services, local.store());
+        DrainOperator drains = new DrainOperator(services, clients, node.log, local.clock(), node.drainSupport);
+        new DrainRoutes(drains, node.audit).addTo(routes);
         new MassLossRoutes(new MassLossOperator(local.loop(), local.protection())).addTo(routes);
     }
 
@@ -153,7 +158,7 @@ final class NodeRoutes {
         return new BackupRoutes(
                 local.store(),
                 // Bypasses the size limit: a restore keeps all that the backup holds.
-                new Restore(node.raft, local.store(), node.configReaders::all),
+                new Restore(node.raft, local.store(), node.configReaders::all, node.drainSupport::all),
                 local.readiness(),
                 () -> new BackupSource(node.systemClock.wallMillis(), cluster, id),
                 node.systemClock::nanos,

@@ -13,7 +13,9 @@ import io.registry.server.audit.AuditLog;
 import io.registry.server.audit.InstanceJournal;
 import io.registry.server.cluster.DistroSampler;
 import io.registry.server.cluster.MemberLoads;
+import io.registry.server.cluster.MemberSupport;
 import io.registry.server.cluster.Membership;
+import io.registry.server.cluster.PeerCommand;
 import io.registry.server.cluster.Rebalancer;
 import io.registry.server.cluster.ServiceDigests;
 import io.registry.server.cluster.ServiceRepair;
@@ -143,6 +145,7 @@ final class RegistryNode {
     final Core core;
     final DistroSampler sampler;
     final ConfigReaders configReaders;
+    final MemberSupport drainSupport;
     final ConfigOperator configuration;
 
     final NodeAuth auth;
@@ -254,6 +257,12 @@ final class RegistryNode {
         core = Core.over(
                 local, identity.id(), distro, dependencies, properties.push().config(limits), limits.node());
         configReaders = new ConfigReaders(store, membership, peers);
+        drainSupport = new MemberSupport(
+                "drains",
+                new PeerCommand.ReadsDrains(),
+                () -> !store.state().drains().isEmpty(),
+                membership,
+                peers);
         // Starts at random, so that the write ids of two members do not collide.
         AtomicLong writeId = new AtomicLong(RandomGenerator.getDefault().nextLong());
         configuration = new ConfigOperator(
@@ -464,6 +473,7 @@ final class RegistryNode {
             threads.peers().execute(this::setUpAdministrator);
         }
         rebalancer.start();
+        drainSupport.start(local.loop());
         membership.listen(members -> leaveIfRemoved());
         leaveIfRemoved();
         String host = properties.address().getHostAddress();

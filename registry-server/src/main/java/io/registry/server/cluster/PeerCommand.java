@@ -110,4 +110,7 @@ public sealed interface PeerCommand {
 
     /** Probes whether the member can read configuration entries in the Raft log. Older versions reject the probe. */
     record ReadsConfig() implements PeerCommand {}
+
+    /** Probes whether the member can read drains of addresses in the Raft log. Older versions reject the probe. */
+    record ReadsDrains() implements PeerCommand {}
 }

@@ -296,7 +296,8 @@ public final class PeerCommandCodec {
                     (out, command) -> out.message(11, LIST_SUBSCRIPTIONS, command),
                     in -> in.message(11, LIST_SUBSCRIPTIONS)),
             new Kind<>(10, PeerCommand.Problems.class, (out, command) -> {}, in -> new PeerCommand.Problems()),
-            new Kind<>(11, PeerCommand.ReadsConfig.class, (out, command) -> {}, in -> new PeerCommand.ReadsConfig()));
+            new Kind<>(11, PeerCommand.ReadsConfig.class, (out, command) -> {}, in -> new PeerCommand.ReadsConfig()),
+            new Kind<>(12, PeerCommand.ReadsDrains.class, (out, command) -> {}, in -> new PeerCommand.ReadsDrains()));
 
     private PeerCommandCodec() {}
 

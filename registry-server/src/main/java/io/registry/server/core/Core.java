@@ -20,6 +20,7 @@ import io.registry.server.core.push.FuzzyWatch;
 import io.registry.server.core.push.PushConfig;
 import io.registry.server.core.push.PushObserver;
 import io.registry.server.core.push.PushService;
+import io.registry.server.core.service.DrainExpiry;
 import io.registry.server.core.service.ReferenceTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +44,8 @@ public record Core(
         FuzzyWatch watches,
         ConfigListeners configuration,
         Operators operators,
-        SubscriberWait subscriberWait) {
+        SubscriberWait subscriberWait,
+        DrainExpiry drainExpiry) {
 
     /**
      * The ports through which the core reaches the rest of the node.
@@ -117,7 +119,17 @@ public record Core(
                                 replication,
                                 local.readiness()));
         return new Core(
-                local, distro, replication, clients, time, pushes, watches, configuration, operators, subscriberWait);
+                local,
+                distro,
+                replication,
+                clients,
+                time,
+                pushes,
+                watches,
+                configuration,
+                operators,
+                subscriberWait,
+                new DrainExpiry(local.loop(), local.clock(), local.services(), local.store(), dependencies.log()));
     }
 
     /** Applies a message from another member and advances the reference time to the hybrid clock. On the loop. */
@@ -132,7 +144,7 @@ public record Core(
      * @param others further subscribers, called after those that push
      */
     public void connect(List<Consumer<RegistryEvent>> others) {
-        List<Consumer<RegistryEvent>> all = new ArrayList<>(List.of(pushes, watches, configuration));
+        List<Consumer<RegistryEvent>> all = new ArrayList<>(List.of(pushes, watches, configuration, drainExpiry));
         all.addAll(others);
         local.events().subscribers(all);
         local.loop().afterEachTurn(local.events()::deliver);

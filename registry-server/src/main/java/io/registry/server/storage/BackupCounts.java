@@ -13,4 +13,5 @@ public record BackupCounts(
         long switches,
         long users,
         long configuration,
+        long drains,
         long changes) {}

@@ -6,6 +6,7 @@ import io.registry.server.codec.Sha256;
 import io.registry.server.core.persistent.Account;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.Drain;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.Permission;
 import io.registry.server.core.persistent.PersistentState;
@@ -169,6 +170,7 @@ public record BackupFile(
         private long switches;
         private long users;
         private long configuration;
+        private long drains;
         private long count;
         private final StateCommands changes = new StateCommands(change -> count++);
 
@@ -204,6 +206,12 @@ public record BackupFile(
         }
 
         @Override
+        public void drain(Drain drain) {
+            drains++;
+            changes.drain(drain);
+        }
+
+        @Override
         public void key(SigningKey key) {
             changes.key(key);
         }
@@ -215,7 +223,8 @@ public record BackupFile(
         }
 
         private BackupCounts tally() {
-            return new BackupCounts(services, instances, overrides, namespaces, switches, users, configuration, count);
+            return new BackupCounts(
+                    services, instances, overrides, namespaces, switches, users, configuration, drains, count);
         }
     }
 

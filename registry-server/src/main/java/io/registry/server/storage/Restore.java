@@ -7,6 +7,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.server.core.persistent.Account;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.Drain;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.Permission;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -45,7 +46,8 @@ public final class Restore {
 
     private final PersistentLog log;
     private final PersistentStore store;
-    private final Supplier<CompletableFuture<@Nullable Void>> readers;
+    private final Supplier<CompletableFuture<@Nullable Void>> configSupport;
+    private final Supplier<CompletableFuture<@Nullable Void>> drainSupport;
     private volatile Progress progress = new Progress(0, 0);
 
     /**
@@ -55,11 +57,14 @@ public final class Restore {
      */
     public record Progress(long done, long total) {}
 
-    /**
-     * {@code readers} completes when all members support configuration commands; it is used only if the backup has any.
-     */
-    public Restore(PersistentLog log, PersistentStore store, Supplier<CompletableFuture<@Nullable Void>> readers) {
-        this.readers = readers;
+    /** Each check completes when all members support those commands; it runs only if the backup needs them. */
+    public Restore(
+            PersistentLog log,
+            PersistentStore store,
+            Supplier<CompletableFuture<@Nullable Void>> configSupport,
+            Supplier<CompletableFuture<@Nullable Void>> drainSupport) {
+        this.configSupport = configSupport;
+        this.drainSupport = drainSupport;
         this.log = log;
         this.store = store;
     }
@@ -92,13 +97,20 @@ public final class Restore {
                             + present.switches().size()
                             + " switches, "
                             + present.configuration().size()
-                            + " configuration entries, not all of them from this backup (expected: none, as in a new"
+                            + " configuration entries, "
+                            + (present.drains().isEmpty()
+                                    ? ""
+                                    : present.drains().size() + " drains, ")
+                            + "not all of them from this backup (expected: none, as in a new"
                             + " cluster, or what an"
                             + " unfinished restore of the same file has left)");
         }
         Steps steps = new Steps(file.counts().changes());
         if (file.counts().configuration() > 0) {
-            steps.await(readers.get());
+            steps.await(configSupport.get());
+        }
+        if (file.counts().drains() > 0) {
+            steps.await(drainSupport.get());
         }
         file.read(new StateCommands(steps::propose));
         steps.finish();
@@ -172,6 +184,7 @@ public final class Restore {
         private int users;
         private int permissions;
         private int configuration;
+        private int drains;
 
         Comparison(PersistentState present) {
             this.present = present;
@@ -183,7 +196,8 @@ public final class Restore {
                     && switches == present.switches().size()
                     && users == usersOf(present)
                     && permissions == present.accounts().permissions().size()
-                    && configuration == present.configuration().size();
+                    && configuration == present.configuration().size()
+                    && drains == present.drains().size();
         }
 
         /** Excludes the administrator, which every cluster has and the backup overwrites. */
@@ -250,6 +264,13 @@ public final class Restore {
             ConfigEntry here = present.configuration().get(key);
             if (here != null && here.md5().equals(entry.md5())) {
                 configuration++;
+            }
+        }
+
+        @Override
+        public void drain(Drain drain) {
+            if (drain.equals(present.drains().get(drain.id()))) {
+                drains++;
             }
         }
 

@@ -4,6 +4,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.server.core.persistent.Account;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.Drain;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.Permission;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -66,6 +67,11 @@ final class StateCommands implements StateCodec.Records {
     @Override
     public void config(ConfigKey key, ConfigEntry entry) {
         changes.accept(new PersistentCommand.PutConfig(key, entry, null));
+    }
+
+    @Override
+    public void drain(Drain drain) {
+        changes.accept(new PersistentCommand.PutDrain(drain));
     }
 
     @Override

@@ -57,7 +57,7 @@ class AuditEntryCodecTest {
 
     @Test
     void kindsKeepTheirNumbersAndNames() {
-        assertThat(IntStream.rangeClosed(1, 11)
+        assertThat(IntStream.rangeClosed(1, 13)
                         .mapToObj(number -> AuditEntry.Kind.of(number).externalName()))
                 .containsExactly(
                         "came",
@@ -70,7 +70,9 @@ class AuditEntryCodecTest {
                         "started",
                         "stopped",
                         "dropped",
-                        "override-ended");
+                        "override-ended",
+                        "drained",
+                        "drain-ended");
     }
 
     @Test

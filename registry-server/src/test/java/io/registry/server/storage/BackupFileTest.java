@@ -62,7 +62,7 @@ class BackupFileTest {
 
     @Test
     void nothingCanBeSavedToo() throws IOException {
-        assertThat(check(bytes(PersistentState.EMPTY)).counts()).isEqualTo(new BackupCounts(0, 0, 0, 0, 0, 0, 0, 0));
+        assertThat(check(bytes(PersistentState.EMPTY)).counts()).isEqualTo(new BackupCounts(0, 0, 0, 0, 0, 0, 0, 0, 0));
     }
 
     @Test
@@ -161,7 +161,12 @@ class BackupFileTest {
     }
 
     private static void restore(BackupFile file, PersistentStore store, long taken) throws IOException {
-        new Restore(new ShortLog(store, taken), store, () -> CompletableFuture.completedFuture(null)).run(file);
+        new Restore(
+                        new ShortLog(store, taken),
+                        store,
+                        () -> CompletableFuture.completedFuture(null),
+                        () -> CompletableFuture.completedFuture(null))
+                .run(file);
     }
 
     /** A log that loses its leader after a number of changes. */

@@ -58,6 +58,7 @@ public final class PeerRequestHandler implements PeerCalls.Answers {
         on(PeerCommand.ListSubscriptions.class, search::here);
         on(PeerCommand.Problems.class, query -> CompletableFuture.completedFuture(PeerReply.of(problems.get())));
         on(PeerCommand.ReadsConfig.class, probe -> CompletableFuture.completedFuture(PeerReply.asked(0)));
+        on(PeerCommand.ReadsDrains.class, probe -> CompletableFuture.completedFuture(PeerReply.asked(0)));
         // Java 17 has no exhaustive switch over types, so a missing row fails at startup instead.
         for (Class<?> type : PeerCommand.class.getDeclaredClasses()) {
             if (type.isRecord() && !handlers.containsKey(type)) {

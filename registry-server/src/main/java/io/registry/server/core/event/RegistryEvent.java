@@ -4,6 +4,7 @@ import io.registry.api.check.Names;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.persistent.ConfigChange;
+import io.registry.server.core.persistent.Drain;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +59,15 @@ public sealed interface RegistryEvent {
      */
     record OverrideEnded(ServiceKey service, String scope, String ip, int port, String cluster, String why)
             implements RegistryEvent {}
+
+    /** The stored drains, or those in force, changed. */
+    record DrainsChanged() implements RegistryEvent {}
+
+    /** An operator started or replaced a drain through this node. */
+    record Drained(Drain drain, Origin origin) implements RegistryEvent {}
+
+    /** An operator removed a drain through this node, or it expired and {@code origin} is null. */
+    record DrainEnded(Drain drain, @Nullable Origin origin) implements RegistryEvent {}
 
     /** A configuration entry was published or removed. */
     record ConfigChanged(ConfigChange change) implements RegistryEvent {}

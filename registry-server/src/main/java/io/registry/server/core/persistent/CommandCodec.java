@@ -46,7 +46,10 @@ public final class CommandCodec {
             // 23 is reserved.
             kind(24, PersistentCommand.RotateKeys.class),
             kind(25, PersistentCommand.PutConfig.class),
-            kind(26, PersistentCommand.RemoveConfig.class));
+            kind(26, PersistentCommand.RemoveConfig.class),
+            kind(27, PersistentCommand.PutDrain.class),
+            kind(28, PersistentCommand.RemoveDrain.class),
+            kind(29, PersistentCommand.ExpireDrains.class));
 
     private static final int VERSION_FIELD = 1;
 

@@ -19,7 +19,7 @@ public record PersistentChange(
         boolean restored,
         @Nullable ConfigChange config) {
 
-    /** A change that affects neither a service nor a configuration entry. */
+    /** A change outside the stored services and configuration entries. Listeners find it in the store. */
     public static final PersistentChange ELSEWHERE = new PersistentChange(null, null, null);
 
     public PersistentChange(

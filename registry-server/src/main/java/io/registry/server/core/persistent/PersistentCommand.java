@@ -311,4 +311,33 @@ public sealed interface PersistentCommand {
                     : PersistentChange.ELSEWHERE;
         }
     }
+
+    /** Creates or replaces a drain. */
+    record PutDrain(Drain drain) implements PersistentCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.setDrain(drain.id(), drain);
+        }
+    }
+
+    /** Removes a drain if it exists. */
+    record RemoveDrain(String id) implements PersistentCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.setDrain(id, null);
+        }
+    }
+
+    /** Removes the drains that had expired at {@code atMillis}. One that has been extended meanwhile stays. */
+    record ExpireDrains(long atMillis) implements PersistentCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            for (Drain drain : editor.state().drains().values()) {
+                if (drain.isExpired(atMillis)) {
+                    editor.setDrain(drain.id(), null);
+                }
+            }
+            return PersistentChange.ELSEWHERE;
+        }
+    }
 }

@@ -13,16 +13,18 @@ import org.pcollections.TreePMap;
  *
  * @param namespaces by id; {@code public} exists implicitly
  * @param switches only those that were set
+ * @param drains by id; may include expired ones
  */
 public record PersistentState(
         TreePMap<ServiceKey, Service> services,
         TreePMap<String, Namespace> namespaces,
         TreePMap<String, String> switches,
         Accounts accounts,
-        TreePMap<ConfigKey, ConfigEntry> configuration) {
+        TreePMap<ConfigKey, ConfigEntry> configuration,
+        TreePMap<String, Drain> drains) {
 
-    public static final PersistentState EMPTY =
-            new PersistentState(TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), Accounts.NONE, TreePMap.empty());
+    public static final PersistentState EMPTY = new PersistentState(
+            TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), Accounts.NONE, TreePMap.empty(), TreePMap.empty());
 
     /**
      * The persistent state of one service.
@@ -88,15 +90,15 @@ public record PersistentState(
     }
 
     PersistentState withServices(TreePMap<ServiceKey, Service> newServices) {
-        return new PersistentState(newServices, namespaces, switches, accounts, configuration);
+        return new PersistentState(newServices, namespaces, switches, accounts, configuration, drains);
     }
 
     PersistentState withNamespaces(TreePMap<String, Namespace> newNamespaces) {
-        return new PersistentState(services, newNamespaces, switches, accounts, configuration);
+        return new PersistentState(services, newNamespaces, switches, accounts, configuration, drains);
     }
 
     PersistentState withSwitches(TreePMap<String, String> newSwitches) {
-        return new PersistentState(services, namespaces, newSwitches, accounts, configuration);
+        return new PersistentState(services, namespaces, newSwitches, accounts, configuration, drains);
     }
 
     public PersistentState withoutKeys() {
@@ -104,11 +106,15 @@ public record PersistentState(
     }
 
     PersistentState withAccounts(Accounts newAccounts) {
-        return new PersistentState(services, namespaces, switches, newAccounts, configuration);
+        return new PersistentState(services, namespaces, switches, newAccounts, configuration, drains);
     }
 
     PersistentState withConfiguration(TreePMap<ConfigKey, ConfigEntry> newConfiguration) {
-        return new PersistentState(services, namespaces, switches, accounts, newConfiguration);
+        return new PersistentState(services, namespaces, switches, accounts, newConfiguration, drains);
+    }
+
+    PersistentState withDrains(TreePMap<String, Drain> newDrains) {
+        return new PersistentState(services, namespaces, switches, accounts, configuration, newDrains);
     }
 
     /** Returns {@link Service#EMPTY} for an unknown service. */

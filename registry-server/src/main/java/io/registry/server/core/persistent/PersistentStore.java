@@ -44,11 +44,14 @@ public final class PersistentStore {
     /**
      * Replaces the state with a snapshot. Call on the apply thread or before it starts.
      *
-     * @return one change for each service and configuration entry that differs
+     * @return one change for each service and configuration entry that differs, and one if the drains differ
      */
     public List<PersistentChange> restore(PersistentState other) {
         PersistentState before = state;
         List<PersistentChange> changes = new ArrayList<>();
+        if (!before.drains().equals(other.drains())) {
+            changes.add(PersistentChange.ELSEWHERE);
+        }
         for (ServiceKey key : before.services().keySet()) {
             if (!other.services().containsKey(key)) {
                 changes.add(new PersistentChange(key, null, null).asRestored());

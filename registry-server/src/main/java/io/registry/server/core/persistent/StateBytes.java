@@ -31,6 +31,9 @@ final class StateBytes {
         for (Namespace namespace : state.namespaces().values()) {
             bytes += namespace(namespace);
         }
+        for (Drain drain : state.drains().values()) {
+            bytes += drain(drain);
+        }
 
         for (Map.Entry<ConfigKey, ConfigEntry> entry : state.configuration().entrySet()) {
             bytes += config(entry.getKey(), entry.getValue());
@@ -100,6 +103,14 @@ final class StateBytes {
 
     static long override(OverrideTarget target, InstanceOverride override) {
         return ENTRY + 2 * OBJECT + text(target.ip()) + text(target.cluster()) + texts(override.metadata());
+    }
+
+    static long drain(Drain drain) {
+        long bytes = ENTRY + OBJECT + text(drain.id());
+        for (Drain.Address address : drain.addresses()) {
+            bytes += OBJECT + text(address.ip());
+        }
+        return bytes;
     }
 
     static long namespace(Namespace namespace) {

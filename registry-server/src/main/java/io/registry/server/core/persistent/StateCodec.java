@@ -26,8 +26,8 @@ import org.pcollections.TreePSet;
 
 /**
  * The snapshot format of persistent state: magic number, version, length-prefixed records, an empty record and a
- * checksum. There is one record per service, namespace, switch, user, permission, signing key and configuration entry.
- * Records are sorted by key, so equal states have equal bytes in every process.
+ * checksum. There is one record per service, namespace, switch, user, permission, signing key, configuration entry and
+ * drain. Records are sorted by key, so equal states have equal bytes in every process.
  *
  * <p><b>Threading</b>: thread-safe.
  */
@@ -49,6 +49,7 @@ public final class StateCodec {
     private static final Codec<Account> ACCOUNT = ValueCodecs.of(Account.class);
     private static final Codec<Permission> PERMISSION = ValueCodecs.of(Permission.class);
     private static final Codec<SigningKey> SIGNING_KEY = ValueCodecs.of(SigningKey.class);
+    private static final Codec<Drain> DRAIN = ValueCodecs.of(Drain.class);
 
     private static final Codec<Map.Entry<String, ClusterConfig>> CLUSTER = new Codec<>(
             "Cluster",
@@ -128,6 +129,9 @@ public final class StateCodec {
         for (Map.Entry<ConfigKey, ConfigEntry> each : state.configuration().entrySet()) {
             record(out, 7, CONFIG, each);
         }
+        for (Drain each : state.drains().values()) {
+            record(out, 8, DRAIN, each);
+        }
         new MessageWriter().writeDelimitedTo(out);
         out.writeLong(checked.getChecksum().getValue());
         out.flush();
@@ -154,6 +158,8 @@ public final class StateCodec {
         void key(SigningKey key);
 
         void config(ConfigKey key, ConfigEntry entry);
+
+        void drain(Drain drain);
     }
 
     /**
@@ -239,9 +245,10 @@ public final class StateCodec {
                 var entry = in.message(7, CONFIG);
                 records.config(entry.getKey(), entry.getValue());
             }
+            case 8 -> records.drain(in.message(8, DRAIN));
             default ->
                 throw new DecodeException(
-                        "kind of record: " + field + " (expected: 1..7; a newer server has written it)");
+                        "kind of record: " + field + " (expected: 1..8; a newer server has written it)");
         }
         return field;
     }
@@ -255,6 +262,7 @@ public final class StateCodec {
         private final TreeSet<Permission> permissions = new TreeSet<>();
         private final TreeMap<String, SigningKey> keys = new TreeMap<>();
         private final TreeMap<ConfigKey, ConfigEntry> configuration = new TreeMap<>();
+        private final TreeMap<String, Drain> drains = new TreeMap<>();
 
         @Override
         public void service(ServiceKey key, PersistentState.Service service) {
@@ -291,6 +299,11 @@ public final class StateCodec {
             configuration.put(key, entry);
         }
 
+        @Override
+        public void drain(Drain drain) {
+            drains.put(drain.id(), drain);
+        }
+
         private PersistentState state() {
             Accounts accounts = new Accounts(TreePMap.from(users), TreePSet.from(permissions), TreePMap.from(keys));
             return new PersistentState(
@@ -298,7 +311,8 @@ public final class StateCodec {
                     TreePMap.from(namespaces),
                     TreePMap.from(switches),
                     accounts,
-                    TreePMap.from(configuration));
+                    TreePMap.from(configuration),
+                    TreePMap.from(drains));
         }
     }
 }

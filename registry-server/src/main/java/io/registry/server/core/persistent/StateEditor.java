@@ -77,6 +77,11 @@ final class StateEditor {
         return PersistentChange.ELSEWHERE;
     }
 
+    PersistentChange setDrain(String id, @Nullable Drain drain) {
+        state = state.withDrains(set(state.drains(), id, drain, (unused, value) -> StateBytes.drain(value)));
+        return PersistentChange.ELSEWHERE;
+    }
+
     PersistentChange setSwitch(String entry, @Nullable String value) {
         state = state.withSwitches(set(state.switches(), entry, value, StateBytes::pair));
         return PersistentChange.ELSEWHERE;

@@ -20,6 +20,7 @@ import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.Origins;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.Source;
+import io.registry.server.core.persistent.Drain;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
@@ -36,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -57,6 +59,10 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     private final ConcurrentSkipListMap<ServiceKey, ServiceEntry> inOrder = new ConcurrentSkipListMap<>();
     private final AtomicInteger instances = new AtomicInteger();
     private long revision;
+    private volatile Drains drains = Drains.NONE;
+
+    /** The stored drains from which {@link #drains} was derived. */
+    private Map<String, Drain> storedDrains = Map.of();
 
     /** Services without visible instances, so that the periodic sweep need not visit all services. On the loop. */
     private final Set<ServiceEntry> withoutInstances = new LinkedHashSet<>();
@@ -119,6 +125,19 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     /** Returns the services of a group in order. */
     public NavigableMap<ServiceKey, ?> services(String namespace, String group) {
         return inOrder.subMap(new ServiceKey(namespace, group, ""), new ServiceKey(namespace, group + '\0', ""));
+    }
+
+    /** Scans for the services with a matching instance, as registered; in order. From any thread. */
+    public List<ServiceKey> servicesWith(Predicate<Instance> test) {
+        return inOrder.values().stream()
+                .filter(entry -> entry.state().anyMatch(test))
+                .map(ServiceEntry::key)
+                .toList();
+    }
+
+    /** Returns the drains in force. From any thread. */
+    public Drains drains() {
+        return drains;
     }
 
     public int serviceCount() {
@@ -316,6 +335,10 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     public void changed(PersistentChange change) {
         ServiceKey key = change.service();
         if (key == null) {
+            // The store may be ahead of this change, so a burst of drains costs one scan.
+            if (!store.state().drains().equals(storedDrains)) {
+                refreshDrains();
+            }
             return;
         }
         PersistentState.Service all = change.after() == null ? PersistentState.Service.EMPTY : change.after();
@@ -350,7 +373,38 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         boolean kind = ServiceState.kind(stored, state.publications(), state.ephemeral());
         publish(
                 entry,
-                new ServiceState(++revision, kind, state.publications(), state.held(), persistent, stored, onPurpose));
+                new ServiceState(
+                        ++revision, kind, state.publications(), state.held(), persistent, stored, drains, onPurpose));
+    }
+
+    /** Applies the stored drains that have not expired. Scans all instances if they have changed. On the loop. */
+    void refreshDrains() {
+        long now = clock.wallMillis();
+        Map<String, Drain> stored = store.state().drains();
+        List<Drain> live =
+                stored.values().stream().filter(drain -> !drain.isExpired(now)).toList();
+        Drains before = drains;
+        boolean changed = !live.equals(before.all());
+        if (changed) {
+            Drains after = new Drains(live);
+            drains = after;
+            Predicate<Instance> affected = instance -> before.covers(instance) != after.covers(instance);
+            for (ServiceEntry entry : inOrder.values()) {
+                ServiceState state = entry.state();
+                if (state.anyMatch(affected)) {
+                    publish(entry, state.withDrains(++revision, after));
+                } else {
+                    entry.publish(state.withDrains(state.revision(), after));
+                }
+            }
+            before.all().stream()
+                    .filter(drain -> drain.isExpired(now))
+                    .forEach(drain -> events.publish(new RegistryEvent.DrainEnded(drain, null)));
+        }
+        if (changed || !stored.equals(storedDrains)) {
+            events.publish(new RegistryEvent.DrainsChanged());
+        }
+        storedDrains = stored;
     }
 
     /** Stops applying expired overrides. They are removed from the store later. On the loop. */
@@ -372,6 +426,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
                             state.held(),
                             state.persistent(),
                             stored,
+                            drains,
                             state.leftOnPurpose()));
         }
     }
@@ -478,6 +533,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
                     TreePMap.empty(),
                     TreePMap.empty(),
                     stored,
+                    drains,
                     false);
             entry = new ServiceEntry(key, empty, clock.monotonicMillis());
             byKey.put(key, entry);

@@ -1,10 +1,14 @@
 package io.registry.server.core.service;
 
+import io.registry.api.model.Instance;
 import io.registry.distro.model.ClientId;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.client.Published;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.ServiceMetadata;
+import java.util.Collection;
+import java.util.Map;
+import java.util.function.Predicate;
 import org.pcollections.TreePMap;
 
 /**
@@ -16,6 +20,7 @@ import org.pcollections.TreePMap;
  * @param held publications retained by mass-loss protection; they share no client or instance with live ones
  * @param persistent persistent instances by {@code ip:port}
  * @param stored the service's state in the persistent store
+ * @param drains all drains in force, including those that cover nothing here
  * @param leftOnPurpose whether the last removed instance was deregistered rather than lost
  */
 record ServiceState(
@@ -25,6 +30,7 @@ record ServiceState(
         TreePMap<ClientId, Published> held,
         TreePMap<String, InstanceBytes> persistent,
         PersistentState.Service stored,
+        Drains drains,
         boolean leftOnPurpose) {
 
     /** Returns a copy with other ephemeral instances. Keep the revision only if readers see no difference. */
@@ -34,7 +40,40 @@ record ServiceState(
             TreePMap<ClientId, Published> held,
             boolean leftOnPurpose) {
         boolean kind = kind(stored, publications, ephemeral);
-        return new ServiceState(revision, kind, publications, held, persistent, stored, leftOnPurpose);
+        return new ServiceState(revision, kind, publications, held, persistent, stored, drains, leftOnPurpose);
+    }
+
+    /** Keep the revision only if readers see no difference. */
+    ServiceState withDrains(long revision, Drains drains) {
+        return new ServiceState(revision, ephemeral, publications, held, persistent, stored, drains, leftOnPurpose);
+    }
+
+    /** Tests the visible instances as they were registered, without building a view. */
+    boolean anyMatch(Predicate<Instance> test) {
+        return ephemeral
+                ? anyPublished(publications, test) || anyPublished(held, test)
+                : any(persistent.values(), test);
+    }
+
+    private static boolean anyPublished(Map<ClientId, Published> publications, Predicate<Instance> test) {
+        if (publications.isEmpty()) {
+            return false;
+        }
+        for (Published published : publications.values()) {
+            if (any(published.publication().instances(), test)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean any(Collection<InstanceBytes> instances, Predicate<Instance> test) {
+        for (InstanceBytes each : instances) {
+            if (test.test(each.instance())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

@@ -71,6 +71,7 @@ public final class ServiceView {
                         TreePMap.empty(),
                         TreePMap.empty(),
                         PersistentState.Service.EMPTY,
+                        Drains.NONE,
                         false),
                 null);
     }
@@ -98,7 +99,7 @@ public final class ServiceView {
         return config == null ? ClusterConfig.DEFAULT : config;
     }
 
-    /** Returns all instances, including disabled ones, with overrides applied. */
+    /** Returns all instances, including disabled ones, with overrides and drains applied. */
     public List<Instance> instances() {
         List<InstanceBytes> all = all();
         List<Instance> list = new ArrayList<>(all.size());
@@ -108,9 +109,10 @@ public final class ServiceView {
         return list;
     }
 
-    /** Applies this service's overrides to an instance. */
+    /** Applies this service's overrides, and then the drains, to an instance. */
     public Instance shown(Instance registered) {
-        return state.stored().shown(registered);
+        Instance shown = state.stored().shown(registered);
+        return state.drains().covers(shown) ? shown.with(shown.weight(), false, shown.metadata()) : shown;
     }
 
     /** Returns the number of instances, including disabled ones. */
@@ -132,7 +134,7 @@ public final class ServiceView {
         return found;
     }
 
-    /** Returns an instance with all overrides except those of scope {@code incarnation}, or null. */
+    /** Returns an instance with all overrides except those of scope {@code incarnation}, or null. Ignores drains. */
     public @Nullable Instance underIncarnation(InstanceKey wanted) {
         for (InstanceBytes candidate : published()) {
             if (candidate.instance().key().equals(wanted)) {
@@ -261,7 +263,7 @@ public final class ServiceView {
 
     private List<InstanceBytes> collect() {
         List<InstanceBytes> all = published();
-        if (!state.stored().overrides().isEmpty()) {
+        if (!state.stored().overrides().isEmpty() || !state.drains().all().isEmpty()) {
             all.replaceAll(this::overridden);
         }
         return all;

@@ -35,6 +35,9 @@ public final class AuditFilter implements CallListener {
             "GET /v2/core/loader/reloadClient",
             "GET /v2/core/loader/smartReloadCluster");
 
+    /** Records its own successful changes, with addresses that the parameters need not name. */
+    private static final String DRAIN_PATH = "/v3/admin/ns/drain";
+
     /** After these errors the change may have been applied, or may still be. */
     private static final Set<ErrorCode> UNKNOWN = EnumSet.of(
             ErrorCode.NO_LEADER, ErrorCode.OVERLOADED, ErrorCode.STORAGE, ErrorCode.UNREACHABLE, ErrorCode.INTERNAL);
@@ -74,6 +77,7 @@ public final class AuditFilter implements CallListener {
             "address",
             "count",
             "connectionId",
+            "clientId",
             "redirectAddress",
             "loaderFactor",
             "username",
@@ -99,7 +103,9 @@ public final class AuditFilter implements CallListener {
         if (answer.status() == 403 && LoginRoutes.PATHS.contains(call.path())) {
             refusedLogin(call, "login failed");
         }
-        if (answer.status() < 400 && isOperatorAction(access, call)) {
+        if (answer.status() < 400
+                && isOperatorAction(access, call)
+                && !call.path().equals(DRAIN_PATH)) {
             record.accept(operated(call, detail(call.params())));
         }
     }

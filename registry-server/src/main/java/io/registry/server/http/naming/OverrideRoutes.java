@@ -53,7 +53,7 @@ public final class OverrideRoutes {
         ServiceKey service = params.service();
         OverrideTarget target = target(params);
         InstancePatch set = FormInstances.patch(params.text("weight"), params.bool("enabled"), params.text("metadata"));
-        call.await(overrides.set(service, target, set, end(params)));
+        call.await(overrides.set(service, target, set, expiry(params, overrides.nowMillis())));
         return ResultBody.OK;
     }
 
@@ -135,20 +135,19 @@ public final class OverrideRoutes {
         }
     }
 
-    private long end(FormParams params) {
+    /** Returns the requested expiry in epoch milliseconds, or {@link InstanceOverride#NEVER}. */
+    static long expiry(FormParams params, long now) {
         String at = params.text("expiresAtMillis");
         String after = params.text("expiresAfterSeconds");
         if (at != null && after != null) {
             throw invalid("expiresAfterSeconds", after, "not beside expiresAtMillis");
         }
         if (at != null) {
-            long now = overrides.nowMillis();
             return longInRange("expiresAtMillis", at, now + 1, now + OverrideOperator.TERM_MAX.toMillis());
         }
         return after == null
                 ? InstanceOverride.NEVER
-                : overrides.nowMillis()
-                        + 1_000 * longInRange("expiresAfterSeconds", after, 1, OverrideOperator.TERM_MAX.toSeconds());
+                : now + 1_000 * longInRange("expiresAfterSeconds", after, 1, OverrideOperator.TERM_MAX.toSeconds());
     }
 
     private static long longInRange(String name, String text, long least, long most) {
@@ -163,7 +162,7 @@ public final class OverrideRoutes {
         throw invalid(name, text, "a whole number from " + least + " to " + most);
     }
 
-    private static RegistryException invalid(String name, String value, String expected) {
+    static RegistryException invalid(String name, String value, String expected) {
         return new RegistryException(
                 ErrorCode.INVALID_PARAMETER,
                 "Parameter '" + name + "': " + MetadataText.shown(value) + " (expected: " + expected + ")");

@@ -64,7 +64,11 @@ class PersistentFormatTest {
             new PersistentCommand.RemoveUser("alice"),
             new PersistentCommand.UnbindRole("reader", "alice"),
             new PersistentCommand.Revoke(PERMISSION),
-            new PersistentCommand.RemoveConfig(CONFIG));
+            new PersistentCommand.RemoveConfig(CONFIG),
+            new PersistentCommand.PutDrain(new Drain(
+                    "d", List.of(new Drain.Address("a", 80), new Drain.Address("b", Drain.Address.ALL_PORTS)), 21)),
+            new PersistentCommand.RemoveDrain("d"),
+            new PersistentCommand.ExpireDrains(22));
 
     static Stream<PersistentCommand> samples() {
         return Stream.concat(WRITES.stream(), OTHERS.stream());

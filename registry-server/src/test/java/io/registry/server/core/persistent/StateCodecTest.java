@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +29,7 @@ class StateCodecTest {
         assertThat(state.services()).hasSizeGreaterThan(100);
         assertThat(state.namespaces()).isNotEmpty();
         assertThat(state.switches()).isNotEmpty();
+        assertThat(state.drains()).isNotEmpty();
         assertThat(state.accounts().users()).isNotEmpty();
         assertThat(state.accounts().permissions()).isNotEmpty();
         assertThat(state.accounts().keys()).isNotEmpty();
@@ -68,7 +70,9 @@ class StateCodecTest {
                             .isEqualTo(other.configuration().get(config.key()))
                             .isNotEqualTo(before.configuration().get(config.key()));
                 });
-        assertThat(changes.stream().filter(change -> change.config() == null))
+        assertThat(other.drains()).isNotEqualTo(before.drains());
+        assertThat(changes).startsWith(PersistentChange.ELSEWHERE);
+        assertThat(changes.stream().skip(1).filter(change -> change.config() == null))
                 .isNotEmpty()
                 .allSatisfy(change -> {
                     PersistentState.Service after = change.after();
@@ -141,6 +145,8 @@ class StateCodecTest {
         for (int i = 0; i < commands; i++) {
             store.apply(random.next());
         }
+        // Random drains hardly ever outlast the random expiries.
+        store.apply(new PersistentCommand.PutDrain(new Drain("d" + seed, List.of(new Drain.Address("a", 1)), 2)));
         // By chance a role hardly ever has somebody, and permissions.
         store.apply(new PersistentCommand.PutUser("alice", "hash", null));
         store.apply(new PersistentCommand.BindRole("reader", "alice"));

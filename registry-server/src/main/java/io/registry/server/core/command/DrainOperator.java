@@ -1,0 +1,196 @@
+package io.registry.server.core.command;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.api.model.Instance;
+import io.registry.api.model.ServiceKey;
+import io.registry.distro.port.DistroClock;
+import io.registry.server.cluster.MemberSupport;
+import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.persistent.InstanceOverride;
+import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.PersistentLog;
+import io.registry.server.core.service.Drains;
+import io.registry.server.core.service.ServiceManager;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Previews, starts and removes {@link Drain}s.
+ *
+ * <p><b>Threading</b>: any thread but the loop, because previews and client targets scan all services.
+ */
+public final class DrainOperator {
+
+    /** Well within the size limit of a Raft entry. */
+    private static final int CLIENT_ADDRESSES_MAX = 1_000;
+
+    /** Of all drains together. Each change indexes them again, on the loop. */
+    private static final int ADDRESSES_MAX = 10_000;
+
+    private static final int EMPTIED_MAX = 1_000;
+
+    /** What an operator names to be drained. */
+    public sealed interface Target {
+        /** Returns the id of this target's drain. */
+        String id();
+
+        List<Drain.Address> resolve(ClientCatalog clients);
+    }
+
+    /** A host or one of its ports. */
+    public record OfAddress(Drain.Address address) implements Target {
+        /** The prefix distinguishes the host {@code ::1:80} from port 80 of {@code ::1}. */
+        @Override
+        public String id() {
+            return (address.port() == Drain.Address.ALL_PORTS ? "host:" : "address:") + address;
+        }
+
+        @Override
+        public List<Drain.Address> resolve(ClientCatalog clients) {
+            return List.of(address);
+        }
+    }
+
+    /** The addresses that a client, named by its public id, publishes at the time of the call. */
+    public record OfClient(String client) implements Target {
+        @Override
+        public String id() {
+            return "client:" + client;
+        }
+
+        @Override
+        public List<Drain.Address> resolve(ClientCatalog clients) {
+            List<Drain.Address> addresses = clients.publishedBy(client).stream()
+                    .map(ClientCatalog.Published::instance)
+                    .map(instance -> new Drain.Address(instance.ip(), instance.port()))
+                    .distinct()
+                    .sorted(Comparator.comparing(Drain.Address::ip).thenComparingInt(Drain.Address::port))
+                    .toList();
+            if (addresses.size() > CLIENT_ADDRESSES_MAX) {
+                throw new RegistryException(
+                        ErrorCode.OVER_LIMIT,
+                        "addresses of client " + client + ": " + addresses.size() + " (expected: at most "
+                                + CLIENT_ADDRESSES_MAX + "; drain by ip instead)");
+            }
+            return addresses;
+        }
+    }
+
+    /**
+     * The effect that a drain would have now.
+     *
+     * @param instances all at the target, including those that are already disabled
+     * @param emptiedCount the services that have a healthy, enabled instance and would have none
+     * @param emptied the first of those, in order
+     */
+    public record Preview(int instances, int services, int emptiedCount, List<ServiceKey> emptied) {}
+
+    private final ServiceManager services;
+    private final ClientCatalog clients;
+    private final PersistentLog log;
+    private final DistroClock clock;
+    private final MemberSupport support;
+
+    public DrainOperator(
+            ServiceManager services,
+            ClientCatalog clients,
+            PersistentLog log,
+            DistroClock clock,
+            MemberSupport support) {
+        this.services = services;
+        this.clients = clients;
+        this.log = log;
+        this.clock = clock;
+        this.support = support;
+    }
+
+    /** Returns the clock that expiry is measured against, in epoch milliseconds. */
+    public long nowMillis() {
+        return clock.wallMillis();
+    }
+
+    public Preview preview(Target target) {
+        Drains drain = new Drains(List.of(new Drain(target.id(), target.resolve(clients), InstanceOverride.NEVER)));
+        int instances = 0;
+        int affected = 0;
+        int emptiedCount = 0;
+        List<ServiceKey> emptied = new ArrayList<>();
+        for (ServiceKey key : services.servicesWith(drain::covers)) {
+            List<Instance> all = services.viewOrAbsent(key).instances();
+            instances += (int) all.stream().filter(drain::covers).count();
+            affected++;
+            List<Instance> usable = all.stream()
+                    .filter(each -> each.healthy() && each.enabled())
+                    .toList();
+            if (!usable.isEmpty() && usable.stream().allMatch(drain::covers)) {
+                emptiedCount++;
+                if (emptied.size() < EMPTIED_MAX) {
+                    emptied.add(key);
+                }
+            }
+        }
+        return new Preview(instances, affected, emptiedCount, emptied);
+    }
+
+    /**
+     * Starts or replaces a target's drain. Completes when this member's views show it.
+     *
+     * @param expiresAtMillis epoch milliseconds, or {@link InstanceOverride#NEVER}
+     * @throws RegistryException {@code INSTANCE_NOT_FOUND} if a client publishes nothing; {@code OVER_LIMIT}
+     */
+    public CompletionStage<Drain> start(Target target, long expiresAtMillis) {
+        Drain drain = new Drain(target.id(), target.resolve(clients), expiresAtMillis);
+        int added = drain.addresses().size();
+        if (added == 0) {
+            throw new RegistryException(
+                    ErrorCode.INSTANCE_NOT_FOUND,
+                    drain.id() + " publishes nothing (expected: the clientId of a publisher, or an ip)");
+        }
+        int others = list().stream()
+                .filter(each -> !each.id().equals(drain.id()))
+                .mapToInt(each -> each.addresses().size())
+                .sum();
+        if (others + added > ADDRESSES_MAX) {
+            throw new RegistryException(
+                    ErrorCode.OVER_LIMIT,
+                    "drained addresses: " + others + " and " + added + " more (expected: at most " + ADDRESSES_MAX
+                            + ")");
+        }
+        return propose(new PersistentCommand.PutDrain(drain)).thenApply(done -> drain);
+    }
+
+    /** Removes a drain and returns it, if it was in force. */
+    public CompletionStage<Optional<Drain>> remove(String id) {
+        if (find(id).isPresent()) {
+            return removeIfKnown(id);
+        }
+        // Another member may have acknowledged the drain a moment ago. A harmless write makes this one catch up.
+        return propose(new PersistentCommand.ExpireDrains(0)).thenCompose(done -> removeIfKnown(id));
+    }
+
+    private CompletionStage<Optional<Drain>> removeIfKnown(String id) {
+        Optional<Drain> drain = find(id);
+        return drain.isEmpty()
+                ? CompletableFuture.completedFuture(drain)
+                : propose(new PersistentCommand.RemoveDrain(id)).thenApply(done -> drain);
+    }
+
+    /** Returns the drains in force, ordered by id. */
+    public List<Drain> list() {
+        return services.drains().all();
+    }
+
+    private Optional<Drain> find(String id) {
+        return list().stream().filter(drain -> drain.id().equals(id)).findFirst();
+    }
+
+    private CompletionStage<@Nullable Void> propose(PersistentCommand command) {
+        return support.all().thenCompose(supported -> log.propose(command));
+    }
+}
