@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Submits proposals locally or forwards them to the leader. A proposal that was not sent, or was rejected because its
  * receiver is not the leader, is retried until its timeout, because an election takes a second or two. A proposal
- * without a response is never retried.
+ * without a response is never retried, nor is one that may still commit ({@link Submission}).
  *
  * <p><b>Threading</b>: thread-safe. A few threads send the queued entries in batches.
  */
@@ -153,8 +153,11 @@ final class Forwarding {
                 break;
             }
             count.decrementAndGet();
-            batch.add(next);
-            bytes += next.entry.length;
+            // A proposal that timed out in the queue must not overwrite what its caller has written since.
+            if (!next.answer.isDone()) {
+                batch.add(next);
+                bytes += next.entry.length;
+            }
         }
         return batch;
     }

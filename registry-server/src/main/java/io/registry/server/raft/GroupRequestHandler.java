@@ -100,7 +100,15 @@ final class GroupRequestHandler implements PeerServer.Handler {
     private static List<Outcome> submitAll(RaftMember open, List<byte[]> entries) throws IOException {
         List<CompletableFuture<RaftClientReply>> replies = new ArrayList<>();
         for (byte[] entry : entries) {
-            replies.add(open.submit(entry));
+            try {
+                replies.add(open.submit(entry));
+            } catch (IOException | RuntimeException e) {
+                // Refusing the whole batch would make the sender repeat the entries before this one.
+                if (replies.isEmpty()) {
+                    throw e;
+                }
+                replies.add(CompletableFuture.failedFuture(e));
+            }
         }
         CompletableFuture<Void> all = CompletableFuture.allOf(replies.toArray(new CompletableFuture<?>[0]))
                 .completeOnTimeout(null, PROPOSE_MILLIS, TimeUnit.MILLISECONDS);
@@ -117,8 +125,7 @@ final class GroupRequestHandler implements PeerServer.Handler {
      *
      * @param all completes when the whole batch has finished or timed out
      */
-    private static Outcome outcome(CompletableFuture<RaftClientReply> future, CompletableFuture<Void> all)
-            throws IOException {
+    private static Outcome outcome(CompletableFuture<RaftClientReply> future, CompletableFuture<Void> all) {
         RegistryException refusal;
         try {
             CompletableFuture.anyOf(future, all).get();
@@ -133,7 +140,7 @@ final class GroupRequestHandler implements PeerServer.Handler {
             refusal = Refusal.unknown();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
+            refusal = Refusal.unknown();
         }
         return Outcome.refused(refusal);
     }

@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
@@ -43,13 +42,16 @@ final class RaftMember implements AutoCloseable {
 
     private final RaftServer server;
     private final RaftGroupId group;
+    private final StoreStateMachine machine;
     private final @Nullable GroupTransport transport;
     private final ClientId proposer = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
 
-    private RaftMember(RaftServer server, RaftGroupId group, @Nullable GroupTransport transport) {
+    private RaftMember(
+            RaftServer server, RaftGroupId group, StoreStateMachine machine, @Nullable GroupTransport transport) {
         this.server = server;
         this.group = group;
+        this.machine = machine;
         this.transport = transport;
     }
 
@@ -85,7 +87,7 @@ final class RaftMember implements AutoCloseable {
             server.close();
             throw e;
         }
-        return new RaftMember(server, group, transport);
+        return new RaftMember(server, group, machine, transport);
     }
 
     static Path directory(RaftConfig config) {
@@ -126,14 +128,17 @@ final class RaftMember implements AutoCloseable {
 
     /** Ratis reports an error either in the reply or by failing the future. */
     CompletableFuture<RaftClientReply> submit(byte[] entry) throws IOException {
+        Submission submission = new Submission(entry);
+        RaftServer.Division division = server.getDivision(group);
         return server.submitClientRequestAsync(RaftClientRequest.newBuilder()
-                .setClientId(proposer)
-                .setServerId(server.getId())
-                .setGroupId(group)
-                .setCallId(calls.incrementAndGet())
-                .setMessage(Message.valueOf(ByteString.copyFrom(entry)))
-                .setType(RaftClientRequest.writeRequestType())
-                .build());
+                        .setClientId(proposer)
+                        .setServerId(server.getId())
+                        .setGroupId(group)
+                        .setCallId(calls.incrementAndGet())
+                        .setMessage(submission)
+                        .setType(RaftClientRequest.writeRequestType())
+                        .build())
+                .thenCompose(reply -> submission.settle(reply, division, machine));
     }
 
     RaftServer server() {

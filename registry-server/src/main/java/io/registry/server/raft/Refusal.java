@@ -34,6 +34,9 @@ final class Refusal {
     static RegistryException of(@Nullable Throwable failure) {
         Throwable cause = root(failure == null ? new IOException("no answer") : failure);
         LOG.debug("a proposal failed", cause);
+        if (cause instanceof RegistryException refusal) {
+            return refusal;
+        }
         if (cause instanceof NotLeaderException
                 || cause instanceof LeaderNotReadyException
                 || cause instanceof LeaderSteppingDownException) {

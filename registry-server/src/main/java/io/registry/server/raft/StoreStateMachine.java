@@ -89,7 +89,7 @@ final class StoreStateMachine extends BaseStateMachine {
     /** Set at an undecodable entry. After it, nothing is applied, published or compacted into a snapshot. */
     private volatile boolean halted;
 
-    private record Waiter(long index, CompletableFuture<@Nullable Void> future) implements Comparable<Waiter> {
+    private record Waiter(long index, CompletableFuture<TermIndex> future) implements Comparable<Waiter> {
         @Override
         public int compareTo(Waiter other) {
             return Long.compare(index, other.index);
@@ -209,6 +209,12 @@ final class StoreStateMachine extends BaseStateMachine {
     }
 
     @Override
+    public TransactionContext preAppendTransaction(TransactionContext transaction) {
+        Submission.appending(transaction);
+        return transaction;
+    }
+
+    @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
         CompletableFuture<Message> delivered = new CompletableFuture<>();
@@ -262,7 +268,12 @@ final class StoreStateMachine extends BaseStateMachine {
 
     /** Completes on the event loop once the index is applied and the listener has received its change. */
     CompletableFuture<@Nullable Void> applied(long index) {
-        CompletableFuture<@Nullable Void> future = new CompletableFuture<>();
+        return reached(index).thenAccept(position -> {});
+    }
+
+    /** As {@link #applied}, with the first applied position at or after the index since this call. */
+    CompletableFuture<TermIndex> reached(long index) {
+        CompletableFuture<TermIndex> future = new CompletableFuture<>();
         applying.lock();
         try {
             waiters.add(new Waiter(index, future));
@@ -275,11 +286,11 @@ final class StoreStateMachine extends BaseStateMachine {
 
     /** The caller holds the lock. */
     private void completeWaiters() {
-        long applied = getLastAppliedTermIndex().getIndex();
-        for (Waiter next = waiters.peek(); next != null && next.index <= applied; next = waiters.peek()) {
-            CompletableFuture<@Nullable Void> future = next.future;
+        TermIndex applied = getLastAppliedTermIndex();
+        for (Waiter next = waiters.peek(); next != null && next.index <= applied.getIndex(); next = waiters.peek()) {
+            CompletableFuture<TermIndex> future = next.future;
             waiters.poll();
-            loop.post(() -> future.complete(null));
+            loop.post(() -> future.complete(applied));
         }
     }
 

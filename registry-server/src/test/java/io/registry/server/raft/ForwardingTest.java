@@ -139,7 +139,7 @@ class ForwardingTest {
                 .hasMessageStartingWith("no leader");
     }
 
-    private static final class Nobody implements StoreStateMachine.Events {
+    static final class Nobody implements StoreStateMachine.Events {
         @Override
         public void leading() {}
 

@@ -1,0 +1,128 @@
+package io.registry.server.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.distro.model.NodeId;
+import io.registry.server.cluster.ClusterMember;
+import io.registry.server.cluster.ListedMembers;
+import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.persistent.CommandCodec;
+import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.net.PeerSecret;
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Ports;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A leader steps down with an entry that its only follower has stored but could not confirm. */
+@Tag("long")
+class SubmissionTest {
+    private static final PeerSecret SECRET = new PeerSecret("test", "a secret of the tests");
+    private static final Duration SOON = Duration.ofSeconds(60);
+
+    @TempDir
+    Path directory;
+
+    private final ScheduledExecutorService loopThread = Executors.newSingleThreadScheduledExecutor();
+    private final RegistryLoop loop = new RegistryLoop(loopThread, 1_000);
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private volatile boolean repliesAreLost;
+
+    @AfterEach
+    void close() throws Exception {
+        for (AutoCloseable each : opened) {
+            each.close();
+        }
+        threads.shutdownNow();
+        loopThread.shutdownNow();
+    }
+
+    @Test
+    void entryThatOutlivesItsLeaderIsReportedAsCommitted() throws Exception {
+        List<ClusterMember> all = List.of(member("a"), member("b"));
+        RaftMember a = open(all.get(0), all);
+        RaftMember b = open(all.get(1), all);
+        Await.until("a leader", SOON, () -> leads(a) || leads(b));
+        RaftMember leader = leads(a) ? a : b;
+        RaftMember follower = leads(a) ? b : a;
+        byte[] entry = CommandCodec.encode(LogFixture.put(80));
+        assertThat(Refusal.isNotTaken(Refusal.of(follower.submit(entry).get().getException())))
+                .isTrue();
+
+        repliesAreLost = true;
+        CompletableFuture<RaftClientReply> reply = leader.submit(entry);
+        Await.until("the leader steps down", SOON, () -> !leads(leader));
+        repliesAreLost = false;
+
+        assertThat(reply).succeedsWithin(SOON).matches(RaftClientReply::isSuccess, "committed, so not to be retried");
+    }
+
+    private static boolean leads(RaftMember member) {
+        try {
+            return member.leadsReady();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private RaftMember open(ClusterMember self, List<ClusterMember> all) throws IOException {
+        InetSocketAddress address = new InetSocketAddress(
+                InetAddress.getLoopbackAddress(),
+                PeerClients.socketAddress(self.raft()).getPort());
+        GroupConfig several = new GroupConfig(
+                new ListedMembers(all.stream().map(ClusterMember::http).toList()), -1_000, address, SECRET, null);
+        RaftConfig config = new RaftConfig(directory.resolve(self.id().value()), "test", self, 0, 20_000, several);
+        GroupMembership membership = new GroupMembership(config, loop);
+        Group group = new Group(config, several, membership);
+        opened.push(group);
+        GroupTransport transport = new GroupTransport(group.clients, address);
+        transport.addMembers(all);
+        StoreStateMachine machine = new StoreStateMachine(
+                new PersistentStore(),
+                loop,
+                change -> {},
+                new ForwardingTest.Nobody(),
+                new DiskReserve(config.directory(), 0));
+        RaftMember member = RaftMember.open(config, machine, all, transport);
+        opened.push(member);
+        GroupRequestHandler handler =
+                new GroupRequestHandler(self, group, membership, new GroupChanges(group), () -> member);
+        PeerServer server = new PeerServer(
+                SECRET,
+                null,
+                (kind, request) -> {
+                    byte[] reply = handler.answer(kind, request);
+                    if (repliesAreLost) {
+                        throw new IOException("reply lost");
+                    }
+                    return reply;
+                },
+                threads);
+        server.open(address);
+        opened.push(server);
+        return member;
+    }
+
+    private static ClusterMember member(String id) {
+        int port = Ports.free();
+        return new ClusterMember(
+                new NodeId(id), "127.0.0.1:" + port, "127.0.0.1:" + (port + 1_001), "127.0.0.1:" + (port - 1_000));
+    }
+}
