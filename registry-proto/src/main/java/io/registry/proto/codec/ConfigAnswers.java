@@ -36,7 +36,7 @@ public final class ConfigAnswers {
         return OutboundEnvelope.answer("ConfigQueryResponse", Bodies.endAnswer(json, false));
     }
 
-    /** Reports a successful publish or remove. */
+    /** Reports a successful publish, remove or fuzzy watch. */
     public static OutboundEnvelope done(String answerType) {
         return OutboundEnvelope.answer(answerType, Bodies.endAnswer(Bodies.success(64), true));
     }

@@ -4,6 +4,7 @@ import io.registry.proto.envelope.Envelope;
 import io.registry.proto.payload.ConfigRequest;
 import io.registry.proto.payload.ConfigRequest.Entry;
 import io.registry.proto.payload.ConfigRequest.Known;
+import io.registry.proto.payload.NamingFuzzyWatchRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,11 @@ public final class ConfigBodies {
     }
 
     private static ConfigRequest read(String type, BodyParser body) throws MalformedBodyException {
+        if (type.equals("ConfigFuzzyWatchRequest")) {
+            NamingFuzzyWatchRequest watch = FuzzyWatchBody.read(body);
+            return new ConfigRequest.Watch(
+                    watch.groupKeyPattern(), watch.receivedGroupKeys(), watch.watchType(), watch.initializing());
+        }
         Read read = new Read(body);
         Entry entry = read.entry();
         return switch (type) {
@@ -32,7 +38,7 @@ public final class ConfigBodies {
             case "ConfigPublishRequest" -> new ConfigRequest.Publish(entry, read.content, read.casMd5, read.additions);
             case "ConfigRemoveRequest" -> new ConfigRequest.Remove(entry, read.tag);
             case "ConfigBatchListenRequest" -> new ConfigRequest.Listen(read.listen, read.known);
-            case "ConfigFuzzyWatchRequest" -> new ConfigRequest.Watch();
+
             default -> throw new UnknownTypeException(type);
         };
     }

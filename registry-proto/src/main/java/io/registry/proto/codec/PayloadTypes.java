@@ -62,6 +62,8 @@ public final class PayloadTypes {
             "NamingFuzzyWatchChangeNotifyResponse",
             "NamingFuzzyWatchSyncResponse",
             "ConfigChangeNotifyResponse",
+            "ConfigFuzzyWatchSyncResponse",
+            "ConfigFuzzyWatchChangeNotifyResponse",
             "ClientDetectionResponse",
             "ConnectResetResponse",
             "SetupAckResponse",

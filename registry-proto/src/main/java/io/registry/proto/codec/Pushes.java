@@ -20,6 +20,8 @@ public record Pushes(String serverIp, String node, long incarnation) {
 
     private static final String INTERNAL = "internal";
     private static final String NAMING = "naming";
+    private static final String CONFIG = "config";
+    private static final String ADD_CONFIG = "ADD_CONFIG";
     private static final byte[] SERVICE = ",\"serviceInfo\":".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] NAMING_TAIL = ",\"module\":\"naming\"}".getBytes(StandardCharsets.US_ASCII);
 
@@ -136,21 +138,48 @@ public record Pushes(String serverIp, String node, long incarnation) {
             List<String> serviceKeys,
             int totalBatch,
             int currentBatch) {
-        Utf8Json json = Bodies.request(192 + serviceKeys.size() * 96)
+        Utf8Json json = beginSync(requestId, syncType, groupKeyPattern, serviceKeys.size());
+        // Clients ignore removals in a sync message; see fuzzyWatchChange.
+        serviceKeys.forEach(key -> json.beginObject()
+                .field("serviceKey", key)
+                .field("changedType", ServiceChange.ADD_SERVICE.name())
+                .endObject());
+        return push("NamingFuzzyWatchSyncRequest", endSync(json, totalBatch, currentBatch, NAMING));
+    }
+
+    /** As {@link #fuzzyWatchSync}, for configuration entries named {@code dataId+group+namespace}. */
+    public OutboundEnvelope configWatchSync(
+            String requestId, SyncType syncType, String pattern, List<String> keys, int totalBatch, int currentBatch) {
+        Utf8Json json = beginSync(requestId, syncType, pattern, keys.size());
+        keys.forEach(key -> json.beginObject()
+                .field("groupKey", key)
+                .field("changedType", ADD_CONFIG)
+                .endObject());
+        return push("ConfigFuzzyWatchSyncRequest", endSync(json, totalBatch, currentBatch, CONFIG));
+    }
+
+    private static Utf8Json beginSync(String requestId, SyncType syncType, String pattern, int keys) {
+        return Bodies.request(192 + keys * 96)
                 .field("requestId", requestId)
                 .field("syncType", syncType.name())
-                .field("groupKeyPattern", groupKeyPattern)
+                .field("groupKeyPattern", pattern)
                 .name("contexts")
                 .beginArray();
-        for (String serviceKey : serviceKeys) {
-            json.beginObject()
-                    .field("serviceKey", serviceKey)
-                    // Clients ignore removals in a sync message; see fuzzyWatchChange.
-                    .field("changedType", ServiceChange.ADD_SERVICE.name())
-                    .endObject();
-        }
-        json.endArray().field("totalBatch", totalBatch).field("currentBatch", currentBatch);
-        return push("NamingFuzzyWatchSyncRequest", Bodies.endRequest(json, NAMING));
+    }
+
+    private static byte[] endSync(Utf8Json json, int totalBatch, int currentBatch, String module) {
+        return Bodies.endRequest(
+                json.endArray().field("totalBatch", totalBatch).field("currentBatch", currentBatch), module);
+    }
+
+    /** Encodes the addition or removal of one configuration entry, named {@code dataId+group+namespace}. */
+    public OutboundEnvelope configWatchChange(String requestId, String key, boolean added) {
+        // Only this message spells the field without a "d".
+        Utf8Json json = Bodies.request(224)
+                .field("requestId", requestId)
+                .field("groupKey", key)
+                .field("changeType", added ? ADD_CONFIG : "DELETE_CONFIG");
+        return push("ConfigFuzzyWatchChangeNotifyRequest", Bodies.endRequest(json, CONFIG));
     }
 
     /** Encodes the addition or removal of one service, named {@code namespace@@group@@name}. */
@@ -170,7 +199,7 @@ public record Pushes(String serverIp, String node, long incarnation) {
                 .field("dataId", entry.dataId())
                 .field("group", entry.group())
                 .field("tenant", entry.tenant());
-        return push("ConfigChangeNotifyRequest", Bodies.endRequest(json, "config"));
+        return push("ConfigChangeNotifyRequest", Bodies.endRequest(json, CONFIG));
     }
 
     private OutboundEnvelope push(String type, byte[]... body) {

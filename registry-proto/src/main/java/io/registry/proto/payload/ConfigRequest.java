@@ -2,6 +2,7 @@ package io.registry.proto.payload;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A configuration request. Entries are identified by namespace, group and data id. */
@@ -76,8 +77,13 @@ public sealed interface ConfigRequest {
      */
     record Known(Entry entry, @Nullable String md5) {}
 
-    /** Watches all entries whose names match a pattern. */
-    record Watch() implements ConfigRequest {
+    /** Watches all entries whose names match a pattern; the fields are as in {@link NamingFuzzyWatchRequest}. */
+    record Watch(String pattern, Set<String> known, String watchType, boolean initializing) implements ConfigRequest {
+        /** Creates a request without any field. */
+        public Watch() {
+            this("", Set.of(), "", false);
+        }
+
         @Override
         public String answerType() {
             return "ConfigFuzzyWatchResponse";

@@ -273,7 +273,7 @@ final class RegistryNode {
                 systemClock::wallMillis,
                 writeId::incrementAndGet,
                 this::isUpToDate,
-                limits.configBytes());
+                new ConfigOperator.Limits(limits.configBytes(), limits.configEntries()));
         sweep = new EmptyServiceSweep(loop, clock, services, store, properties.emptyServiceExpireAfter());
         overrideExpiry = new OverrideWatch(
                 loop,

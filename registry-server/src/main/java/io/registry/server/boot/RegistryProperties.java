@@ -208,6 +208,7 @@ record RegistryProperties(
             int metadata,
             int persistentPercent,
             int configBytes,
+            int configEntries,
             int loopQueue,
             int subscriptionBytes) {
 
@@ -256,6 +257,7 @@ record RegistryProperties(
                             DataSize.ofKilobytes(1000),
                             DataSize.ofKilobytes(1),
                             DataSize.ofKilobytes(1000)),
+                    settings.integer("registry.limits.configuration-entries", 1_000_000, 1, MANY),
                     settings.integer("registry.limits.loop-queue", 65_536, 16, MANY),
                     settings.bytes(
                             "registry.limits.subscriptions",

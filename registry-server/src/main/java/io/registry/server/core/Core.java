@@ -16,6 +16,7 @@ import io.registry.server.core.command.SubscriberWait;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.push.ConfigListeners;
+import io.registry.server.core.push.FuzzyServices;
 import io.registry.server.core.push.FuzzyWatch;
 import io.registry.server.core.push.PushConfig;
 import io.registry.server.core.push.PushObserver;
@@ -41,7 +42,7 @@ public record Core(
         ClientManager clients,
         ReferenceTime time,
         PushService pushes,
-        FuzzyWatch watches,
+        FuzzyWatch<ServiceKey> watches,
         ConfigListeners configuration,
         Operators operators,
         SubscriberWait subscriberWait,
@@ -80,8 +81,9 @@ public record Core(
                 local.switches()::pushEnabled,
                 distro::isBehind,
                 dependencies.observer());
-        FuzzyWatch watches = new FuzzyWatch(local.loop(), local.services(), pushes, push);
-        ConfigListeners configuration = new ConfigListeners(local.loop(), pushes);
+        FuzzyWatch<ServiceKey> watches =
+                new FuzzyWatch<>(local.loop(), new FuzzyServices(local.services()), pushes, push);
+        ConfigListeners configuration = new ConfigListeners(local.loop(), pushes, local.store(), push);
         Operators operators = Operators.over(
                 self,
                 local.loop(),

@@ -7,11 +7,13 @@ import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.proto.payload.ConfigRequest;
 import io.registry.proto.payload.ConfigRequest.Entry;
 import io.registry.proto.payload.ConfigRequest.Known;
+import io.registry.proto.payload.NamingFuzzyWatchRequest;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.event.LogSanitizer;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.ConfigEntry;
@@ -19,6 +21,7 @@ import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.push.ConfigListenerView;
 import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.core.push.ConfigListeners.Named;
+import io.registry.server.core.push.FuzzyPattern;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -65,11 +68,12 @@ public final class ConfigRequests {
         ConfigKey key = key(publish.entry());
         checkPlain("tag", publish.additions().getOrDefault("tag", ""));
         checkPlain("betaIps", publish.additions().getOrDefault("betaIps", ""));
+        String application = publish.additions().getOrDefault("appName", "");
         ConfigOperator.Draft draft = new ConfigOperator.Draft(
                 publish.text(),
                 publish.additions().getOrDefault("type", ""),
                 publish.additions().getOrDefault("encryptedDataKey", ""),
-                caller.application());
+                application.isBlank() ? caller.application() : application);
         return configuration.publish(key, draft, publish.casMd5()).thenApply(done -> changed(publish, caller, key));
     }
 
@@ -145,17 +149,48 @@ public final class ConfigRequests {
         // Listen first and compare afterwards, so no change is missed in between.
         return listeners
                 .listen(caller.client(), all)
-                .thenApply(begun -> ConfigAnswers.changed(admitted.stream()
-                        .filter(each -> configuration.differs(
-                                each.getKey().key(), each.getValue().md5()))
-                        .map(each -> each.getValue().entry())
-                        .toList()));
+                .thenApply(begun -> ConfigAnswers.changed(stale(caller, admitted)));
+    }
+
+    private List<Entry> stale(Caller caller, List<Map.Entry<Named, Known>> entries) {
+        List<Entry> stale = new ArrayList<>();
+        List<ConfigKey> undecided = new ArrayList<>();
+        for (Map.Entry<Named, Known> each : entries) {
+            ConfigKey key = each.getKey().key();
+            ConfigOperator.Copy copy =
+                    configuration.compare(key, each.getValue().md5());
+            if (copy == ConfigOperator.Copy.STALE) {
+                stale.add(each.getValue().entry());
+            } else if (copy == ConfigOperator.Copy.UNDECIDED) {
+                undecided.add(key);
+            }
+        }
+        if (!undecided.isEmpty()) {
+            listeners.notifyWhen(configuration::isComplete, caller.client(), undecided);
+        }
+        return stale;
     }
 
     CompletionStage<OutboundEnvelope> fuzzyWatch(Caller caller, ConfigRequest.Watch watch) {
-        return CompletableFuture.failedFuture(new RegistryException(
-                ErrorCode.UNSUPPORTED,
-                "fuzzy watches of the configuration are not offered (expected: a listener for each entry)"));
+        FuzzyPattern pattern = FuzzyPattern.parse(watch.pattern());
+        OutboundEnvelope success = ConfigAnswers.done(watch.answerType());
+        return switch (watch.watchType()) {
+            case NamingFuzzyWatchRequest.WATCH -> {
+                // A member that lags would report the entries that it lacks as deleted.
+                configuration.checkComplete(pattern.text());
+                yield FuzzyWatchAnswers.of(
+                        listeners.watch(caller.client(), pattern, watch.initializing(), watch.known()),
+                        success,
+                        "entries that match " + pattern.text());
+            }
+            case NamingFuzzyWatchRequest.CANCEL_WATCH ->
+                listeners.cancelWatch(caller.client(), pattern).thenApply(done -> success);
+            default ->
+                throw new RegistryException(
+                        ErrorCode.INVALID_PARAMETER,
+                        "watchType: " + LogSanitizer.sanitize(watch.watchType())
+                                + " (expected: WATCH or CANCEL_WATCH)");
+        };
     }
 
     static ConfigKey key(Entry entry) {

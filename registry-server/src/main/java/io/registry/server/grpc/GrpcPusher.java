@@ -4,6 +4,7 @@ import io.registry.proto.codec.Pushes;
 import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.proto.payload.ConfigRequest;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.push.FuzzyCatalog;
 import io.registry.server.core.push.Push;
 import io.registry.server.core.push.Pusher;
 import io.registry.server.core.service.ServicePayload;
@@ -82,6 +83,15 @@ final class GrpcPusher implements Pusher {
                     parts.tail());
         }
         if (push instanceof Push.FuzzySync sync) {
+            if (sync.kind() == FuzzyCatalog.Kind.CONFIGURATION) {
+                return pushes.configWatchSync(
+                        id,
+                        Pushes.SyncType.valueOf(sync.type()),
+                        sync.pattern(),
+                        sync.services(),
+                        sync.total(),
+                        sync.current());
+            }
             return pushes.fuzzyWatchSync(
                     id,
                     Pushes.SyncType.valueOf(sync.type()),
@@ -91,6 +101,9 @@ final class GrpcPusher implements Pusher {
                     sync.current());
         }
         if (push instanceof Push.FuzzyChange change) {
+            if (change.kind() == FuzzyCatalog.Kind.CONFIGURATION) {
+                return pushes.configWatchChange(id, change.service(), change.added());
+            }
             Pushes.ServiceChange what =
                     change.added() ? Pushes.ServiceChange.ADD_SERVICE : Pushes.ServiceChange.DELETE_SERVICE;
             return pushes.fuzzyWatchChange(id, change.service(), what);

@@ -10,7 +10,6 @@ import io.registry.proto.payload.AwaitSubscribersRequest;
 import io.registry.proto.payload.BatchInstanceRequest;
 import io.registry.proto.payload.InstanceRequest;
 import io.registry.proto.payload.NamingFuzzyWatchRequest;
-import io.registry.proto.payload.PayloadError;
 import io.registry.proto.payload.PersistentInstanceRequest;
 import io.registry.proto.payload.ServiceListRequest;
 import io.registry.proto.payload.ServiceQueryRequest;
@@ -20,16 +19,13 @@ import io.registry.server.core.command.ConnectionOperator;
 import io.registry.server.core.command.InstanceOperator;
 import io.registry.server.core.command.InstanceRef;
 import io.registry.server.core.command.SubscriberWait;
-import io.registry.server.core.event.Failures;
 import io.registry.server.core.push.FuzzyPattern;
-import io.registry.server.core.push.FuzzyWatch;
 import io.registry.server.core.service.ServiceAnswer;
 import io.registry.server.core.service.ServiceCatalog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -208,32 +204,14 @@ public final class NamingCalls {
         FuzzyPattern pattern = FuzzyPattern.parse(request.groupKeyPattern());
         return switch (request.watchType()) {
             case NamingFuzzyWatchRequest.WATCH ->
-                connections
-                        .watch(caller.client(), pattern, request.initializing(), request.receivedGroupKeys())
-                        .thenApply(matching -> watched(request, matching))
-                        .exceptionally(problem -> overLimit(request, problem));
+                FuzzyWatchAnswers.of(
+                        connections.watch(
+                                caller.client(), pattern, request.initializing(), request.receivedGroupKeys()),
+                        Answers.fuzzyWatch(),
+                        "services that match " + pattern.text());
             case NamingFuzzyWatchRequest.CANCEL_WATCH ->
                 connections.cancelWatch(caller.client(), pattern).thenApply(done -> Answers.fuzzyWatch());
             default -> CompletableFuture.completedFuture(GrpcErrors.unknownOperation(request.watchType()));
         };
-    }
-
-    private static OutboundEnvelope watched(NamingFuzzyWatchRequest request, int matching) {
-        // The watch stays active above the limit. The error only reports that its list is incomplete.
-        return matching <= FuzzyWatch.MATCHES_MAX
-                ? Answers.fuzzyWatch()
-                : Answers.refusal(
-                        request.answerType(),
-                        PayloadError.FUZZY_WATCH_MATCHES,
-                        "services that match " + request.groupKeyPattern() + ": more than " + FuzzyWatch.MATCHES_MAX
-                                + " (expected: at most that)");
-    }
-
-    private static OutboundEnvelope overLimit(NamingFuzzyWatchRequest request, Throwable problem) {
-        Throwable cause = Failures.cause(problem);
-        if (cause instanceof RegistryException refusal && refusal.code() == ErrorCode.OVER_LIMIT) {
-            return Answers.refusal(request.answerType(), PayloadError.FUZZY_WATCH_PATTERNS, refusal.getMessage());
-        }
-        throw new CompletionException(cause);
     }
 }

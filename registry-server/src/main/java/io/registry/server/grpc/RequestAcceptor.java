@@ -12,6 +12,7 @@ import io.registry.proto.codec.MalformedBodyException;
 import io.registry.proto.codec.PayloadTypes;
 import io.registry.proto.envelope.Envelope;
 import io.registry.proto.envelope.OutboundEnvelope;
+import io.registry.proto.payload.ConfigRequest;
 import io.registry.proto.payload.HealthCheckRequest;
 import io.registry.proto.payload.NamingRequest;
 import io.registry.proto.payload.PayloadError;
@@ -129,7 +130,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
         if (denial != null) {
             return now(rejected(row, ErrorCode.FORBIDDEN, denial));
         }
-        if (!row.configuration()) {
+        if (!row.configuration() || request instanceof ConfigRequest.Watch) {
             connection.usedBy(decision.principal());
         }
         counters.countRequest(row.type());

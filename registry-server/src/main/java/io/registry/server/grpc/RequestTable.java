@@ -22,7 +22,9 @@ import io.registry.proto.payload.ServiceQueryRequest;
 import io.registry.proto.payload.SubscribeServiceRequest;
 import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
+import io.registry.server.core.command.ConnectionResources;
 import io.registry.server.core.push.FuzzyPattern;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -105,7 +107,7 @@ final class RequestTable {
                     "NamingFuzzyWatchResponse",
                     payload(NamingFuzzyWatchRequest.class),
                     Rule.DISCOVER,
-                    RequestTable::pattern,
+                    request -> pattern(request.groupKeyPattern(), false),
                     NamingCalls::fuzzyWatch),
             config(
                     "ConfigQueryRequest",
@@ -135,8 +137,8 @@ final class RequestTable {
             config(
                     "ConfigFuzzyWatchRequest",
                     ConfigRequest.Watch.class,
-                    Rule.OPEN,
-                    RequestTable::everything,
+                    Rule.DISCOVER,
+                    request -> pattern(request.pattern(), true),
                     ConfigRequests::fuzzyWatch));
 
     /**
@@ -227,17 +229,25 @@ final class RequestTable {
         return Resource.of(ConfigRequests.key(entry));
     }
 
-    private static Resource pattern(NamingFuzzyWatchRequest request) {
+    private static Resource pattern(String text, boolean configuration) {
         try {
-            return resource(FuzzyPattern.parse(request.groupKeyPattern()));
+            return resource(FuzzyPattern.parse(text), configuration);
         } catch (RegistryException e) {
             // Authorization comes first. The call then reports the malformed pattern.
-            return Resource.EVERYTHING;
+            return new Resource(Resource.ALL, Resource.ALL, Resource.ALL, configuration);
         }
     }
 
-    /** A permission that covers the pattern itself covers every service that matches it. */
-    static Resource resource(FuzzyPattern pattern) {
-        return new Resource(pattern.namespace(), pattern.group(), pattern.name());
+    /** A permission that covers the pattern itself covers everything that matches it. */
+    private static Resource resource(FuzzyPattern pattern, boolean configuration) {
+        return new Resource(pattern.namespace(), pattern.group(), pattern.name(), configuration);
+    }
+
+    /** Returns what the fuzzy watches of a connection need a permission for. */
+    static List<Resource> watched(ConnectionResources held) {
+        return Stream.concat(
+                        held.watched().stream().map(pattern -> resource(pattern, false)),
+                        held.watchedConfigs().stream().map(pattern -> resource(pattern, true)))
+                .toList();
     }
 }

@@ -11,7 +11,6 @@ import io.registry.server.core.command.ConnectionOperator;
 import io.registry.server.core.command.ConnectionResources;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.Accounts;
-import io.registry.server.core.push.FuzzyPattern;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -134,8 +133,7 @@ final class RightsWatch {
                 return new Revoked("subscription", Resource.of(service), service);
             }
         }
-        for (FuzzyPattern pattern : held.watched()) {
-            Resource about = RequestTable.resource(pattern);
+        for (Resource about : RequestTable.watched(held)) {
             if (!policy.allows(user, Rule.DISCOVER, about)) {
                 return new Revoked("watch", about, null);
             }

@@ -155,7 +155,7 @@ final class AccessTable {
 
         /** Returns the body of a request over gRPC. */
         String body(String type) {
-            if (type.startsWith("Config")) {
+            if (type.startsWith("Config") && !type.contains("FuzzyWatch")) {
                 // Always a valid key: an invalid one is rejected before authorization. No query finds an entry.
                 String entry = "\"tenant\":\"%s\",\"group\":\"%s\",\"dataId\":\"%s\""
                         .formatted(namesNamespace() ? namespace : "", group, type);

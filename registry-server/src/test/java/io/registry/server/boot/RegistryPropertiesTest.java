@@ -86,6 +86,7 @@ class RegistryPropertiesTest {
         expected.put("registry.limits.metadata", "8192");
         expected.put("registry.limits.persistent-percent", "25");
         expected.put("registry.limits.configuration", "1000KB");
+        expected.put("registry.limits.configuration-entries", "1000000");
         expected.put("registry.limits.loop-queue", "65536");
         expected.put("registry.limits.subscriptions", "256MB");
         expected.put("registry.push.gather", "20ms");

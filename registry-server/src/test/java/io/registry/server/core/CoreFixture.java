@@ -25,6 +25,7 @@ import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.Switches;
+import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.core.push.FuzzyWatch;
 import io.registry.server.core.push.Push;
 import io.registry.server.core.push.PushConfig;
@@ -87,7 +88,8 @@ public final class CoreFixture {
     public final DistroProtocol<ServiceKey, ClientData> distro;
     public final ClientManager clients;
     public final PushService pushes;
-    public final FuzzyWatch watches;
+    public final FuzzyWatch<ServiceKey> watches;
+    public final ConfigListeners configListeners;
     public final Operators operators;
 
     public CoreFixture() {
@@ -123,6 +125,7 @@ public final class CoreFixture {
         clients = core.clients();
         pushes = core.pushes();
         watches = core.watches();
+        configListeners = core.configuration();
         operators = core.operators();
         OverrideWatch overrides = new OverrideWatch(
                 loop, time, services, store, log, () -> serving, () -> majority, INCARNATION_GAP, config.ownerLease());

@@ -20,7 +20,6 @@ import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.config.ConfigReaders;
 import io.registry.server.core.config.ConfigWrites;
 import io.registry.server.core.event.EventBus;
-import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.core.service.ServiceCatalog;
 import io.registry.server.net.Sockets;
 import java.net.InetAddress;
@@ -106,8 +105,8 @@ final class GrpcFixture {
                 () -> 0,
                 () -> 1,
                 () -> true,
-                1_000);
-        return new ConfigRequests(configuration, new ConfigListeners(core.loop, core.pushes), authorizer);
+                new ConfigOperator.Limits(1_000, 1_000));
+        return new ConfigRequests(configuration, core.configListeners, authorizer);
     }
 
     private static CompletableFuture<byte[]> noPeer(NodeId peer, byte[] command, Duration deadline) {

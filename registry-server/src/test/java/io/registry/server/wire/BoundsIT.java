@@ -121,6 +121,7 @@ class BoundsIT {
         rows.put("Users", shownBy("KeptTextsTest"));
         rows.put("Permissions", shownBy("KeptTextsTest"));
         rows.put("Configuration text", holds(20, 8, "content: \\d+ bytes .*1024000", BoundsIT::configured));
+        rows.put("Configuration entries", shownBy("ConfigPollsTest"));
         rows.put("Persistent state", holds(5, 25, "persistent state: \\d+ and \\d+ more", BoundsIT::filled));
         return rows;
     }

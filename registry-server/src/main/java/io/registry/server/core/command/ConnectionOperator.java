@@ -51,7 +51,7 @@ public final class ConnectionOperator {
     private final DistroProtocol<ServiceKey, ClientData> distro;
     private final EphemeralOperator ephemeral;
     private final PushService pushes;
-    private final FuzzyWatch watches;
+    private final FuzzyWatch<ServiceKey> watches;
     private final ConfigListeners configuration;
     private final ReferenceTime time;
     private final InstanceAcceptance acceptance;
@@ -64,7 +64,7 @@ public final class ConnectionOperator {
             DistroProtocol<ServiceKey, ClientData> distro,
             EphemeralOperator ephemeral,
             PushService pushes,
-            FuzzyWatch watches,
+            FuzzyWatch<ServiceKey> watches,
             ConfigListeners configuration,
             ReferenceTime time,
             InstanceAcceptance acceptance,
@@ -144,7 +144,8 @@ public final class ConnectionOperator {
                         ? Set.of()
                         : Set.copyOf(ephemeral.data(client).publications().keySet()),
                 Set.copyOf(pushes.subscriptions(client).keySet()),
-                watches.patterns(client)));
+                watches.patterns(client),
+                configuration.patterns(client)));
     }
 
     /** Replaces the connection's publication in the service with one instance. An empty instance id is generated. */

@@ -6,4 +6,8 @@ import java.util.List;
 import java.util.Set;
 
 /** The publications, subscriptions and fuzzy watches of a connection. */
-public record ConnectionResources(Set<ServiceKey> published, Set<ServiceKey> subscribed, List<FuzzyPattern> watched) {}
+public record ConnectionResources(
+        Set<ServiceKey> published,
+        Set<ServiceKey> subscribed,
+        List<FuzzyPattern> watched,
+        List<FuzzyPattern> watchedConfigs) {}

@@ -43,7 +43,7 @@ public record Operators(
             DistroProtocol<ServiceKey, ClientData> distro,
             PeerCalls peers,
             PushService pushes,
-            FuzzyWatch watches,
+            FuzzyWatch<ServiceKey> watches,
             ConfigListeners configuration,
             ReferenceTime time,
             HeartbeatMonitor monitor,

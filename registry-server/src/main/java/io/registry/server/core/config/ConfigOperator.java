@@ -42,7 +42,7 @@ public final class ConfigOperator {
     private final LongSupplier wallMillis;
     private final LongSupplier ids;
     private final BooleanSupplier complete;
-    private final int textBytesMax;
+    private final Limits limits;
 
     /**
      * An entry as submitted, before validation.
@@ -51,6 +51,17 @@ public final class ConfigOperator {
      * @param type unknown types are stored as plain text
      */
     public record Draft(@Nullable String text, String type, String encryptedDataKey, String application) {}
+
+    /** The most bytes of one text, and the most entries. Concurrent writes can exceed the latter by their number. */
+    public record Limits(int textBytes, int entries) {}
+
+    /** How a client's copy relates to an entry. */
+    public enum Copy {
+        CURRENT,
+        STALE,
+        /** They differ, but this member may be the one that lags. */
+        UNDECIDED
+    }
 
     /**
      * Creates the operator.
@@ -66,7 +77,7 @@ public final class ConfigOperator {
             LongSupplier wallMillis,
             LongSupplier ids,
             BooleanSupplier complete,
-            int textBytesMax) {
+            Limits limits) {
         this.store = store;
         this.log = log;
         this.writes = writes;
@@ -74,7 +85,7 @@ public final class ConfigOperator {
         this.wallMillis = wallMillis;
         this.ids = ids;
         this.complete = complete;
-        this.textBytesMax = textBytesMax;
+        this.limits = limits;
     }
 
     /**
@@ -85,12 +96,24 @@ public final class ConfigOperator {
      */
     public @Nullable ConfigEntry get(ConfigKey key) {
         ConfigEntry entry = store.state().configuration().get(key);
-        if (entry == null && !complete.getAsBoolean()) {
-            throw new RegistryException(
-                    ErrorCode.NO_LEADER,
-                    "not known whether there is " + key + ": the configuration is not complete here");
+        if (entry == null) {
+            checkComplete(key.toString());
         }
         return entry;
+    }
+
+    /** Returns whether this member has caught up with the Raft log. */
+    public boolean isComplete() {
+        return complete.getAsBoolean();
+    }
+
+    /** Throws {@code NO_LEADER} unless this member can tell that {@code what} is absent. */
+    public void checkComplete(String what) {
+        if (!isComplete()) {
+            throw new RegistryException(
+                    ErrorCode.NO_LEADER,
+                    "not known whether there is " + what + ": the configuration is not complete here");
+        }
     }
 
     /**
@@ -107,13 +130,14 @@ public final class ConfigOperator {
         return all;
     }
 
-    /** Returns whether a client's copy is known to be out of date. */
-    public boolean differs(ConfigKey key, @Nullable String md5) {
+    public Copy compare(ConfigKey key, @Nullable String md5) {
         ConfigEntry entry = store.state().configuration().get(key);
-        boolean same = entry == null ? "".equals(md5) : entry.md5().equals(md5);
+        if ((entry == null ? "" : entry.md5()).equals(md5)) {
+            return Copy.CURRENT;
+        }
         boolean hasNone = md5 == null || md5.isEmpty();
         // A member that has not caught up may have stale text, which only helps a client that has none.
-        return !same && (complete.getAsBoolean() || entry != null && hasNone);
+        return isComplete() || entry != null && hasNone ? Copy.STALE : Copy.UNDECIDED;
     }
 
     /**
@@ -123,20 +147,45 @@ public final class ConfigOperator {
      * @return fails with {@code ILLEGAL_STATE} and {@link #CAS_FAILED} if the MD5 differs
      */
     public CompletionStage<@Nullable Void> publish(ConfigKey key, Draft draft, String replaces) {
+        ConfigEntry entry = entry(draft);
+        if (!store.state().configuration().containsKey(key)) {
+            checkRoom(1);
+        }
+        String condition = replaces.isBlank() ? null : replaces;
+        return readers.all().thenCompose(can -> write(new PersistentCommand.PutConfig(key, entry, condition)));
+    }
+
+    /** Throws if {@link #publish} would reject the draft. */
+    public void check(Draft draft) {
+        var unused = entry(draft);
+    }
+
+    /** Throws {@code OVER_LIMIT} if so many new entries would be too many. */
+    public void checkRoom(int more) {
+        int present = store.state().configuration().size();
+        if (more > 0 && present + more > limits.entries()) {
+            throw new RegistryException(
+                    ErrorCode.OVER_LIMIT,
+                    "configuration entries: " + present + " and " + more + " more (expected: at most "
+                            + limits.entries() + ")");
+        }
+    }
+
+    private ConfigEntry entry(Draft draft) {
         String text = draft.text();
         if (text == null || text.isBlank()) {
             throw new RegistryException(
                     ErrorCode.INVALID_PARAMETER, "content is blank : " + text + " (expected: some text)");
         }
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        if (bytes.length > textBytesMax) {
+        if (bytes.length > limits.textBytes()) {
             throw new RegistryException(
                     ErrorCode.OVER_LIMIT,
-                    "content: " + bytes.length + " bytes (expected: at most " + textBytesMax + ")");
+                    "content: " + bytes.length + " bytes (expected: at most " + limits.textBytes() + ")");
         }
         long now = wallMillis.getAsLong();
         long id = ids.getAsLong();
-        ConfigEntry entry = new ConfigEntry(
+        return new ConfigEntry(
                 text,
                 md5(bytes),
                 TYPES.contains(draft.type()) ? draft.type() : PLAIN,
@@ -145,8 +194,6 @@ public final class ConfigOperator {
                 now,
                 now,
                 id);
-        String condition = replaces.isBlank() ? null : replaces;
-        return readers.all().thenCompose(can -> write(new PersistentCommand.PutConfig(key, entry, condition)));
     }
 
     private static String checked(String name, String value) {

@@ -4,12 +4,17 @@ import io.registry.distro.model.ClientId;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.PersistentStore;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,13 +24,14 @@ import org.jspecify.annotations.Nullable;
  * content and listens again. A client that misses every notification catches up with its next listen request, some
  * minutes later.
  *
- * <p><b>Threading</b>: on the loop, except the methods that return a stage.
+ * <p><b>Threading</b>: on the loop, except {@link #notifyWhen} and the methods that return a stage.
  */
 public final class ConfigListeners implements Consumer<RegistryEvent> {
 
     /** Delay before an unacknowledged notification is resent. */
     private static final Duration RETRY_DELAY = Duration.ofSeconds(4);
 
+    private static final Duration RECHECK_DELAY = Duration.ofMillis(250);
     private static final int ATTEMPTS_MAX = 3;
 
     /** Keeps turns short, so a large fan-out does not delay registrations. */
@@ -78,7 +84,15 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
     private final Map<ClientId, Subscribed> clients = new LinkedHashMap<>();
     private final Map<ConfigKey, Map<ClientId, Listener>> byKey = new LinkedHashMap<>();
 
-    public ConfigListeners(RegistryLoop loop, PushService pushes) {
+    private final FuzzyWatch<ConfigKey> watches;
+
+    /** Listeners that wait for this member to catch up. */
+    private final Set<Listener> undecided = new LinkedHashSet<>();
+
+    private boolean recheckScheduled;
+
+    public ConfigListeners(RegistryLoop loop, PushService pushes, PersistentStore store, PushConfig config) {
+        this.watches = new FuzzyWatch<>(loop, new FuzzyConfigs(store), pushes, config);
         this.loop = loop;
         this.pushes = pushes;
     }
@@ -103,6 +117,9 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
             return;
         }
         pushes.reserve(client, known == null ? bytes(named) : 0);
+        if (known != null) {
+            forget(known);
+        }
         Subscribed of = subscribed == null ? new Subscribed(client) : subscribed;
         clients.put(client, of);
         Listener listener = new Listener(of, named, view);
@@ -147,7 +164,60 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         });
     }
 
+    /**
+     * Notifies listeners once this member has caught up. Their copies differ from its text, and if that proves to be the
+     * newest, no change will follow to tell them.
+     */
+    public void notifyWhen(BooleanSupplier caughtUp, ClientId client, List<ConfigKey> keys) {
+        loop.post(() -> {
+            Subscribed subscribed = clients.get(client);
+            if (subscribed != null) {
+                keys.stream()
+                        .map(subscribed.entries::get)
+                        .filter(Objects::nonNull)
+                        .forEach(undecided::add);
+            }
+            if (!recheckScheduled) {
+                recheck(caughtUp);
+            }
+        });
+    }
+
+    private void recheck(BooleanSupplier caughtUp) {
+        recheckScheduled = !undecided.isEmpty() && !caughtUp.getAsBoolean();
+        if (recheckScheduled) {
+            var unused = loop.after(RECHECK_DELAY, () -> recheck(caughtUp));
+        } else {
+            Listener[] all = undecided.toArray(new Listener[0]);
+            undecided.clear();
+            send(all, 0);
+        }
+    }
+
+    /** Starts or renews a {@linkplain FuzzyWatch#watch fuzzy watch} and returns the number of matches. */
+    public CompletionStage<Integer> watch(
+            ClientId client, FuzzyPattern pattern, boolean initial, Collection<String> known) {
+        return loop.call(() -> {
+            if (pushes.pusher(client) != null) {
+                watches.watch(client, pattern, initial, known);
+            }
+            return watches.matching(pattern);
+        });
+    }
+
+    public CompletionStage<Boolean> cancelWatch(ClientId client, FuzzyPattern pattern) {
+        return loop.call(() -> {
+            watches.cancel(client, pattern);
+            return true;
+        });
+    }
+
+    public List<FuzzyPattern> patterns(ClientId client) {
+        return watches.patterns(client);
+    }
+
     public void detach(ClientId client) {
+        watches.detach(client);
         Subscribed gone = clients.remove(client);
         if (gone != null) {
             gone.entries.values().forEach(this::forget);
@@ -155,6 +225,7 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
     }
 
     private void forget(Listener listener) {
+        undecided.remove(listener);
         ConfigKey key = listener.named.key();
         Map<ClientId, Listener> ofKey = byKey.get(key);
         if (ofKey != null) {
@@ -167,11 +238,13 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
 
     /** Sends the notifications that were deferred while pushes were paused. */
     public void resume() {
+        watches.resume();
         List.copyOf(clients.keySet()).forEach(client -> loop.post(() -> ready(client)));
     }
 
     /** Sends deferred notifications after the client's stream has become writable. */
     public void ready(ClientId client) {
+        watches.ready(client);
         Subscribed subscribed = clients.get(client);
         if (subscribed != null) {
             send(
@@ -184,6 +257,7 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
 
     @Override
     public void accept(RegistryEvent event) {
+        watches.accept(event);
         if (event instanceof RegistryEvent.ConfigChanged changed) {
             Map<ClientId, Listener> ofKey = byKey.get(changed.change().key());
             if (ofKey != null) {

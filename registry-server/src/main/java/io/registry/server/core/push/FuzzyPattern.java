@@ -3,11 +3,10 @@ package io.registry.server.core.push;
 import io.registry.api.check.Names;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.api.model.ServiceKey;
 import io.registry.api.select.NamePattern;
 
 /**
- * A service pattern: {@code namespace>>group>>name}. The namespace must match exactly. In group and name, a leading or
+ * A pattern of services or configuration entries: {@code namespace>>group>>name}. The namespace must match exactly. In group and name, a leading or
  * trailing {@code *} is a wildcard, and any other {@code *} is literal.
  *
  * @param text the pattern as the client sent it
@@ -34,12 +33,12 @@ public record FuzzyPattern(String text, String namespace, String group, String n
         return new FuzzyPattern(text, parts[0], parts[1], parts[2]);
     }
 
-    /** Formats a service in pattern syntax. */
-    static String text(ServiceKey service) {
-        return service.namespace() + SEPARATOR + service.group() + SEPARATOR + service.name();
+    /** Formats a name in pattern syntax. */
+    static String text(FuzzyCatalog.Name item) {
+        return item.namespace() + SEPARATOR + item.group() + SEPARATOR + item.name();
     }
 
-    /** Returns the common prefix of all matching services. */
+    /** Returns the common prefix of all matches. */
     String start() {
         return start(text);
     }
@@ -50,9 +49,9 @@ public record FuzzyPattern(String text, String namespace, String group, String n
         return star < 0 ? pattern : pattern.substring(0, star);
     }
 
-    public boolean matches(ServiceKey service) {
-        return namespace.equals(service.namespace())
-                && new NamePattern(group).matches(service.group())
-                && new NamePattern(name).matches(service.name());
+    boolean matches(FuzzyCatalog.Name item) {
+        return namespace.equals(item.namespace())
+                && new NamePattern(group).matches(item.group())
+                && new NamePattern(name).matches(item.name());
     }
 }

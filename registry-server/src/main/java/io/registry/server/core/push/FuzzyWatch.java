@@ -1,13 +1,10 @@
 package io.registry.server.core.push;
 
-import io.registry.api.check.Names;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.RegistryLoop;
-import io.registry.server.core.service.ServiceManager;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -21,28 +18,24 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notifies clients when services that match a pattern appear or disappear. Each watch tracks the services that its
- * client knows and sends only the difference.
+ * Notifies clients when services or configuration entries that match a pattern appear or disappear.
+ * Each watch tracks the keys that its client knows and sends only the difference.
  *
  * <p><b>Threading</b>: on the loop only.
  */
-public final class FuzzyWatch implements Consumer<RegistryEvent> {
+public final class FuzzyWatch<K extends Comparable<K>> implements Consumer<RegistryEvent> {
 
     /** How many patterns one client may watch: the wire protocol's limit. */
     public static final int PATTERNS_MAX = 20;
 
-    /** How many services one pattern may match: the wire protocol's limit. */
+    /** How many keys one pattern may match: the wire protocol's limit. */
     public static final int MATCHES_MAX = 500;
 
-    /** How many services one message names: the wire protocol's limit. */
+    /** How many keys one message names: the wire protocol's limit. */
     private static final int BATCH_MAX = 10;
 
-    /** The longest full name that a service can have. */
-    private static final int NAME_MAX =
-            Names.NAMESPACE_MAX + Names.GROUP_MAX + Names.SERVICE_MAX + 2 * ServiceKey.SEPARATOR.length();
-
-    /** Estimated memory per known service, excluding its name. */
-    private static final long SERVICE_BYTES = 128;
+    /** Estimated memory per known key, excluding its name. */
+    private static final long KEY_BYTES = 128;
 
     private static final String INIT = "FUZZY_WATCH_INIT_NOTIFY";
     private static final String INIT_FINISHED = "FINISH_FUZZY_WATCH_INIT_NOTIFY";
@@ -57,12 +50,12 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
         }
     }
 
-    private static final class Watch {
+    private final class Watch {
         final ClientId client;
         final FuzzyPattern pattern;
 
-        /** The services that the client knows once it has read all pushes. */
-        final Set<ServiceKey> sent = new TreeSet<>();
+        /** The keys that the client knows once it has read all pushes. */
+        final Set<K> sent = new TreeSet<>();
 
         /** Null unless the initial sync is running. */
         @Nullable
@@ -80,46 +73,43 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
     /**
      * A push that is retried until the client acknowledges it.
      *
-     * @param services the added or removed services; empty in a finish message
+     * @param keys the added or removed keys; empty in a finish message
      * @param present true if they were added
-     * @param factory builds the push from its id and the full service names
+     * @param factory builds the push from its id and the full key names
      * @param acknowledged runs on acknowledgement
      */
-    private record Message(
-            List<ServiceKey> services,
-            boolean present,
-            BiFunction<Long, List<String>, Push> factory,
-            Runnable acknowledged) {
+    private record Message<K>(
+            List<K> keys, boolean present, BiFunction<Long, List<String>, Push> factory, Runnable acknowledged) {
 
-        Push push(long id) {
-            return factory.apply(id, services.stream().map(ServiceKey::fullName).toList());
+        Push push(long id, FuzzyCatalog<K> catalog) {
+            return factory.apply(id, keys.stream().map(catalog::format).toList());
         }
 
-        Message about(List<ServiceKey> others) {
-            return new Message(others, present, factory, acknowledged);
+        Message<K> about(List<K> others) {
+            return new Message<>(others, present, factory, acknowledged);
         }
     }
 
     private final RegistryLoop loop;
-    private final ServiceManager services;
+    private final FuzzyCatalog<K> catalog;
     private final PushService pushes;
     private final PushConfig config;
     private final Map<ClientId, Map<String, Watch>> byClient = new LinkedHashMap<>();
-    private final WatchedPatterns<Watch> patterns;
+    private final WatchedPatterns<K, Watch> patterns;
 
-    public FuzzyWatch(RegistryLoop loop, ServiceManager services, PushService pushes, PushConfig config) {
+    public FuzzyWatch(RegistryLoop loop, FuzzyCatalog<K> catalog, PushService pushes, PushConfig config) {
         this.loop = loop;
-        this.services = services;
+        this.catalog = catalog;
         this.pushes = pushes;
         this.config = config;
-        this.patterns = new WatchedPatterns<>(services, MATCHES_MAX);
+        this.patterns = new WatchedPatterns<>(catalog, MATCHES_MAX);
     }
 
     /**
      * Starts or renews a watch.
      *
      * @param initial whether the client waits for an initial sync
-     * @param known full names of the services that the client knows; malformed ones are ignored
+     * @param known full names of the keys that the client knows; malformed ones are ignored
      */
     public void watch(ClientId client, FuzzyPattern pattern, boolean initial, Collection<String> known) {
         Map<String, Watch> ofClient = byClient.getOrDefault(client, Map.of());
@@ -131,7 +121,7 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
         Watch watch = new Watch(client, pattern);
         known.stream()
                 .limit(MATCHES_MAX * 2L)
-                .map(this::service)
+                .map(catalog::parse)
                 .filter(Objects::nonNull)
                 .forEach(watch.sent::add);
         Watch before = ofClient.get(pattern.text());
@@ -151,22 +141,17 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
         });
     }
 
-    /** Parses a full name; returns null if it is malformed. */
-    private @Nullable ServiceKey service(String fullName) {
-        String[] parts = fullName.length() > NAME_MAX ? new String[0] : fullName.split(ServiceKey.SEPARATOR, 3);
-        return parts.length < 3 ? null : services.known(new ServiceKey(parts[0], parts[1], parts[2]));
-    }
-
-    private static long bytes(ServiceKey sent) {
-        return SERVICE_BYTES
+    private long bytes(K key) {
+        FuzzyCatalog.Name sent = catalog.name(key);
+        return KEY_BYTES
                 + sent.namespace().length()
                 + sent.group().length()
                 + sent.name().length();
     }
 
-    private static long bytes(Watch watch) {
+    private long bytes(Watch watch) {
         return SubscriptionBytes.of(watch.pattern.text())
-                + watch.sent.stream().mapToLong(FuzzyWatch::bytes).sum();
+                + watch.sent.stream().mapToLong(this::bytes).sum();
     }
 
     public List<FuzzyPattern> patterns(ClientId client) {
@@ -175,7 +160,7 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
                 .toList();
     }
 
-    /** Returns the number of matching services, capped at {@link #MATCHES_MAX} + 1. */
+    /** Returns the number of matching keys, capped at {@link #MATCHES_MAX} + 1. */
     public int matching(FuzzyPattern pattern) {
         return patterns.matching(pattern).size();
     }
@@ -225,23 +210,20 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
 
     @Override
     public void accept(RegistryEvent event) {
-        if (event instanceof RegistryEvent.ServicePresence presence) {
-            for (Watch watch : patterns.changed(presence.service(), presence.present())) {
-                change(watch, presence.service(), presence.present());
-            }
-        }
+        catalog.onPresence(
+                event, (key, present) -> patterns.changed(key, present).forEach(watch -> change(watch, key, present)));
     }
 
-    private void change(Watch watch, ServiceKey service, boolean present) {
-        if (present == watch.sent.contains(service) || (present && watch.sent.size() >= MATCHES_MAX)) {
+    private void change(Watch watch, K key, boolean present) {
+        if (present == watch.sent.contains(key) || (present && watch.sent.size() >= MATCHES_MAX)) {
             return;
         }
         send(
                 watch,
-                new Message(
-                        List.of(service),
+                new Message<>(
+                        List.of(key),
                         present,
-                        (id, names) -> new Push.FuzzyChange(id, names.get(0), present),
+                        (id, names) -> new Push.FuzzyChange(id, catalog.kind(), names.get(0), present),
                         () -> {}));
     }
 
@@ -249,7 +231,7 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
         if (watch.cancelled) {
             return;
         }
-        List<List<ServiceKey>> batches = batches(
+        List<List<K>> batches = batches(
                 patterns.matching(watch.pattern).stream().limit(MATCHES_MAX).toList());
         Initial initial = new Initial(batches.size());
         watch.initial = initial;
@@ -266,10 +248,10 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
     }
 
     private void finish(Watch watch) {
-        Message finished = new Message(
+        Message<K> finished = new Message<>(
                 List.of(),
                 true,
-                (id, names) -> new Push.FuzzySync(id, watch.pattern.text(), INIT_FINISHED, names, 1, 1),
+                (id, names) -> new Push.FuzzySync(id, catalog.kind(), watch.pattern.text(), INIT_FINISHED, names, 1, 1),
                 () -> {});
         if (send(watch, finished)) {
             watch.initial = null;
@@ -277,36 +259,36 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
         }
     }
 
-    /** Sends the difference between the client's services and the current matches. */
+    /** Sends the difference between the client's keys and the current matches. */
     private void catchUp(Watch watch) {
         if (watch.cancelled) {
             return;
         }
         // Clients ignore removals in a sync message, so send each as a change.
-        for (ServiceKey known : List.copyOf(watch.sent)) {
-            if (!watch.pattern.matches(known) || !services.viewOrAbsent(known).hasInstances()) {
+        for (K known : List.copyOf(watch.sent)) {
+            if (!watch.pattern.matches(catalog.name(known)) || !catalog.exists(known)) {
                 change(watch, known, false);
             }
         }
-        List<ServiceKey> unsent = patterns.matching(watch.pattern).stream()
-                .filter(service -> !watch.sent.contains(service))
+        List<K> unsent = patterns.matching(watch.pattern).stream()
+                .filter(key -> !watch.sent.contains(key))
                 .limit(Math.max(0, MATCHES_MAX - watch.sent.size()))
                 .toList();
         batches(watch, DIFF, batches(unsent), () -> {});
     }
 
-    private void batches(Watch watch, String type, List<List<ServiceKey>> batches, Runnable acknowledged) {
+    private void batches(Watch watch, String type, List<List<K>> batches, Runnable acknowledged) {
         int current = 0;
-        for (List<ServiceKey> batch : batches) {
+        for (List<K> batch : batches) {
             current++;
             int number = current;
             boolean sent = send(
                     watch,
-                    new Message(
+                    new Message<>(
                             batch,
                             true,
-                            (id, names) ->
-                                    new Push.FuzzySync(id, watch.pattern.text(), type, names, batches.size(), number),
+                            (id, names) -> new Push.FuzzySync(
+                                    id, catalog.kind(), watch.pattern.text(), type, names, batches.size(), number),
                             acknowledged));
             if (!sent) {
                 return;
@@ -315,7 +297,7 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
     }
 
     /** Sends a message and retries until it is acknowledged. Returns false if it cannot be sent now. */
-    private boolean send(Watch watch, Message message) {
+    private boolean send(Watch watch, Message<K> message) {
         Pusher pusher = pushes.pusher(watch.client);
         if (watch.cancelled || pusher == null) {
             return false;
@@ -327,7 +309,7 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
         Acknowledgements acknowledgements = pushes.acknowledgements();
         long id = acknowledgements.nextId();
         try {
-            pusher.send(message.push(id));
+            pusher.send(message.push(id, catalog));
         } catch (RuntimeException | StackOverflowError e) {
             pushes.failed(watch.client, watch.pattern.text(), e);
             if (!watch.behind) {
@@ -336,7 +318,7 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
             }
             return false;
         }
-        message.services().forEach(service -> setKnown(watch, service, message.present()));
+        message.keys().forEach(key -> setKnown(watch, key, message.present()));
         acknowledgements.await(id, watch.client, outcome -> {
             if (outcome == Acknowledgements.Outcome.ACKNOWLEDGED) {
                 message.acknowledged().run();
@@ -348,30 +330,30 @@ public final class FuzzyWatch implements Consumer<RegistryEvent> {
     }
 
     /** Resends the part of a message that later messages have not superseded. */
-    private void retry(Watch watch, Message message) {
-        List<ServiceKey> stillValid = message.services().stream()
-                .filter(service -> watch.sent.contains(service) == message.present())
+    private void retry(Watch watch, Message<K> message) {
+        List<K> stillValid = message.keys().stream()
+                .filter(key -> watch.sent.contains(key) == message.present())
                 .toList();
-        if (stillValid.isEmpty() && !message.services().isEmpty()) {
+        if (stillValid.isEmpty() && !message.keys().isEmpty()) {
             message.acknowledged().run();
         } else if (!send(watch, message.about(stillValid)) && !watch.cancelled) {
-            // Mark the services as unsent, so the next catch-up includes them.
-            stillValid.forEach(service -> setKnown(watch, service, !message.present()));
+            // Mark the keys as unsent, so the next catch-up includes them.
+            stillValid.forEach(key -> setKnown(watch, key, !message.present()));
             if (stillValid.isEmpty()) {
                 watch.initial = new Initial(0);
             }
         }
     }
 
-    /** Updates the client's known services and their memory charge. */
-    private void setKnown(Watch watch, ServiceKey service, boolean known) {
-        if (known ? watch.sent.add(service) : watch.sent.remove(service)) {
-            pushes.charge(watch.client, known ? bytes(service) : -bytes(service));
+    /** Updates the client's known keys and their memory charge. */
+    private void setKnown(Watch watch, K key, boolean known) {
+        if (known ? watch.sent.add(key) : watch.sent.remove(key)) {
+            pushes.charge(watch.client, known ? bytes(key) : -bytes(key));
         }
     }
 
-    private static List<List<ServiceKey>> batches(List<ServiceKey> all) {
-        List<List<ServiceKey>> batches = new ArrayList<>();
+    private List<List<K>> batches(List<K> all) {
+        List<List<K>> batches = new ArrayList<>();
         for (int from = 0; from < all.size(); from += BATCH_MAX) {
             batches.add(List.copyOf(all.subList(from, Math.min(all.size(), from + BATCH_MAX))));
         }

@@ -21,19 +21,20 @@ public sealed interface Push {
     record Change(long id, ServiceDelta delta, ServiceAnswer answer) implements Push {}
 
     /**
-     * One batch of the services that match a fuzzy watch.
+     * One batch of the services or configuration entries that match a fuzzy watch.
      *
      * @param pattern the pattern as the client sent it
      * @param type the protocol's sync type
-     * @param services full service names
+     * @param services their full names
      * @param total number of batches
      * @param current number of this batch, from 1
      */
-    record FuzzySync(long id, String pattern, String type, List<String> services, int total, int current)
+    record FuzzySync(
+            long id, FuzzyCatalog.Kind kind, String pattern, String type, List<String> services, int total, int current)
             implements Push {}
 
-    /** A service that matches a fuzzy watch was added or removed; {@code service} is its full name. */
-    record FuzzyChange(long id, String service, boolean added) implements Push {}
+    /** A service or entry that matches a fuzzy watch was added or removed; {@code service} is its full name. */
+    record FuzzyChange(long id, FuzzyCatalog.Kind kind, String service, boolean added) implements Push {}
 
     /** A configuration entry was published or removed. */
     record Config(long id, ConfigListeners.Named entry) implements Push {}

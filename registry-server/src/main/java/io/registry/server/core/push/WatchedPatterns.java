@@ -1,57 +1,55 @@
 package io.registry.server.core.push;
 
-import io.registry.api.model.ServiceKey;
-import io.registry.server.core.service.ServiceManager;
-import io.registry.server.core.service.ServiceView;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Indexes watched patterns and caches their matching services, once per distinct pattern. An added or removed service
+ * Indexes watched patterns and caches their matching keys, once per distinct pattern. An added or removed key
  * is compared only with patterns that share its prefix. A new pattern scans only the key range that it can match.
  *
  * <p><b>Threading</b>: on the loop only.
  *
+ * @param <K> the key of a service or configuration entry
  * @param <W> a watch
  */
-final class WatchedPatterns<W> {
+final class WatchedPatterns<K extends Comparable<K>, W> {
 
-    private final ServiceManager services;
+    private final FuzzyCatalog<K> catalog;
     private final int matchesMax;
-    private final Map<String, Watched<W>> byText = new LinkedHashMap<>();
+    private final Map<String, Watched<K, W>> byText = new LinkedHashMap<>();
 
     /** Patterns by their literal prefix. */
-    private final TreeMap<String, Set<Watched<W>>> byStart = new TreeMap<>();
+    private final TreeMap<String, Set<Watched<K, W>>> byStart = new TreeMap<>();
 
-    private static final class Watched<W> {
+    private static final class Watched<K, W> {
         final FuzzyPattern pattern;
         final Set<W> watches = new LinkedHashSet<>();
 
-        /** At most {@code matchesMax + 1} services; null if they must be recomputed. */
+        /** At most {@code matchesMax + 1} keys; null if they must be recomputed. */
         @Nullable
-        Set<ServiceKey> matching;
+        Set<K> matching;
 
         Watched(FuzzyPattern pattern) {
             this.pattern = pattern;
         }
     }
 
-    WatchedPatterns(ServiceManager services, int matchesMax) {
-        this.services = services;
+    WatchedPatterns(FuzzyCatalog<K> catalog, int matchesMax) {
+        this.catalog = catalog;
         this.matchesMax = matchesMax;
     }
 
     void add(FuzzyPattern pattern, W watch) {
         byText.computeIfAbsent(pattern.text(), text -> {
-                    Watched<W> watched = new Watched<>(pattern);
+                    Watched<K, W> watched = new Watched<>(pattern);
                     byStart.computeIfAbsent(pattern.start(), start -> new LinkedHashSet<>())
                             .add(watched);
                     return watched;
@@ -61,48 +59,48 @@ final class WatchedPatterns<W> {
     }
 
     void remove(FuzzyPattern pattern, W watch) {
-        Watched<W> watched = byText.get(pattern.text());
+        Watched<K, W> watched = byText.get(pattern.text());
         if (watched == null || !watched.watches.remove(watch) || !watched.watches.isEmpty()) {
             return;
         }
         byText.remove(pattern.text());
-        Set<Watched<W>> alike = byStart.get(pattern.start());
+        Set<Watched<K, W>> alike = byStart.get(pattern.start());
         if (alike != null && alike.remove(watched) && alike.isEmpty()) {
             byStart.remove(pattern.start());
         }
     }
 
-    /** Records an added or removed service and returns the watches that match it. */
-    List<W> changed(ServiceKey service, boolean present) {
+    /** Records an added or removed key and returns the watches that match it. */
+    List<W> changed(K key, boolean present) {
         List<W> watches = new ArrayList<>();
-        for (Watched<W> watched : alike(service)) {
-            if (watched.pattern.matches(service)) {
+        for (Watched<K, W> watched : alike(key)) {
+            if (watched.pattern.matches(catalog.name(key))) {
                 watches.addAll(watched.watches);
-                update(watched, service, present);
+                update(watched, key, present);
             }
         }
         return watches;
     }
 
-    private void update(Watched<W> watched, ServiceKey service, boolean present) {
-        Set<ServiceKey> matching = watched.matching;
+    private void update(Watched<K, W> watched, K key, boolean present) {
+        Set<K> matching = watched.matching;
         if (matching == null) {
             return;
         }
         boolean all = matching.size() <= matchesMax;
         if (present && all) {
-            matching.add(service);
-        } else if (!present && matching.remove(service) && !all) {
-            // The set was truncated, so another service may now belong in it.
+            matching.add(key);
+        } else if (!present && matching.remove(key) && !all) {
+            // The set was truncated, so another key may now belong in it.
             watched.matching = null;
         }
     }
 
-    /** Returns the patterns whose literal prefix matches the service. */
-    List<Watched<W>> alike(ServiceKey service) {
-        String text = FuzzyPattern.text(service);
-        List<Watched<W>> found = new ArrayList<>();
-        Map.Entry<String, Set<Watched<W>>> next = byStart.floorEntry(text);
+    /** Returns the patterns whose literal prefix matches the key. */
+    List<Watched<K, W>> alike(K key) {
+        String text = FuzzyPattern.text(catalog.name(key));
+        List<Watched<K, W>> found = new ArrayList<>();
+        Map.Entry<String, Set<Watched<K, W>>> next = byStart.floorEntry(text);
         while (next != null) {
             String start = next.getKey();
             int same = 0;
@@ -119,38 +117,24 @@ final class WatchedPatterns<W> {
         return found;
     }
 
-    /** Returns at most {@code matchesMax + 1} matching services, sorted. */
-    Set<ServiceKey> matching(FuzzyPattern pattern) {
-        Watched<W> watched = byText.get(pattern.text());
-        Set<ServiceKey> known = watched == null ? null : watched.matching;
+    /** Returns at most {@code matchesMax + 1} matching keys, sorted. */
+    Set<K> matching(FuzzyPattern pattern) {
+        Watched<K, W> watched = byText.get(pattern.text());
+        Set<K> known = watched == null ? null : watched.matching;
         if (known != null) {
             return known;
         }
-        Set<ServiceKey> found = find(pattern);
+        Set<K> found = find(pattern);
         if (watched != null) {
             watched.matching = found;
         }
         return found;
     }
 
-    private Set<ServiceKey> find(FuzzyPattern pattern) {
-        NavigableMap<ServiceKey, ?> range = services.services(pattern.namespace());
-        String start = "";
-        if (!pattern.group().contains(FuzzyPattern.ANYTHING)) {
-            start = FuzzyPattern.start(pattern.name());
-            range = services.services(pattern.namespace(), pattern.group())
-                    .tailMap(new ServiceKey(pattern.namespace(), pattern.group(), start), true);
-        }
-        Set<ServiceKey> found = new TreeSet<>();
-        for (ServiceKey service : range.keySet()) {
-            if (!service.name().startsWith(start) || found.size() > matchesMax) {
-                break;
-            }
-            ServiceView view = pattern.matches(service) ? services.view(service) : null;
-            if (view != null && view.hasInstances()) {
-                found.add(service);
-            }
-        }
-        return found;
+    private Set<K> find(FuzzyPattern pattern) {
+        return catalog.candidates(pattern)
+                .filter(key -> pattern.matches(catalog.name(key)) && catalog.exists(key))
+                .limit(matchesMax + 1L)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 }

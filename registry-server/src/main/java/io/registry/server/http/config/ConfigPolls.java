@@ -180,15 +180,20 @@ public final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls
                     }));
         }
         StringBuilder changed = new StringBuilder();
+        Duration timeout = held(call.header("Long-Pulling-Timeout"));
         for (WatchedEntry each : watched) {
-            if (configuration.differs(each.key(), each.md5())) {
+            ConfigOperator.Copy copy = configuration.compare(each.key(), each.md5());
+            if (copy == ConfigOperator.Copy.STALE) {
                 changed.append(each.line());
+            } else if (copy == ConfigOperator.Copy.UNDECIDED) {
+                // No change may follow when this member has caught up, so let the client ask again soon.
+                timeout = REFUSED_AFTER;
             }
         }
         if (!waits || !changed.isEmpty() || stopping) {
             end(poll, changed.toString());
         } else {
-            poll.end = timer.after(held(call.header("Long-Pulling-Timeout")), () -> end(poll, ""));
+            poll.end = timer.after(timeout, () -> end(poll, ""));
             if (poll.answer.isDone()) {
                 // A change completed the poll while it was being registered.
                 poll.end.cancel();

@@ -35,7 +35,8 @@ class FuzzyWatchTest {
         ">x*, >xy, true"
     })
     void aStarStandsForAnythingAtTheEndsOnly(String pattern, String name, boolean expected) {
-        assertThat(FuzzyPattern.parse("public>>DEFAULT_GROUP>>" + pattern).matches(service(name)))
+        assertThat(FuzzyPattern.parse("public>>DEFAULT_GROUP>>" + pattern)
+                        .matches(new FuzzyServices(core.services).name(service(name))))
                 .isEqualTo(expected);
     }
 

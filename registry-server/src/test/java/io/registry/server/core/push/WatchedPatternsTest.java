@@ -17,7 +17,8 @@ class WatchedPatternsTest {
     private static final int MATCHES_MAX = 3;
 
     private final CoreFixture core = new CoreFixture();
-    private final WatchedPatterns<String> patterns = new WatchedPatterns<>(core.services, MATCHES_MAX);
+    private final WatchedPatterns<ServiceKey, String> patterns =
+            new WatchedPatterns<>(new FuzzyServices(core.services), MATCHES_MAX);
 
     private static FuzzyPattern pattern(String groupAndName) {
         return FuzzyPattern.parse("public>>" + groupAndName);

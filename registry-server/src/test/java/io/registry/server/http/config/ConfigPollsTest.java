@@ -16,9 +16,12 @@ import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.config.ConfigReaders;
 import io.registry.server.core.config.ConfigWrites;
 import io.registry.server.core.event.EventBus;
+import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.core.push.ConfigListenerView;
+import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.http.Answer;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.HttpParams;
@@ -29,6 +32,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Who polls is answered when there is something to say, and all together take no more than there is room for. */
 class ConfigPollsTest {
@@ -41,6 +46,7 @@ class ConfigPollsTest {
     private final EventBus events = new EventBus();
     private final ConfigWrites writes = new ConfigWrites(events);
     private long lastId;
+    private boolean complete = true;
     private final ConfigOperator configuration = new ConfigOperator(
             store,
             new UnkeptLog(loop, store, writes, () -> true),
@@ -50,8 +56,8 @@ class ConfigPollsTest {
             }),
             time::wallMillis,
             () -> ++lastId,
-            () -> true,
-            1_000);
+            () -> complete,
+            new ConfigOperator.Limits(1_000, 3));
     private final ConfigPolls polls = new ConfigPolls(configuration, policy(), loop, ROOM);
 
     ConfigPollsTest() {
@@ -68,7 +74,11 @@ class ConfigPollsTest {
     }
 
     private CompletableFuture<Answer> poll(String entries) {
-        Map<String, String> headers = Map.of("Long-Pulling-Timeout", "30000");
+        return poll(entries, "30000");
+    }
+
+    private CompletableFuture<Answer> poll(String entries, String timeout) {
+        Map<String, String> headers = Map.of("Long-Pulling-Timeout", timeout, "Client-AppName", "shop");
         String query = "Listening-Configs=" + URLEncoder.encode(entries, StandardCharsets.UTF_8);
         return polls.begin(new HttpCall(
                         "POST",
@@ -144,5 +154,48 @@ class ConfigPollsTest {
         polls.release();
         assertThat(held).isDone();
         assertThat(poll(absent("a"))).isDone();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"CFG-53, 30, 10000, ''", "CFG-55, 30000, 29500, ''", "CFG-51, 30000, 29500, public"})
+    void pollOfAnUnchangedEntryIsHeld(String item, String timeout, long heldMillis, String tenant) {
+        publish("a");
+        CompletableFuture<Answer> poll =
+                poll("a\u0002G\u00021cb251ec0d568de6a929b520c4aed8d1\u0002" + tenant + "\u0001", timeout);
+
+        time.advance(Duration.ofMillis(heldMillis - 1));
+        assertThat(poll).as(item).isNotDone();
+        time.advance(Duration.ofMillis(1));
+        assertThat(poll).isDone();
+        assertThat(body(poll)).isEmpty();
+    }
+
+    @Test
+    void memberThatLagsLetsADifferingClientAskAgainSoon() {
+        publish("a");
+        complete = false;
+        CompletableFuture<Answer> poll = poll("a\u0002G\u0002other\u0001");
+        assertThat(poll).isNotDone();
+
+        time.advance(Duration.ofSeconds(2));
+
+        assertThat(poll).isDone();
+        assertThat(body(poll)).isEmpty();
+    }
+
+    @Test
+    void openPollsAreListed() {
+        assertThat(List.of(poll(absent("a")), poll(absent("a")))).noneMatch(CompletableFuture::isDone);
+
+        assertThat(polls.list(new ConfigKey("", "G", "a"), 1))
+                .isEqualTo(new ConfigListeners.Listing(
+                        2, List.of(new ConfigListenerView("127.0.0.1", "shop", Origin.Protocol.HTTP, ""))));
+    }
+
+    @Test
+    void fullStoreTakesChangesButNoNewEntry() {
+        List.of("a", "b", "c", "a").forEach(this::publish);
+
+        assertThatThrownBy(() -> publish("d")).hasMessage("configuration entries: 3 and 1 more (expected: at most 3)");
     }
 }

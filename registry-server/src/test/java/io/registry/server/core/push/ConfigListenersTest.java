@@ -1,0 +1,156 @@
+package io.registry.server.core.push;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.core.CoreFixture;
+import io.registry.server.core.UnkeptLog;
+import io.registry.server.core.config.ConfigWrites;
+import io.registry.server.core.event.Origin;
+import io.registry.server.core.persistent.ConfigEntry;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.PersistentCommand;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Configuration listeners and fuzzy watches on a virtual clock. */
+class ConfigListenersTest {
+    private static final ConfigKey KEY = new ConfigKey("", "G", "a");
+    private static final ConfigListeners.Polls NO_POLLS = (key, max) -> new ConfigListeners.Listing(0, List.of());
+
+    private final CoreFixture core = new CoreFixture();
+    private final ConfigListeners listeners = core.configListeners;
+    private final UnkeptLog log = new UnkeptLog(core.loop, core.store, new ConfigWrites(core.events), () -> true);
+
+    ConfigListenersTest() {
+        core.start(List.of());
+    }
+
+    private static ConfigListenerView holding(String md5) {
+        return new ConfigListenerView("127.0.0.1", "shop", Origin.Protocol.GRPC, md5);
+    }
+
+    private CoreFixture.Receiver listen(CoreFixture.Receiver client, String md5) {
+        listeners
+                .listen(client.client, Map.of(new ConfigListeners.Named(KEY, ""), holding(md5)))
+                .toCompletableFuture()
+                .join();
+        return client;
+    }
+
+    private void publish(ConfigKey key, String text) {
+        apply(new PersistentCommand.PutConfig(key, new ConfigEntry(text, text, "text", "", "", 0, 0, 1), null));
+    }
+
+    private void apply(PersistentCommand command) {
+        var unused = log.propose(command);
+        core.time.advance(Duration.ZERO);
+    }
+
+    private ConfigListeners.Listing list(int max) {
+        return listeners.list(KEY, max, NO_POLLS).toCompletableFuture().join();
+    }
+
+    @Test
+    void listIsBoundedAndHasTheLastReportedMd5() {
+        listen(listen(core.connect("1"), "old"), "new");
+        listen(core.connect("2"), "old");
+
+        assertThat(list(1)).isEqualTo(new ConfigListeners.Listing(2, List.of(holding("new"))));
+    }
+
+    @Test
+    void listenersAndWatchesEndWithTheirConnection() {
+        CoreFixture.Receiver client = watch(listen(core.connect("1"), ""), "public>>G>>*");
+
+        core.operators.connections().gone(client.client, false);
+        core.time.advance(Duration.ZERO);
+
+        assertThat(list(1).total()).as("CFG-29").isZero();
+        assertThat(listeners.patterns(client.client)).isEmpty();
+    }
+
+    @Test
+    void undecidedListenerIsNotifiedWhenTheMemberHasCaughtUp() {
+        publish(KEY, "new");
+        CoreFixture.Receiver client = listen(core.connect("1"), "old");
+        AtomicBoolean caughtUp = new AtomicBoolean();
+        listeners.notifyWhen(caughtUp::get, client.client, List.of(KEY));
+        core.time.advance(Duration.ofSeconds(10));
+        assertThat(client.pushes).isEmpty();
+
+        caughtUp.set(true);
+        core.time.advance(Duration.ofSeconds(1));
+
+        assertThat(client.pushes).hasSize(1);
+    }
+
+    @Test
+    void tenThousandListenersLeaveRoomForOtherTurns() {
+        List<CoreFixture.Receiver> all = IntStream.range(0, 10_000)
+                .mapToObj(i -> listen(core.connect("c" + i), ""))
+                .toList();
+        AtomicLong notifiedBefore = new AtomicLong();
+        core.witness = event -> core.loop.post(() -> notifiedBefore.set(
+                all.stream().filter(client -> !client.pushes.isEmpty()).count()));
+
+        publish(KEY, "text");
+
+        assertThat(notifiedBefore).hasValueBetween(1, 128);
+        assertThat(all).allMatch(client -> client.pushes.size() == 1);
+    }
+
+    private CoreFixture.Receiver watch(CoreFixture.Receiver client, String pattern, String... known) {
+        listeners
+                .watch(client.client, FuzzyPattern.parse(pattern), false, List.of(known))
+                .toCompletableFuture()
+                .join();
+        core.time.advance(Duration.ofSeconds(1));
+        return client;
+    }
+
+    private static List<String> told(CoreFixture.Receiver client) {
+        return client.pushes.stream()
+                .map(push -> push instanceof Push.FuzzyChange change
+                        ? (change.added() ? "add " : "delete ") + change.service()
+                        : String.join(" ", ((Push.FuzzySync) push).services()))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "public>>G>>a*, a+G+public ab+G+public",
+        "public>>G*>>a, a+G+public a+GG+public",
+        "public>>*>>*b, b+F+public ab+G+public",
+        "test>>*>>*, a+G+test"
+    })
+    void watchFindsItsMatches(String pattern, String keys) {
+        List.of(
+                        KEY,
+                        new ConfigKey("", "G", "ab"),
+                        new ConfigKey("", "G", "c"),
+                        new ConfigKey("", "GG", "a"),
+                        new ConfigKey("", "F", "b"),
+                        new ConfigKey("test", "G", "a"))
+                .forEach(key -> publish(key, "text"));
+
+        assertThat(told(watch(core.connect("1"), pattern))).containsExactly(keys);
+    }
+
+    @Test
+    void watchReportsAdditionsAndRemovalsButNoNewText() {
+        CoreFixture.Receiver client = watch(core.connect("1"), "public>>G>>*", "gone+G+public", "malformed");
+
+        publish(KEY, "1");
+        publish(KEY, "2");
+        apply(new PersistentCommand.RemoveConfig(KEY));
+
+        assertThat(told(client)).containsExactly("delete gone+G+public", "add a+G+public", "delete a+G+public");
+    }
+}
