@@ -54,6 +54,7 @@ public final class UdpEndpoint implements HttpSubscriptions.PusherFactory, AutoC
     private final LongSupplier cacheMillis;
     private final Duration settle;
     private final Sender sender;
+    private final SendWindows windows;
     private final Unacknowledged unacknowledged;
     private final Map<Datagram.Topic, Datagram> newest = new HashMap<>();
     private final LongAdder sent = new LongAdder();
@@ -91,6 +92,7 @@ public final class UdpEndpoint implements HttpSubscriptions.PusherFactory, AutoC
         this.cacheMillis = cacheMillis;
         this.settle = settle;
         this.sender = new Sender(thread, onLoop, BACKLOG_MAX);
+        this.windows = new SendWindows(loop, onLoop);
         this.unacknowledged = new Unacknowledged(
                 loop,
                 this::millis,
@@ -119,7 +121,10 @@ public final class UdpEndpoint implements HttpSubscriptions.PusherFactory, AutoC
                 buffer.flip();
                 long reference = UdpAcknowledgement.reference(buffer);
                 if (from instanceof InetSocketAddress subscriber && reference != UdpAcknowledgement.NONE) {
-                    onLoop.post(() -> unacknowledged.acknowledged(subscriber, reference));
+                    onLoop.post(() -> {
+                        unacknowledged.acknowledged(subscriber, reference);
+                        windows.acknowledged(subscriber);
+                    });
                 }
             } catch (ClosedChannelException e) {
                 return;
@@ -139,7 +144,7 @@ public final class UdpEndpoint implements HttpSubscriptions.PusherFactory, AutoC
         return new Pusher() {
             @Override
             public boolean isReady() {
-                return sender.isReady(ready);
+                return windows.isReady(to, ready) && sender.isReady(ready);
             }
 
             @Override
@@ -182,6 +187,7 @@ public final class UdpEndpoint implements HttpSubscriptions.PusherFactory, AutoC
                 && millis() - known.madeMillis <= settle.toMillis();
         Datagram datagram = known != null && serves ? known : begin(answer);
         unacknowledged.await(to, datagram);
+        windows.sent(to);
         sender.submit(TASK_BYTES, () -> put(to, datagram));
     }
 
