@@ -14,6 +14,7 @@ import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
 import io.registry.server.http.FormParams;
+import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.PageBody;
 import io.registry.server.http.ResultBody;
@@ -44,7 +45,10 @@ public final class DrainRoutes {
     public void addTo(Routes routes) {
         Access operate = Access.operate(Subject.ALL);
         Access inspect = Access.inspect(Subject.ALL);
-        routes.add("PUT", PATH, operate, Dialect.ENVELOPE, this::start)
+        // Only a client target needs a scan. The drain of an address must not wait behind those of others.
+        Handler scanning = routes.limited(this::start);
+        Handler start = call -> call.params().text("clientId") == null ? start(call) : scanning.handle(call);
+        routes.add("PUT", PATH, operate, Dialect.ENVELOPE, start)
                 .add("DELETE", PATH, operate, Dialect.ENVELOPE, this::remove)
                 .add("GET", PATH + "/preview", inspect, Dialect.ENVELOPE, routes.limited(this::preview))
                 .add("GET", PATH + "/list", inspect, Dialect.ENVELOPE, routes.limited(this::list));
