@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.core.persistent.Drain;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.Permission;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -18,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -153,6 +155,7 @@ class BackupFileTest {
         for (int i = 0; i < commands; i++) {
             store.apply(random.next());
         }
+        store.apply(new PersistentCommand.PutDrain(new Drain("d", List.of(new Drain.Address("a", 1)), 2)));
         // By chance a role hardly ever has somebody, and permissions.
         store.apply(new PersistentCommand.PutUser("alice", "hash", null));
         store.apply(new PersistentCommand.BindRole("reader", "alice"));
