@@ -33,7 +33,6 @@ import io.registry.server.core.command.PeerRequestHandler;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.core.command.SubscriberSearch;
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.config.ConfigReaders;
 import io.registry.server.core.config.ConfigWrites;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.BoundedLog;
@@ -144,7 +143,7 @@ final class RegistryNode {
     final PushMetrics pushMetrics;
     final Core core;
     final DistroSampler sampler;
-    final ConfigReaders configReaders;
+    final MemberSupport configReaders;
     final MemberSupport drainSupport;
     final ConfigOperator configuration;
 
@@ -256,7 +255,12 @@ final class RegistryNode {
         Core.Dependencies dependencies = new Core.Dependencies(membership, peers, log, systemClock::nanos, pushMetrics);
         core = Core.over(
                 local, identity.id(), distro, dependencies, properties.push().config(limits), limits.node());
-        configReaders = new ConfigReaders(store, membership, peers);
+        configReaders = new MemberSupport(
+                "configuration",
+                new PeerCommand.ReadsConfig(),
+                () -> !store.state().configuration().isEmpty(),
+                membership,
+                peers);
         drainSupport = new MemberSupport(
                 "drains",
                 new PeerCommand.ReadsDrains(),

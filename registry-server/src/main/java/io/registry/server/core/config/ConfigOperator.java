@@ -2,6 +2,7 @@ package io.registry.server.core.config;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.cluster.MemberSupport;
 import io.registry.server.core.event.LogSanitizer;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
@@ -38,7 +39,7 @@ public final class ConfigOperator {
     private final PersistentStore store;
     private final PersistentLog log;
     private final ConfigWrites writes;
-    private final ConfigReaders readers;
+    private final MemberSupport readers;
     private final LongSupplier wallMillis;
     private final LongSupplier ids;
     private final BooleanSupplier complete;
@@ -73,7 +74,7 @@ public final class ConfigOperator {
             PersistentStore store,
             PersistentLog log,
             ConfigWrites writes,
-            ConfigReaders readers,
+            MemberSupport readers,
             LongSupplier wallMillis,
             LongSupplier ids,
             BooleanSupplier complete,

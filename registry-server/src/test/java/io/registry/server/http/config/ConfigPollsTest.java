@@ -9,11 +9,12 @@ import io.registry.server.auth.AccessConfig;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Authenticator;
 import io.registry.server.auth.DenialReport;
+import io.registry.server.cluster.MemberSupport;
+import io.registry.server.cluster.PeerCommand;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.ManualTime;
 import io.registry.server.core.UnkeptLog;
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.config.ConfigReaders;
 import io.registry.server.core.config.ConfigWrites;
 import io.registry.server.core.event.EventBus;
 import io.registry.server.core.event.Origin;
@@ -51,9 +52,14 @@ class ConfigPollsTest {
             store,
             new UnkeptLog(loop, store, writes, () -> true),
             writes,
-            new ConfigReaders(store, new CoreFixture.Lone(new NodeId("n1")), (peer, command, deadline) -> {
-                throw new AssertionError("there is no other node");
-            }),
+            new MemberSupport(
+                    "configuration",
+                    new PeerCommand.ReadsConfig(),
+                    () -> false,
+                    new CoreFixture.Lone(new NodeId("n1")),
+                    (peer, command, deadline) -> {
+                        throw new AssertionError("there is no other node");
+                    }),
             time::wallMillis,
             () -> ++lastId,
             () -> complete,
