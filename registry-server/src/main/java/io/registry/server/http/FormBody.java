@@ -5,10 +5,11 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Buffers a URL-encoded request body and discards a body of any other type. The buffer grows as bytes arrive, so a
+ * Buffers a URL-encoded form or an upload and discards a body of any other type. The buffer grows as bytes arrive, so a
  * large {@code Content-Length} alone costs little.
  *
  * <p><b>Threading</b>: one thread at a time.
@@ -47,7 +48,7 @@ final class FormBody {
         if (!isAnnounced(request)) {
             return null;
         }
-        FormBody body = new FormBody(budget, announced, isForm(request.getContentType()));
+        FormBody body = new FormBody(budget, announced, isForm(request.getContentType()) || isUpload(request));
         if (announced > budget.bodyBytesMax()) {
             body.throwAway();
         }
@@ -128,6 +129,12 @@ final class FormBody {
     static @Nullable String typeNotRead(HttpServletRequest request) {
         String type = request.getContentType();
         return isForm(type) || !isAnnounced(request) ? null : type == null ? "not named" : type;
+    }
+
+    static boolean isUpload(HttpServletRequest request) {
+        String type =
+                Objects.requireNonNullElse(request.getContentType(), "").trim().toLowerCase(Locale.ROOT);
+        return type.startsWith("multipart/form-data") || type.startsWith("application/zip");
     }
 
     private static boolean isForm(@Nullable String contentType) {

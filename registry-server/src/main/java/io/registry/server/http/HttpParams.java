@@ -23,9 +23,14 @@ public final class HttpParams {
     /** The largest call of the protocol has about twenty parameters. */
     static final int COUNT_MAX = 256;
 
+    private static final byte[] NOTHING = new byte[0];
+
     private final List<String> namesAndValues;
 
-    private HttpParams(List<String> namesAndValues) {
+    private final byte[] upload;
+
+    private HttpParams(List<String> namesAndValues, byte[] upload) {
+        this.upload = upload;
         this.namesAndValues = namesAndValues;
     }
 
@@ -45,7 +50,17 @@ public final class HttpParams {
         if (form.length > 0) {
             split(form, pairs);
         }
-        return new HttpParams(pairs);
+        return new HttpParams(pairs, NOTHING);
+    }
+
+    /** Parses a query string and keeps a body that carries a file. */
+    static HttpParams withUpload(@Nullable String query, byte[] body) {
+        return new HttpParams(parse(query, NOTHING).namesAndValues, body);
+    }
+
+    /** Returns a multipart or zip body, which must not be modified; empty if there is none. */
+    public byte[] upload() {
+        return upload;
     }
 
     /** Returns the first value of a parameter as it was sent, or null if it is absent. */

@@ -369,7 +369,9 @@ public final class NamingServlet extends HttpServlet {
             return new HttpCall(
                     request.getMethod(),
                     path,
-                    HttpParams.parse(request.getQueryString(), body),
+                    FormBody.isUpload(request)
+                            ? HttpParams.withUpload(request.getQueryString(), body)
+                            : HttpParams.parse(request.getQueryString(), body),
                     request::getHeader,
                     request.getRemoteAddr());
         }

@@ -23,13 +23,19 @@ public final class ConfigNames {
     public static ConfigKey key(String namespace, String group, String dataId) {
         check("dataId", dataId, NAME, DATA_ID_MAX, "letters, digits, -, _, : and .");
         check("group", group, NAME, GROUP_MAX, "letters, digits, -, _, : and .");
-        check("namespaceId/tenant", namespace, NAMESPACE, NAMESPACE_MAX, "letters, digits, - and _");
+        ConfigKey key = new ConfigKey(namespace(namespace), group, dataId);
         if (dataId.isEmpty() || group.isEmpty()) {
             throw new RegistryException(
                     ErrorCode.MISSING_PARAMETER,
                     (dataId.isEmpty() ? "dataId" : "group") + ": missing (expected: the name of an entry)");
         }
-        return new ConfigKey(namespace, group, dataId);
+        return key;
+    }
+
+    /** Returns its argument, or throws {@link RegistryException} if that is invalid. */
+    public static String namespace(String namespace) {
+        check("namespaceId/tenant", namespace, NAMESPACE, NAMESPACE_MAX, "letters, digits, - and _");
+        return namespace;
     }
 
     private static void check(String name, String value, Pattern pattern, int max, String rule) {

@@ -176,7 +176,9 @@ public final class ConfigOperator {
         String text = draft.text();
         if (text == null || text.isBlank()) {
             throw new RegistryException(
-                    ErrorCode.INVALID_PARAMETER, "content is blank : " + text + " (expected: some text)");
+                    ErrorCode.INVALID_PARAMETER,
+                    "content is blank : " + (text != null && text.length() > ADDITION_MAX ? "..." : text)
+                            + " (expected: some text)");
         }
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         if (bytes.length > limits.textBytes()) {

@@ -49,7 +49,7 @@ final class ConfigCalls {
         return configuration;
     }
 
-    private static String either(HttpParams params, String name, String also, String otherwise) {
+    static String either(HttpParams params, String name, String also, String otherwise) {
         String value = params.text(name);
         return value == null ? params.text(also, otherwise) : value;
     }
@@ -124,7 +124,7 @@ final class ConfigCalls {
         }
     }
 
-    private void changed(HttpCall call, ConfigKey key) {
+    void changed(HttpCall call, ConfigKey key) {
         record.accept(new RegistryEvent.Operated(
                 call.origin(), call.method() + " " + call.path(), null, "", 0, key.toString()));
     }

@@ -12,6 +12,7 @@ import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
 import io.registry.server.http.FormParams;
+import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.PageBody;
 import io.registry.server.http.ResultBody;
@@ -20,11 +21,14 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** {@code /v1/cs}, {@code /v2/cs}, {@code /v3/client/cs} and {@code /v3/admin/cs}: entries, one by one and in lists. */
 public final class ConfigRoutes {
@@ -60,13 +64,29 @@ public final class ConfigRoutes {
     }
 
     public void addTo(Routes routes) {
-        Access readOrList = Access.discover(call ->
-                call.params().text("search") == null ? ConfigCalls.ENTRY.of(call) : ConfigCalls.NAMESPACE.of(call));
-        routes.add("GET", V1, readOrList, Dialect.CONSOLE_V1, this::readV1)
-                .add("POST", V1, WRITE, Dialect.CONSOLE_V1, call -> {
-                    calls.publish(call);
-                    return Answer.jsonUtf8(TRUE);
-                })
+        // In v1 a parameter selects the operation.
+        Access readOrList = Access.discover(call -> (call.params().text("search") != null || exports(call)
+                        ? ConfigCalls.NAMESPACE
+                        : ConfigCalls.ENTRY)
+                .of(call));
+        Access writeOrImport =
+                Access.configure(call -> (is(call, "import") ? ConfigImport.TARGET : ConfigCalls.ENTRY).of(call));
+        Handler export = routes.limited(this::export);
+        Handler importArchive = routes.limited(this::importArchive);
+        routes.add("GET", ADMIN + "/export", Access.discover(ConfigCalls.NAMESPACE), Dialect.ENVELOPE, export)
+                .add("POST", ADMIN + "/import", Access.configure(ConfigImport.TARGET), Dialect.ENVELOPE, importArchive);
+        routes.add(
+                        "GET",
+                        V1,
+                        readOrList,
+                        Dialect.CONSOLE_V1,
+                        call -> exports(call) ? export.handle(call) : readV1(call))
+                .add(
+                        "POST",
+                        V1,
+                        writeOrImport,
+                        Dialect.CONSOLE_V1,
+                        call -> is(call, "import") ? importArchive.handle(call) : publishV1(call))
                 .add("DELETE", V1, WRITE, Dialect.CONSOLE_V1, call -> {
                     calls.remove(call);
                     return Answer.jsonUtf8(TRUE);
@@ -105,7 +125,68 @@ public final class ConfigRoutes {
         }
     }
 
+    private static boolean is(HttpCall call, String flag) {
+        return "true".equalsIgnoreCase(call.params().text(flag));
+    }
+
+    private static boolean exports(HttpCall call) {
+        return is(call, "export") || is(call, "exportV2");
+    }
+
+    private Answer export(HttpCall call) {
+        Set<String> ids = Arrays.stream(call.params().text("ids", "").split(",", ConfigArchive.ENTRIES_MAX + 1))
+                .map(String::strip)
+                .filter(id -> !id.isEmpty())
+                .collect(Collectors.toSet());
+        List<Map.Entry<ConfigKey, ConfigEntry>> found =
+                find(call, ConfigCalls.either(call.params(), "group", "groupName", "")).stream()
+                        .filter(each -> ids.isEmpty()
+                                || ids.contains(
+                                        Long.toUnsignedString(each.getValue().writeId())))
+                        .toList();
+        if (found.size() < ids.size()) {
+            throw ConfigArchive.invalid(
+                    "ids",
+                    found.size() + " of " + ids.size() + " found",
+                    "ids from a current list; each write changes the id");
+        }
+        byte[] zip = ConfigArchive.write(found, is(call, "export") ? ArchiveMetadata.V1 : ArchiveMetadata.V2);
+        return new Answer(
+                200,
+                "application/zip",
+                true,
+                Map.of("Content-Disposition", "attachment;filename=nacos_config_export.zip"),
+                zip,
+                new byte[0],
+                new byte[0]);
+    }
+
+    private Answer importArchive(HttpCall call) {
+        Utf8Json report = new ConfigImport(calls, call).run();
+        return call.path().equals(V1)
+                ? Answer.jsonUtf8(new Utf8Json(256)
+                        .beginObject()
+                        .field("code", 200)
+                        .field("message", "success")
+                        .name("data")
+                        .rawValue(report.toBytes())
+                        .endObject()
+                        .toBytes())
+                : ResultBody.success(report);
+    }
+
+    private Answer publishV1(HttpCall call) {
+        if (is(call, "clone")) {
+            return Answer.text(501, LEFT_OUT);
+        }
+        calls.publish(call);
+        return Answer.jsonUtf8(TRUE);
+    }
+
     private Answer readV1(HttpCall call) {
+        if (is(call, "beta")) {
+            return Answer.text(501, LEFT_OUT);
+        }
         if (call.params().text("search") != null) {
             return Answer.jsonUtf8(list(call, call.params().text("group", "")).toBytes());
         }
@@ -118,19 +199,23 @@ public final class ConfigRoutes {
         if (entry == null) {
             return Answer.jsonUtf8(404, (ConfigAnswers.ABSENT + "\n").getBytes(StandardCharsets.US_ASCII));
         }
+        return withHeaders(Answer.text(200, entry.text()), entry);
+    }
+
+    private static Answer withHeaders(Answer answer, ConfigEntry entry) {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("Config-Type", entry.type());
         headers.put("Content-MD5", entry.md5());
         headers.put("Last-Modified", DATE.format(Instant.ofEpochMilli(entry.changedMillis())));
         headers.put("Encrypted-Data-Key", entry.encryptedDataKey());
-        return Answer.text(200, entry.text()).with(headers).uncached();
+        return answer.with(headers).uncached();
     }
 
     private Answer readV2(HttpCall call) {
         ConfigEntry entry = calls.get(call);
         return entry == null
                 ? Answer.bare(404, ABSENT_V2)
-                : ResultBody.success(new Utf8Json(entry.text().length() + 32).value(entry.text()));
+                : withHeaders(ResultBody.success(new Utf8Json(entry.text().length() + 32).value(entry.text())), entry);
     }
 
     private Answer detail(HttpCall call, int absentStatus) {
@@ -148,14 +233,7 @@ public final class ConfigRoutes {
         FormParams params = new FormParams(call);
         int page = PageBody.positive(params, "pageNo", 1);
         int size = Math.min(PAGE_SIZE_MAX, PageBody.positive(params, "pageSize", 100));
-        boolean blur = params.text("search", "blur").equals("blur");
-        String dataId = params.text("dataId", "");
-        String namespace = ConfigCalls.NAMESPACE.of(call).namespace();
-        List<Map.Entry<ConfigKey, ConfigEntry>> found = calls.configuration().all().entrySet().stream()
-                .filter(each -> each.getKey().namespace().equals(namespace)
-                        && fits(blur, dataId, each.getKey().dataId())
-                        && fits(blur, group, each.getKey().group()))
-                .toList();
+        List<Map.Entry<ConfigKey, ConfigEntry>> found = find(call, group);
         Utf8Json body = PageBody.begin(found.size(), page, size);
         found.stream().skip((page - 1L) * size).limit(size).forEach(each -> {
             PageBody.checkRoom(body);
@@ -163,6 +241,20 @@ public final class ConfigRoutes {
                     .toBytes());
         });
         return PageBody.end(body);
+    }
+
+    private List<Map.Entry<ConfigKey, ConfigEntry>> find(HttpCall call, String group) {
+        FormParams params = new FormParams(call);
+        boolean blur = params.text("search", "blur").equals("blur");
+        String dataId = params.text("dataId", "");
+        String application = params.text("appName", "");
+        String namespace = ConfigCalls.NAMESPACE.of(call).namespace();
+        return calls.configuration().all().entrySet().stream()
+                .filter(each -> each.getKey().namespace().equals(namespace)
+                        && fits(blur, dataId, each.getKey().dataId())
+                        && fits(blur, group, each.getKey().group())
+                        && fits(false, application, each.getValue().application()))
+                .toList();
     }
 
     private static boolean fits(boolean blur, String pattern, String text) {

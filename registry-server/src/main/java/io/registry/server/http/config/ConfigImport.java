@@ -1,0 +1,162 @@
+package io.registry.server.http.config;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.proto.json.Utf8Json;
+import io.registry.server.auth.Resource;
+import io.registry.server.core.config.ConfigNames;
+import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.event.Failures;
+import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Subject;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Imports a {@link ConfigArchive}. All of it is validated before the first write, but each entry is a write of its own.
+ *
+ * <p><b>Threading</b>: belongs to one call, and blocks its thread.
+ */
+final class ConfigImport {
+    /** All entries of the namespace that an import names. */
+    static final Subject TARGET =
+            call -> Resource.of(new ConfigKey(namespace(new Upload(call)), Resource.ALL, Resource.ALL));
+
+    // Concurrent writes share a flush of the log; these bounds leave room in it for other writers.
+    private static final int PENDING_MAX = 64;
+    private static final int PENDING_CHARS_MAX = 512 * 1024;
+
+    /** No text has this MD5, so a compare-and-set with it can only create. */
+    private static final String IF_ABSENT = "0";
+
+    /** What to do about an entry that exists. */
+    private enum Policy {
+        ABORT,
+        SKIP,
+        OVERWRITE
+    }
+
+    private final ConfigCalls calls;
+    private final HttpCall call;
+    private final Queue<ConfigKey> written = new ConcurrentLinkedQueue<>();
+    private final Queue<ConfigKey> existing = new ConcurrentLinkedQueue<>();
+
+    ConfigImport(ConfigCalls calls, HttpCall call) {
+        this.calls = calls;
+        this.call = call;
+    }
+
+    private static String namespace(Upload upload) {
+        return ConfigNames.namespace(upload.text("namespace", upload.text("tenant", upload.text("namespaceId", ""))));
+    }
+
+    private static Policy policy(String text) {
+        return Arrays.stream(Policy.values())
+                .filter(policy -> policy.name().equalsIgnoreCase(text))
+                .findFirst()
+                .orElseThrow(
+                        () -> ConfigArchive.invalid("policy", LogSanitizer.sanitize(text), "ABORT, SKIP or OVERWRITE"));
+    }
+
+    /** Returns the report in the form of Nacos. */
+    Utf8Json run() {
+        Upload upload = new Upload(call);
+        Policy policy = policy(upload.text("policy", Policy.ABORT.name()));
+        ConfigOperator configuration = calls.configuration();
+        ConfigArchive archive = ConfigArchive.read(upload.file(), namespace(upload), configuration::check);
+        Map<ConfigKey, ConfigOperator.Draft> wanted = new LinkedHashMap<>(archive.entries());
+        List<ConfigKey> present = wanted.keySet().stream()
+                .filter(key -> configuration.get(key) != null)
+                .toList();
+        configuration.checkRoom(wanted.size() - present.size());
+        if (policy != Policy.OVERWRITE) {
+            existing.addAll(present);
+            present.forEach(wanted::remove);
+        }
+        if (policy == Policy.ABORT && !present.isEmpty()) {
+            return report(archive, present, wanted.keySet());
+        }
+        try {
+            write(wanted, policy == Policy.OVERWRITE ? "" : IF_ABSENT);
+        } catch (RegistryException e) {
+            throw new RegistryException(
+                    e.code(),
+                    "import stopped with at least " + written.size() + " of " + wanted.size()
+                            + " entries written; repeat it with policy SKIP or OVERWRITE: " + e.getMessage());
+        }
+        return policy == Policy.ABORT ? report(archive, existing, List.of()) : report(archive, List.of(), existing);
+    }
+
+    private void write(Map<ConfigKey, ConfigOperator.Draft> entries, String replaces) {
+        List<CompletionStage<Boolean>> pending = new ArrayList<>();
+        int chars = 0;
+        for (Map.Entry<ConfigKey, ConfigOperator.Draft> each : entries.entrySet()) {
+            pending.add(calls.configuration()
+                    .publish(each.getKey(), each.getValue(), replaces)
+                    .handle((done, failure) -> settle(each.getKey(), failure)));
+            chars += Objects.requireNonNull(each.getValue().text()).length();
+            if (pending.size() == PENDING_MAX || chars > PENDING_CHARS_MAX) {
+                pending.forEach(call::await);
+                pending.clear();
+                chars = 0;
+            }
+        }
+        pending.forEach(call::await);
+    }
+
+    /** Runs on the thread that completes the write, so that it is audited even if the import has stopped. */
+    private boolean settle(ConfigKey key, @Nullable Throwable failure) {
+        if (failure == null) {
+            calls.changed(call, key);
+            return written.add(key);
+        }
+        Throwable cause = Failures.cause(failure);
+        if (cause instanceof RegistryException refusal && refusal.code() == ErrorCode.ILLEGAL_STATE) {
+            return existing.add(key);
+        }
+        throw new CompletionException(cause);
+    }
+
+    private Utf8Json report(ConfigArchive archive, Collection<ConfigKey> failed, Collection<ConfigKey> skipped) {
+        Utf8Json json = new Utf8Json(256)
+                .beginObject()
+                .field("succCount", written.size())
+                .field("skipCount", skipped.size());
+        keys(json, "failData", failed);
+        keys(json, "skipData", skipped);
+        if (!archive.unrecognized().isEmpty()) {
+            json.field("unrecognizedCount", archive.unrecognized().size())
+                    .name("unrecognizedData")
+                    .beginArray();
+            archive.unrecognized()
+                    .forEach(name -> json.beginObject()
+                            .field("itemName", LogSanitizer.sanitize(name))
+                            .endObject());
+            json.endArray();
+        }
+        return json.endObject();
+    }
+
+    private static void keys(Utf8Json json, String name, Collection<ConfigKey> keys) {
+        if (!keys.isEmpty()) {
+            json.name(name).beginArray();
+            keys.forEach(key -> json.beginObject()
+                    .field("dataId", key.dataId())
+                    .field("group", key.group())
+                    .endObject());
+            json.endArray();
+        }
+    }
+}

@@ -1,0 +1,207 @@
+package io.registry.server.http.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.registry.api.error.RegistryException;
+import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.persistent.ConfigEntry;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.SharedServer;
+import io.registry.server.testkit.TestServer;
+import io.registry.server.testkit.Unique;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Export and import, with archives as Nacos, people and file managers make them. */
+@ExtendWith(SharedServer.class)
+class ConfigArchiveTest {
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final String METADATA =
+            "metadata:\n- appName: shop\n  dataId: a.yml\n  desc: null\n  group: G\n  type: json\n";
+    private static final ConfigKey KEY = new ConfigKey("", "G", "a.yml");
+
+    private final TestServer server;
+    private final String namespace = Unique.name("zip");
+
+    ConfigArchiveTest(TestServer server) {
+        this.server = server;
+    }
+
+    /** Takes names and contents in turn; each character of a content is one byte. */
+    private static byte[] zip(String... files) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try (ZipOutputStream zip = new ZipOutputStream(out)) {
+            for (int i = 0; i < files.length; i += 2) {
+                zip.putNextEntry(new ZipEntry(files[i]));
+                zip.write(files[i + 1].getBytes(StandardCharsets.ISO_8859_1));
+            }
+        }
+        return out.toByteArray();
+    }
+
+    private static ConfigArchive read(byte[] zip) {
+        return ConfigArchive.read(zip, "", draft -> {});
+    }
+
+    private String post(String path, String type, byte[] body) throws Exception {
+        HttpResponse<String> response = HTTP.send(
+                Administrator.request(server.url(path))
+                        .header("Content-Type", type)
+                        .POST(HttpRequest.BodyPublishers.ofByteArray(body))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+        return response.statusCode() + " " + response.body();
+    }
+
+    private String upload(String policy, byte[] zip) throws Exception {
+        String part = "--xyz\r\nContent-Disposition: form-data; name=";
+        String form =
+                part + "\"namespace\"\r\n\r\n" + namespace + "\r\n" + part + "\"file\"; filename=\"a.zip\"\r\n\r\n"
+                        + new String(zip, StandardCharsets.ISO_8859_1) + "\r\n--xyz--\r\n";
+        return post(
+                "/v1/cs/configs?import=true&policy=" + policy,
+                "multipart/form-data; boundary=xyz",
+                form.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    private byte[] get(String path) throws Exception {
+        return HTTP.send(
+                        Administrator.request(server.url(path + "&tenant=" + namespace))
+                                .build(),
+                        HttpResponse.BodyHandlers.ofByteArray())
+                .body();
+    }
+
+    private List<String> texts() throws Exception {
+        return read(get("/v1/cs/configs?exportV2=true&ids=")).entries().values().stream()
+                .map(draft -> String.valueOf(draft.text()))
+                .toList();
+    }
+
+    @Test
+    void policyDecidesAboutEntriesThatExist() throws Exception {
+        upload("", zip("G/b", "old"));
+        byte[] both = zip("G/a", "a", "G/b", "new");
+
+        assertThat(upload("", both)).contains("\"succCount\":0", "\"failData\":[{\"dataId\":\"b\",\"group\":\"G\"}]");
+        assertThat(texts()).containsExactly("old");
+        assertThat(upload("SKIP", both)).contains("\"succCount\":1,\"skipCount\":1");
+        assertThat(texts()).containsExactly("a", "old");
+        assertThat(upload("OVERWRITE", both))
+                .isEqualTo("200 {\"code\":200,\"message\":\"success\",\"data\":{\"succCount\":2,\"skipCount\":0}}");
+        assertThat(texts()).containsExactly("a", "new");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/v1/cs/configs?export=true&group=G",
+                "/v1/cs/configs?exportV2=true&appName=shop",
+                "/v3/admin/cs/config/export?dataId=*.yml"
+            })
+    void exportIsFiltered(String path) throws Exception {
+        byte[] zip = zip("G/a.yml", "a: 1\r\n", "H/b", "b", ".meta.yml", "G.a~yml.app=shop\r\n");
+        assertThat(post("/v3/admin/cs/config/import?namespaceId=" + namespace, "application/zip", zip))
+                .startsWith("200 {\"code\":0,");
+
+        assertThat(read(get(path)).entries())
+                .isEqualTo(Map.of(KEY, new ConfigOperator.Draft("a: 1\r\n", "yaml", "", "shop")));
+    }
+
+    @Test
+    void badUploadIsExplainedAndChangesNothing() throws Exception {
+        upload("", zip("G/a", "old"));
+        String[][] cases = {
+            {"G/b", " ", "G/b: content is blank"},
+            {"G/b c", "x", "G/b c: Param 'dataId' is illegal"},
+            {"G/b", "grün", "G/b: unreadable at byte 2"},
+            {"G\\a", "x", "G/a: twice"},
+            {"G/b", "x".repeat(1_024_001), "G/b: content: 1024001 bytes"},
+            {"G/b", "x".repeat(ConfigArchive.BYTES_MAX), "unpacked bytes"},
+            {".metadata.yml", "metadata:\n- dataId: a\n", ".metadata.yml: line 2"},
+            {".metadata.yml", "[".repeat(5_000), ".metadata.yml: line 1"},
+            {".metadata.yml", "a: 'b", "(expected: YAML)"},
+            {".metadata.yml", "", "no entry"},
+            {".meta.yml", "x", "group.dataId.app=name"}
+        };
+
+        for (String[] bad : cases) {
+            assertThat(upload("OVERWRITE", zip("G/a", "new", bad[0], bad[1])))
+                    .startsWith("400 ")
+                    .contains(bad[2]);
+        }
+        assertThat(upload("MERGE", zip("G/a", "new"))).startsWith("400 caused: policy: MERGE");
+        assertThat(upload("", new byte[0])).startsWith("400 caused: file: missing");
+        assertThat(post("/v1/cs/configs?import=true", "multipart/form-data; boundary=x", new byte[9]))
+                .startsWith("400 caused: body: unreadable");
+        assertThat(texts()).containsExactly("old");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "./", "export/", "export\\"})
+    void repackedExportIsRead(String root) throws IOException {
+        byte[] zip = zip(
+                root + "G/",
+                "",
+                root + "G/a.yml",
+                "a",
+                root + "G/.DS_Store",
+                "ÿ",
+                "__MACOSX/G/._a.yml",
+                "ÿ",
+                root + "G/a.yml.bak",
+                "b",
+                root + ".metadata.yml",
+                "ï»¿" + METADATA.replace("\n", "\r\n"));
+
+        assertThat(read(zip))
+                .isEqualTo(new ConfigArchive(
+                        Map.of(KEY, new ConfigOperator.Draft("a", "json", "", "shop")), List.of("G/a.yml.bak")));
+    }
+
+    @Test
+    void truncatedOrDamagedArchiveIsNeverTakenForASmallerOne() throws IOException {
+        byte[] zip = zip("G/a", "a", "G/b", "b");
+        for (int length = 0; length < zip.length; length++) {
+            byte[] start = Arrays.copyOf(zip, length);
+            assertThatThrownBy(() -> read(start)).isInstanceOf(RegistryException.class);
+        }
+        zip[new String(zip, StandardCharsets.ISO_8859_1).lastIndexOf("PK\3\4")] = 0;
+        assertThatThrownBy(() -> read(zip)).hasMessageContaining("1 of 2 files");
+    }
+
+    @Test
+    void everyFieldSurvivesAndExportsAreBounded() {
+        ConfigKey key = new ConfigKey("", "null", "1.10:::a");
+        ConfigEntry entry = new ConfigEntry("\uFEFF名 😀\r\n ", "", "toml", "k\n\\", "\"店: #😀", 0, 0, 1);
+
+        assertThat(read(ConfigArchive.write(List.of(Map.entry(key, entry)), ArchiveMetadata.V2))
+                        .entries())
+                .isEqualTo(Map.of(
+                        key,
+                        new ConfigOperator.Draft(entry.text(), "toml", entry.encryptedDataKey(), entry.application())));
+        assertThatThrownBy(() -> ConfigArchive.write(
+                        List.of(Map.entry(new ConfigKey("", "..", "a"), entry)), ArchiveMetadata.V2))
+                .hasMessageContaining("outside its directory");
+        assertThatThrownBy(() ->
+                        ConfigArchive.write(Collections.nCopies(10_001, Map.entry(key, entry)), ArchiveMetadata.V2))
+                .hasMessageContaining("10001 (expected: at most 10000");
+    }
+}
