@@ -3,9 +3,16 @@ package io.registry.server.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
 import io.registry.distro.model.NodeId;
+import io.registry.server.core.CoreFixture;
 import io.registry.server.core.ManualTime;
+import io.registry.server.core.UnkeptLog;
+import io.registry.server.core.command.ClientCatalog;
+import io.registry.server.core.command.DrainOperator;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.persistent.Drain;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -63,6 +70,27 @@ class MemberSupportTest {
 
         assertThat(support.all()).isCompleted();
         assertThat(probes).isZero();
+    }
+
+    @Test
+    void aDrainIsNotProposedWhileAMemberIsTooOld() {
+        CoreFixture core = new CoreFixture();
+        DrainOperator drains = new DrainOperator(
+                core.services,
+                new ClientCatalog(core.clients, core.services, core.store),
+                new UnkeptLog(core.loop, core.store, core.services::changed, () -> true),
+                core.time,
+                support);
+        failure = PeerCallException.Reason.REFUSED;
+
+        var started = drains.start(new DrainOperator.OfAddress(new Drain.Address("127.0.0.7", 80)), 0);
+
+        assertThatThrownBy(started.toCompletableFuture()::join)
+                .cause()
+                .hasMessageStartingWith("member 127.0.0.1:3")
+                .isInstanceOfSatisfying(
+                        RegistryException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_READY));
+        assertThat(core.store.state().drains()).isEmpty();
     }
 
     private void assertRefused() {

@@ -6,6 +6,7 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.cluster.MemberSupport;
+import io.registry.server.core.event.Failures;
 import io.registry.server.core.persistent.Drain;
 import io.registry.server.core.persistent.InstanceOverride;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -191,6 +192,13 @@ public final class DrainOperator {
     }
 
     private CompletionStage<@Nullable Void> propose(PersistentCommand command) {
-        return support.all().thenCompose(supported -> log.propose(command));
+        return support.all()
+                .exceptionally(failure -> {
+                    // UNREACHABLE would mean that the outcome is unknown, but nothing has been proposed.
+                    throw new RegistryException(
+                            ErrorCode.NOT_READY,
+                            String.valueOf(Failures.cause(failure).getMessage()));
+                })
+                .thenCompose(supported -> log.propose(command));
     }
 }
