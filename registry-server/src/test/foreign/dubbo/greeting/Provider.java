@@ -15,7 +15,7 @@ public final class Provider {
     public static void main(String[] args) throws Exception {
         PrintStream answers = System.out;
         System.setOut(System.err);
-        ApplicationConfig application = new ApplicationConfig("greeter");
+        ApplicationConfig application = new ApplicationConfig(args.length > 3 ? args[3] : "greeter");
         application.setQosEnable(false);
         boolean asItComes = args[1].endsWith("default");
         if (!args[1].equals("default")) {
@@ -32,7 +32,7 @@ public final class Provider {
         DubboBootstrap dubbo = DubboBootstrap.getInstance()
                 .application(application)
                 .registry(registry)
-                .protocol(new ProtocolConfig("dubbo", -1))
+                .protocol(new ProtocolConfig("dubbo", args.length > 4 ? Integer.parseInt(args[4]) : -1))
                 .service(service)
                 .start();
         answers.println("ok");

@@ -3,9 +3,13 @@ package io.registry.server.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.ConfigClient;
+import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -95,7 +99,7 @@ class DubboIT {
         }
     }
 
-    /** The address is that of the configuration and of the metadata, too, where nobody says otherwise. */
+    /** The address is that of the configuration and of the metadata, too, where nobody says otherwise (CFG-66). */
     @Test
     void withNothingButTheAddressTheyFindEachOtherAndComplainOfNothing() {
         try (DrivenProcess provider = startProvider("default", "first");
@@ -107,6 +111,35 @@ class DubboIT {
 
                 assertThat(List.of(provider, byInterface, byApplication))
                         .allSatisfy(each -> assertThat(each.printed()).doesNotContain(" ERROR "));
+            }
+        }
+    }
+
+    @Test
+    void twoApplicationsThatExportOneInterfaceAtOnceAreBothMapped() {
+        try (TestServer own = TestServer.start();
+                ConfigClient mapping = ConfigClient.on(own, "mapping")) {
+            List<CompletableFuture<DrivenProcess>> providers = Stream.of("one", "two")
+                    .map(name -> CompletableFuture.supplyAsync(
+                            () -> application.start(
+                                    "greeting.Provider",
+                                    own.address(),
+                                    "default",
+                                    name,
+                                    name,
+                                    Integer.toString(Ports.free())),
+                            task -> new Thread(task).start()))
+                    .toList();
+            try {
+                providers.forEach(CompletableFuture::join);
+                Await.until(
+                        "both are mapped [CFG-67]",
+                        SOON,
+                        () -> mapping.query("greeting.Greeting").text("content").matches("one,two|two,one"));
+            } finally {
+                providers.forEach(provider -> {
+                    var unused = provider.thenAccept(DrivenProcess::close);
+                });
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.registry.server.compat;
 
 import io.registry.server.compat.driver.ClientDriver;
+import io.registry.server.compat.driver.ConfigDriver;
 import io.registry.server.compat.driver.Host;
 import io.registry.server.compat.driver.SdkDriver;
 import io.registry.server.testkit.Await;
@@ -52,6 +53,14 @@ final class NacosClient implements AutoCloseable {
         command.add(SdkDriver.class.getName());
         command.add("serverAddr=" + address);
         return new NacosClient(DrivenProcess.start(directory, command));
+    }
+
+    /** Starts the configuration client of a released version; see {@link ConfigDriver}. */
+    static DrivenProcess startConfig(ClientVersion version, String address, String... properties) {
+        Path directory = newDirectory("config-" + version);
+        List<String> command = command(version, directory, address, properties);
+        command.set(command.indexOf(ClientDriver.class.getName()), ConfigDriver.class.getName());
+        return DrivenProcess.start(directory, command);
     }
 
     /** Starts the client for Node and waits until it is ready. */

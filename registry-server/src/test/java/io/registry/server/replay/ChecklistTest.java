@@ -115,4 +115,16 @@ class ChecklistTest {
         }
         return items.stream();
     }
+
+    @Test
+    void everyItemOfTheConfigurationListIsARecordingOrNamedByATest() throws IOException {
+        Set<String> shown = named(NUMBER);
+        for (String file : List.of("replay/8-config.jsonl", "config/grpc.jsonl")) {
+            NUMBER.matcher(Files.readString(Path.of("src/test/resources", file)))
+                    .results()
+                    .forEach(hit -> shown.add(hit.group()));
+        }
+
+        assertThat(items("CFG 1-69", "-")).allMatch(shown::contains);
+    }
 }

@@ -3,6 +3,7 @@ package io.registry.server.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.ConfigClient;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.TestCluster;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -232,6 +234,51 @@ class ConfigurationWireIT {
         for (int i = 0; i < 3; i++) {
             assertThat(http(i).send("GET", "/v1/cs/configs", "dataId", "kept", "group", "G"))
                     .isEqualTo("for good");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void acknowledgementOfTheNamingTypeEndsTheRepetitions() {
+        try (ConfigClient client = ConfigClient.on(cluster.node(0), "acks")) {
+            client.connection().acks(SdkConnection.Acks.NONE);
+            client.listen("", "acknowledged", "ignored");
+            client.publish("acknowledged", "x");
+            client.connection()
+                    .ack("NotifySubscriberResponse", client.awaitChange().text("requestId"));
+            client.publish("ignored", "x");
+
+            assertThat(List.of(client.awaitChange(), client.awaitChange(), client.awaitChange()))
+                    .as("[CFG-27, CG-45]")
+                    .allMatch(push -> push.text("dataId").equals("ignored"));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void memberWithoutAMajorityDeniesNoEntryAndNotifiesWhenItHasOneAgain() {
+        try (ConfigClient client = ConfigClient.on(cluster.node(0), "minority")) {
+            Await.until("written", SOON, () -> client.publish("a", "new").resultCode() == 200);
+            try {
+                cluster.node(1).pause();
+                cluster.node(2).pause();
+                Await.until(
+                        "the majority is missed",
+                        SOON,
+                        () -> client.query("absent").errorCode() != 300);
+
+                assertThat(client.query("absent"))
+                        .as("[CFG-39]")
+                        .extracting(Message::type, Message::errorCode)
+                        .containsExactly("ConfigQueryResponse", 500);
+                assertThat(client.listen("old", "a").body().path("changedConfigs"))
+                        .isEmpty();
+            } finally {
+                cluster.heal();
+            }
+            assertThat(client.awaitChange().text("dataId")).isEqualTo("a");
+            Await.until(
+                    "a leader again", SOON, () -> client.publish("a", "newer").resultCode() == 200);
         }
     }
 }

@@ -163,7 +163,7 @@ class ConfigPollsTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource({"CFG-53, 30, 10000, ''", "CFG-55, 30000, 29500, ''", "CFG-51, 30000, 29500, public"})
+    @CsvSource({"CFG-53 CFH-78, 30, 10000, ''", "CFG-55, 30000, 29500, ''", "CFG-51, 30000, 29500, public"})
     void pollOfAnUnchangedEntryIsHeld(String item, String timeout, long heldMillis, String tenant) {
         publish("a");
         CompletableFuture<Answer> poll =

@@ -1,0 +1,130 @@
+package io.registry.server.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.CutProxy;
+import io.registry.server.testkit.TestServer;
+import java.net.http.HttpClient;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The released configuration clients, each in a process of its own. */
+@Tag("long")
+class ConfigClientsIT {
+    private static final Duration SOON = Duration.ofSeconds(40);
+    private static final String TEXT = "名=ü 😀\r\nend";
+
+    private final TestServer server = TestServer.start();
+
+    @AfterEach
+    void close() {
+        server.close();
+    }
+
+    static void awaitLast(DrivenProcess client, String name, String text) {
+        Await.until(name + " is " + text, SOON, () -> {
+            List<List<String>> events = client.events(name);
+            return !events.isEmpty() && events.get(events.size() - 1).equals(List.of(text));
+        });
+    }
+
+    private static void lifeOfAnEntry(DrivenProcess client) {
+        assertThat(client.call("get", "a", "G")).containsExactly("null");
+        assertThat(client.call("publish", "a", "G", "k=v")).containsExactly("true");
+        client.call("listen", "a", "G");
+        awaitLast(client, "a", "k=v");
+        client.call("publish", "a", "G", TEXT);
+        awaitLast(client, "a", TEXT);
+        assertThat(client.call("get", "a", "G")).containsExactly(TEXT);
+        assertThat(client.call("remove", "a", "G")).containsExactly("true");
+        awaitLast(client, "a", "null");
+        assertThat(client.events("a")).hasSize(3);
+    }
+
+    @ParameterizedTest(name = "CFG-63 {0}")
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SDK")
+    void javaClientReadsWritesAndListens(ClientVersion version) throws Exception {
+        // On two cores, two endless loops of 3.0 take its whole pool, and it never sends a fuzzy watch.
+        try (DrivenProcess client = NacosClient.startConfig(version, server.address(), "clientWorkerThreadCount=4")) {
+            lifeOfAnEntry(client);
+            if (!version.beats()) {
+                assertThat(client.call("cas", "b", "G", "k=v", "0")).containsExactly("true");
+                assertThat(client.call("cas", "b", "G", "x", "0")).containsExactly("false");
+                assertThat(client.call("cas", "b", "G", "x", "5a8a83c40ada249c61f6b20210c9448c"))
+                        .containsExactly("true");
+                assertThat(listenRequests())
+                        .as("at most two for each of three changes")
+                        .isBetween(1.0, 6.0);
+            }
+            if (version.fuzzyWatches()) {
+                assertThat(client.call("watch", "b*", "G")).containsExactly("[b+G+public]");
+                awaitLast(client, "b*", "ADD_CONFIG b");
+                client.call("publish", "b2", "G", "x");
+                awaitLast(client, "b*", "ADD_CONFIG b2");
+                client.call("remove", "b", "G");
+                awaitLast(client, "b*", "DELETE_CONFIG b");
+            }
+        }
+    }
+
+    private double listenRequests() throws Exception {
+        String series = "registry_grpc_requests_total{type=\"ConfigBatchListenRequest\"}";
+        return HttpClient.newHttpClient()
+                .send(
+                        Administrator.request(server.url("/actuator/prometheus"))
+                                .build(),
+                        HttpResponse.BodyHandlers.ofLines())
+                .body()
+                .filter(line -> line.startsWith(series))
+                .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
+                .sum();
+    }
+
+    @Test
+    @DisplayName("CFG-68 the Node client reads, writes and listens")
+    void nodeClient(@TempDir Path directory) {
+        Path driver = NpmPackages.install("nacos", "2.6.3").resolve("config.js");
+        try (DrivenProcess client =
+                DrivenProcess.start(directory, List.of("node", driver.toString(), server.address()))) {
+            lifeOfAnEntry(client);
+        }
+    }
+
+    @Test
+    @DisplayName("CFG-64 CFG-65 listeners hear 3.x, and what changed while they were away")
+    void acrossVersionsAndARestart() {
+        try (CutProxy proxy = CutProxy.to(server.port());
+                DrivenProcess plain = NacosClient.startConfig(ClientVersion.V2_5, proxy.address());
+                DrivenProcess named = NacosClient.startConfig(ClientVersion.V2_5, proxy.address(), "namespace=public");
+                DrivenProcess writer = NacosClient.startConfig(ClientVersion.V3_1, server.address())) {
+            List<DrivenProcess> listeners = List.of(plain, named);
+            listeners.forEach(listener -> listener.call("listen", "a", "G"));
+            for (String text : List.of("first", "second")) {
+                writer.call("publish", "a", "G", text);
+                listeners.forEach(listener -> awaitLast(listener, "a", text));
+            }
+
+            proxy.cut();
+            server.stop();
+            server.restart();
+            Await.until(
+                    "written",
+                    SOON,
+                    () -> writer.call("publish", "a", "G", "meanwhile").contains("true"));
+            proxy.restore();
+
+            listeners.forEach(listener -> awaitLast(listener, "a", "meanwhile"));
+        }
+    }
+}

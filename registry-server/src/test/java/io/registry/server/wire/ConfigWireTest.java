@@ -1,0 +1,148 @@
+package io.registry.server.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.testkit.ConfigClient;
+import io.registry.server.testkit.Message;
+import io.registry.server.testkit.SharedServer;
+import io.registry.server.testkit.TestServer;
+import io.registry.server.testkit.Unique;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The configuration on one member, where no recording shows it. */
+@ExtendWith(SharedServer.class)
+class ConfigWireTest {
+    private final String group = Unique.name("G");
+    private final ConfigClient client;
+    private final Http http;
+
+    ConfigWireTest(TestServer server) {
+        client = ConfigClient.on(server, group);
+        http = new Http(server);
+    }
+
+    @AfterEach
+    void close() {
+        client.close();
+    }
+
+    @Test
+    void missingEmptyOrUnknownTypeIsText() {
+        for (Object additions : List.of(Map.of(), Map.of("type", ""), Map.of("type", "foo"))) {
+            client.publish("a", "{}", "additionMap", Map.of("type", "json"));
+            client.publish("a", "x", "additionMap", additions);
+            assertThat(client.query("a").text("contentType")).as("CFG-03").isEqualTo("text");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/v1/cs/configs, unused, ''",
+        "/v1/cs/configs, tenant, ''",
+        "/v1/cs/configs, tenant, public",
+        "/v2/cs/config, unused, ''",
+        "/v2/cs/config, namespaceId, ''",
+        "/v2/cs/config, namespaceId, public"
+    })
+    void allSpellingsOfTheDefaultNamespaceNameOneEntry(String path, String name, String value) {
+        client.listen("", "a");
+        http.send("POST", path, "dataId", "a", "group", group, name, value, "content", "k=v");
+        assertThat(client.awaitChange().text("tenant")).as("CFG-22").isEmpty();
+        assertThat(client.query("a").text("content")).as("CFG-05").isEqualTo("k=v");
+
+        Map<String, List<String>> headers = http.exchange("GET", path, "dataId", "a", "group", group, name, value)
+                .headers()
+                .map();
+        assertThat(headers)
+                .as("CFG-40")
+                .containsEntry("Config-Type", List.of("text"))
+                .containsEntry("Content-MD5", List.of("5a8a83c40ada249c61f6b20210c9448c"))
+                .containsEntry("Cache-Control", List.of("no-cache,no-store"))
+                .containsKeys("Last-Modified", "Encrypted-Data-Key");
+
+        http.send("DELETE", path, "dataId", "a", "group", group, name, value);
+        assertThat(client.query("a").errorCode()).isEqualTo(300);
+    }
+
+    /** Empty strings, as of Go and Python, and nulls mean "not given"; Go and Rust are strict about responses. */
+    @Test
+    void requestsShapedAsByOtherSdksAreServed() {
+        client.listen("", "a");
+        String nulls = client.body("a", "content", "first")
+                .replace("}", ",\"tenant\":null,\"casMd5\":null,\"additionMap\":{\"tag\":null,\"type\":null}}");
+        assertThat(client.connection().request("ConfigPublishRequest", nulls).resultCode())
+                .isEqualTo(200);
+        client.publish(
+                "a",
+                "second",
+                "requestId",
+                "",
+                "casMd5",
+                "",
+                "additionMap",
+                Map.of("tag", "", "betaIps", "", "appName", "", "type", "", "src_user", "", "encryptedDataKey", ""));
+
+        Message found = client.connection()
+                .request("ConfigQueryRequest", client.body("a", "tag", ""), Map.of("notify", "False"));
+        assertThat(found.text("content")).as("CFG-13").isEqualTo("second");
+        assertThat(found.body().propertyNames())
+                .contains("success", "contentType", "md5", "lastModified", "beta")
+                .doesNotContain("tag");
+        assertThat(client.awaitChange().body().propertyNames()).contains("headers", "tenant");
+    }
+
+    @Test
+    void oneRequestListensToThreeThousandEntries() {
+        Message answer = client.listen(
+                "old", IntStream.range(0, 3_000).mapToObj(i -> "e" + i).toArray(String[]::new));
+
+        assertThat(answer.body().path("changedConfigs")).as("CFG-31").hasSize(3_000);
+    }
+
+    @Test
+    void v3PublishTakesCasMd5AsAParameter() {
+        client.publish("a", "k=v");
+        String form = "dataId=a&groupName=" + group + "&casMd5=5a8a83c40ada249c61f6b20210c9448c&content=";
+
+        assertThat(http.post("/v3/admin/cs/config", form + "first").statusCode())
+                .isEqualTo(200);
+        assertThat(http.post("/v3/admin/cs/config", form + "second").body()).contains("20005");
+        assertThat(client.query("a").text("content")).isEqualTo("first");
+    }
+
+    @Test
+    void fuzzyWatchSendsItsMatchesAndThenChanges() {
+        client.publish("a", "x");
+        client.watch("public>>" + group + ">>*");
+
+        assertThat(client.connection()
+                        .awaitPush("ConfigFuzzyWatchSyncRequest")
+                        .body()
+                        .path("contexts"))
+                .hasToString("[{\"groupKey\":\"a+" + group + "+public\",\"changedType\":\"ADD_CONFIG\"}]");
+        assertThat(client.connection().awaitPush("ConfigFuzzyWatchSyncRequest").text("syncType"))
+                .isEqualTo("FINISH_FUZZY_WATCH_INIT_NOTIFY");
+        client.ask("ConfigRemoveRequest", "a");
+        assertThat(client.connection()
+                        .awaitPush("ConfigFuzzyWatchChangeNotifyRequest")
+                        .text("changeType"))
+                .isEqualTo("DELETE_CONFIG");
+    }
+
+    @Test
+    void fuzzyWatchIsRefusedInItsOwnType() {
+        IntStream.range(0, 20).forEach(i -> client.watch("public>>" + group + ">>" + i));
+
+        assertThat(List.of(client.watch("malformed"), client.watch("public>>G>>*")))
+                .as("CFG-38")
+                .extracting(answer -> answer.type() + " " + answer.errorCode())
+                .containsExactly("ConfigFuzzyWatchResponse 400", "ConfigFuzzyWatchResponse 50310");
+    }
+}
