@@ -8,6 +8,7 @@ import io.registry.server.auth.Principal;
 import io.registry.server.core.event.Origin;
 import java.net.InetSocketAddress;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -37,6 +38,7 @@ final class Connection {
 
     private final ClientId client;
     private final InetSocketAddress remote;
+    private final Executor transport;
     private final Origin origin;
     private final long openedMillis;
     private final long openedNanos;
@@ -55,10 +57,17 @@ final class Connection {
     private volatile long unreadSinceNanos;
     private volatile boolean unread;
 
-    Connection(ClientId client, InetSocketAddress remote, OutboundBudget outbound, long openedMillis, long nowNanos) {
+    Connection(
+            ClientId client,
+            InetSocketAddress remote,
+            Executor transport,
+            OutboundBudget outbound,
+            long openedMillis,
+            long nowNanos) {
         this.client = client;
         this.remote = remote;
-        this.answers = new OutboundResponses(outbound);
+        this.transport = transport;
+        this.answers = new OutboundResponses(outbound, transport);
         this.origin = Origin.of(Origin.Protocol.GRPC, remote.getAddress().getHostAddress());
         this.openedMillis = openedMillis;
         this.openedNanos = nowNanos;
@@ -71,6 +80,10 @@ final class Connection {
 
     InetSocketAddress remote() {
         return remote;
+    }
+
+    Executor transport() {
+        return transport;
     }
 
     Origin origin() {

@@ -89,7 +89,8 @@ public final class ConnectionManager implements ClientResets {
     /** Accepts a transport, or closes it if too many are waiting for setup. */
     Connection opened(InetSocketAddress remote) {
         long now = millis.getAsLong();
-        Connection connection = new Connection(ConnectionIds.of(now, remote), remote, outbound, now, nanos.getAsLong());
+        Connection connection = new Connection(
+                ConnectionIds.of(now, remote), remote, sockets.thread(remote), outbound, now, nanos.getAsLong());
         int pending = connections.size() - registered.get();
         if (pending >= limits.pending()) {
             connection.end();

@@ -2,6 +2,7 @@ package io.registry.server.grpc;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * <p>gRPC copies each response and buffers it until the client reads it. Responses above the connection's limit or the
  * {@link OutboundBudget} therefore queue here, where responses for the same service share their bytes.
  *
- * <p><b>Threading</b>: any thread; responses are written outside the lock.
+ * <p><b>Threading</b>: any thread. Large responses are written on the transport's thread, in order with pushes.
  */
 final class OutboundResponses {
 
@@ -19,6 +20,7 @@ final class OutboundResponses {
     private static final int IN_FLIGHT_MAX = 1 << 20;
 
     private final OutboundBudget budget;
+    private final Executor transport;
     private final Runnable onRoom = this::drain;
     private final ReentrantLock lock = new ReentrantLock();
     private final Queue<Response> waiting = new ArrayDeque<>();
@@ -30,8 +32,9 @@ final class OutboundResponses {
 
     private long progressNanos;
 
-    OutboundResponses(OutboundBudget budget) {
+    OutboundResponses(OutboundBudget budget, Executor transport) {
         this.budget = budget;
+        this.transport = transport;
     }
 
     /** Takes a sample and returns how long the client has read none of the responses in flight. */
@@ -54,7 +57,7 @@ final class OutboundResponses {
 
     private void drain() {
         for (Response next = next(); next != null; next = next()) {
-            next.write.run();
+            transport.execute(next.write);
         }
     }
 

@@ -147,7 +147,6 @@ public final class SdkServer {
                         connections,
                         counters,
                         nanos,
-                        sockets::thread,
                         config.transport().readyBytes()),
                 unfinished);
     }

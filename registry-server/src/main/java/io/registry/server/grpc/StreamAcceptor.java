@@ -11,9 +11,6 @@ import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.proto.payload.Ack;
 import io.registry.proto.payload.ConnectionSetupRequest;
 import io.registry.server.core.command.ConnectionOperator;
-import java.net.SocketAddress;
-import java.util.concurrent.Executor;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,13 +29,11 @@ final class StreamAcceptor implements ServerCallHandler<Envelope, OutboundEnvelo
     private final ConnectionOperator operator;
     private final GrpcCounters counters;
     private final LongSupplier nanos;
-    private final Function<SocketAddress, Executor> transports;
     private final int readyBytes;
 
     /**
      * Creates the acceptor.
      *
-     * @param transports maps a remote address to the executor of its transport's thread
      * @param readyBytes pushes pause while a stream buffers this many bytes
      */
     StreamAcceptor(
@@ -47,14 +42,12 @@ final class StreamAcceptor implements ServerCallHandler<Envelope, OutboundEnvelo
             ConnectionOperator operator,
             GrpcCounters counters,
             LongSupplier nanos,
-            Function<SocketAddress, Executor> transports,
             int readyBytes) {
         this.setup = setup;
         this.manager = manager;
         this.operator = operator;
         this.counters = counters;
         this.nanos = nanos;
-        this.transports = transports;
         this.readyBytes = readyBytes;
     }
 
@@ -121,8 +114,7 @@ final class StreamAcceptor implements ServerCallHandler<Envelope, OutboundEnvelo
         Stream(ServerCall<Envelope, OutboundEnvelope> call, Connection connection) {
             this.call = call;
             this.connection = connection;
-            this.writer = new StreamWriter(
-                    call, transports.apply(connection.remote()), readyBytes, manager.outbound(), this::onReady);
+            this.writer = new StreamWriter(call, connection.transport(), readyBytes, manager.outbound(), this::onReady);
         }
 
         @Override

@@ -85,7 +85,7 @@ public final class AcceptedSockets implements ChannelFactory<ServerChannel>, Soc
         }
     }
 
-    /** Returns the executor of a socket's event loop, or a direct executor if the socket is closed. */
+    @Override
     public Executor thread(SocketAddress remote) {
         Channel channel = open.get(remote);
         return channel == null ? Runnable::run : threadOf(channel);

@@ -10,9 +10,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Batches tasks for one event loop, so that pushes to many connections cost one wake-up.
+ * Queues tasks for one event loop, so that pushes to many connections cost one wake-up.
  *
  * <p>Tasks run in submission order and never inline, even when submitted from the event loop.
+ *
+ * <p>gRPC copies a message when it is written and flushes it in a later task of the event loop. Each task here waits
+ * for that flush, so the next message reuses the same buffer. Many large copies at once would outgrow the processor's
+ * cache and Netty's pool, whose new chunks JDK 17 fills with zeros.
  *
  * <p><b>Threading</b>: {@link #execute} on any thread.
  */
@@ -21,7 +25,7 @@ final class TransportThread implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(TransportThread.class);
 
     private final EventLoop loop;
-    private final Runnable running = this::runAll;
+    private final Runnable running = this::runNext;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
 
@@ -37,16 +41,9 @@ final class TransportThread implements Executor {
         }
     }
 
-    private void runAll() {
-        // Tasks added meanwhile wait for the next batch, so that sockets are read in between.
-        int taken = waiting.get();
-        for (int i = 0; i < taken; i++) {
-            Runnable task = tasks.poll();
-            if (task != null) {
-                run(task);
-            }
-        }
-        if (waiting.addAndGet(-taken) != 0) {
+    private void runNext() {
+        run(tasks.remove());
+        if (waiting.decrementAndGet() != 0) {
             wake();
         }
     }

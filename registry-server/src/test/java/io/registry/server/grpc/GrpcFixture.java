@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -77,7 +78,6 @@ final class GrpcFixture {
                 core.operators.connections(),
                 counters,
                 nanos,
-                remote -> Runnable::run,
                 1);
         Readiness readiness = new Readiness(() -> null);
         readiness.enter(Readiness.Phase.UP);
@@ -131,6 +131,11 @@ final class GrpcFixture {
     }
 
     private final class Closing implements Sockets {
+        @Override
+        public Executor thread(SocketAddress remote) {
+            return Runnable::run;
+        }
+
         @Override
         public void refuse(SocketAddress remote) {
             closed.add(remote);

@@ -95,7 +95,7 @@ class OutboundBudgetTest {
 
     @Test
     void whoHasJustAskedForMuchHasNotKeptAnybodyWaiting() {
-        OutboundResponses answers = new OutboundResponses(new OutboundBudget(1));
+        OutboundResponses answers = new OutboundResponses(new OutboundBudget(1), Runnable::run);
         answers.begin().send(1 << 20, () -> {});
 
         assertThat(answers.unreadNanos(Duration.ofHours(1).toNanos())).isZero();

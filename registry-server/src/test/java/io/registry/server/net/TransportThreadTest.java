@@ -6,11 +6,34 @@ import io.grpc.netty.shaded.io.netty.channel.DefaultEventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.registry.server.testkit.Await;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class TransportThreadTest {
+
+    @Test
+    void theFlushThatATaskSchedulesRunsBeforeTheNextTask() {
+        EventLoop loop = new DefaultEventLoop();
+        TransportThread thread = new TransportThread(loop);
+        List<String> events = new CopyOnWriteArrayList<>();
+        Runnable write = () -> {
+            events.add("write");
+            loop.execute(() -> events.add("flush"));
+        };
+
+        loop.execute(() -> {
+            thread.execute(write);
+            thread.execute(write);
+        });
+
+        Await.until("both flushes", Duration.ofSeconds(20), () -> events.size() == 4);
+        assertThat(loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(20, TimeUnit.SECONDS))
+                .isTrue();
+        assertThat(events).containsExactly("write", "flush", "write", "flush");
+    }
 
     @Test
     void anErrorOfOneTaskLeavesTheOthersTheirTurn() {
