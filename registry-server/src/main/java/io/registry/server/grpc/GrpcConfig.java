@@ -3,19 +3,13 @@ package io.registry.server.grpc;
 import java.time.Duration;
 
 /**
- * Settings of the gRPC port for clients.
+ * Settings of the gRPC port for clients. Their ranges are checked where the properties are read.
  *
  * @param address the IP address or host name to bind
  * @param port 0 for any free port
  */
 public record GrpcConfig(
         String address, int port, Transport transport, Limits limits, Unfinished unfinished, Idle idle) {
-
-    public GrpcConfig {
-        if (port < 0 || port > 65_535) {
-            throw new IllegalArgumentException("registry.grpc.sdk-port: " + port + " (expected: 0..65535)");
-        }
-    }
 
     public static GrpcConfig defaults(String address, int port) {
         return new GrpcConfig(address, port, Transport.DEFAULTS, Limits.DEFAULTS, Unfinished.DEFAULTS, Idle.DEFAULTS);
@@ -34,14 +28,6 @@ public record GrpcConfig(
 
         /** Two workers suffice because no handler blocks. Clients use the same message limit. */
         public static final Transport DEFAULTS = new Transport(2, 10 * 1024 * 1024, 8 * 1024, 256, 32 * 1024);
-
-        public Transport {
-            atLeastOne("registry.grpc.workers", workers);
-            atLeastOne("registry.grpc.message-bytes-max", messageBytesMax);
-            atLeastOne("registry.grpc.header-bytes-max", headerBytesMax);
-            atLeastOne("registry.grpc.calls-max", callsMax);
-            atLeastOne("registry.grpc.ready-bytes", readyBytes);
-        }
     }
 
     /**
@@ -57,14 +43,6 @@ public record GrpcConfig(
 
         /** Many clients may share an address, behind a NAT or on one host, so only the total is tight. */
         public static final Limits DEFAULTS = new Limits(50_000, 20_000, 50_000, 4_096, Duration.ofSeconds(15));
-
-        public Limits {
-            atLeastOne("registry.connection.max", total);
-            atLeastOne("registry.connection.max-per-address", perAddress);
-            atLeastOne("registry.connection.max-per-application", perApplication);
-            atLeastOne("registry.connection.pending-max", pending);
-            positive("registry.connection.setup-timeout", setupTimeout);
-        }
     }
 
     /**
@@ -88,11 +66,6 @@ public record GrpcConfig(
                     allBytesMax,
                     Math.min(OUTBOUND_MAX, Runtime.getRuntime().maxMemory() / 4));
         }
-
-        public Unfinished {
-            atLeastOne("registry.limits.grpc-unfinished-per-connection", connectionBytesMax);
-            atLeastOne("registry.limits.grpc-unfinished", allBytesMax);
-        }
     }
 
     /**
@@ -108,24 +81,5 @@ public record GrpcConfig(
         /** The timeouts that Nacos clients expect. */
         public static final Idle DEFAULTS =
                 new Idle(Duration.ofSeconds(3), Duration.ofSeconds(20), Duration.ofSeconds(5), Duration.ofSeconds(300));
-
-        public Idle {
-            positive("registry.connection.scan-every", scanEvery);
-            positive("registry.connection.idle-probe-after", probeAfter);
-            positive("registry.connection.idle-ack-within", ackWithin);
-            positive("registry.connection.blocked-after", blockedAfter);
-        }
-    }
-
-    private static void atLeastOne(String name, int value) {
-        if (value < 1) {
-            throw new IllegalArgumentException(name + ": " + value + " (expected: at least 1)");
-        }
-    }
-
-    private static void positive(String name, Duration value) {
-        if (value.isNegative() || value.isZero()) {
-            throw new IllegalArgumentException(name + ": " + value + " (expected: more than 0)");
-        }
     }
 }
