@@ -184,7 +184,7 @@ public final class TestServer implements AutoCloseable {
         command.add("--registry.data-dir=" + directory.resolve("data"));
         if (options.stream().noneMatch(option -> option.startsWith(CHECKED))) {
             // The persistent instances of tests are at addresses that are nobody's: asked, they would turn unhealthy.
-            command.add(CHECKED + "192.0.2.0/24");
+            command.add(CHECKED + "127.255.255.0/24");
         }
         if (options.stream().noneMatch(option -> option.startsWith(Administrator.OPTION))) {
             command.add(Administrator.OPTION + Administrator.PASSWORD);
