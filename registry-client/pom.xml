@@ -18,6 +18,8 @@
     <excludedGroups>long</excludedGroups>
     <!-- Most of these tests wait for a timer of the client. -->
     <forkCount>4</forkCount>
+    <!-- Starts the longest classes early, so that the forks end together. -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>
 
   <dependencies>

@@ -21,19 +21,6 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <!-- The executable jar, which becomes a resource of this one: nothing of it is for the class path of others. -->
-      <groupId>io.registry</groupId>
-      <artifactId>registry-server</artifactId>
-      <version>${project.version}</version>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
       <groupId>io.registry</groupId>
       <artifactId>registry-client</artifactId>
       <scope>test</scope>
@@ -69,7 +56,7 @@
           <!-- As applications have it. -->
           <classpathDependencyExcludes>io.registry:registry-server</classpathDependencyExcludes>
           <!-- Most of these tests wait, for a server's start or for a fault to be noticed. -->
-          <forkCount>2</forkCount>
+          <forkCount>3</forkCount>
         </configuration>
         <executions>
           <execution>
@@ -82,4 +69,31 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Only packaging needs the server. With -Dunpackaged, this module and its dependents do not wait for it. -->
+      <id>packaged</id>
+      <activation>
+        <property>
+          <name>!unpackaged</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <!-- The executable jar, which becomes a resource of this one: nothing of it is for the class path of others. -->
+          <groupId>io.registry</groupId>
+          <artifactId>registry-server</artifactId>
+          <version>${project.version}</version>
+          <scope>provided</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

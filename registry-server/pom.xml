@@ -190,6 +190,8 @@
         <configuration>
           <!-- Many of these tests wait, for a socket or a disk. -->
           <forkCount>4</forkCount>
+          <!-- Ends with short classes, so that the forks end together. -->
+          <runOrder>alphabetical</runOrder>
           <!-- For the compiler only: each client runs in a process of its own. -->
           <classpathDependencyExcludes>com.alibaba.nacos:nacos-client</classpathDependencyExcludes>
         </configuration>

@@ -14,21 +14,21 @@ import org.junit.jupiter.api.Test;
 class NamingDeterminismTest {
 
     private static final long[] SEEDS = LongStream.range(0, 10).toArray();
+    private static final List<String> FIRST_RUN = hashes();
 
     /** Hash salts and identity hashes are the same within one process, so only another one can tell. */
     @Test
     void aSeedGivesTheSameRunInAnotherProcess() throws IOException, InterruptedException {
-        List<String> here = hashes();
 
         List<String> arguments = new ArrayList<>(List.of(Kind.WILD.name(), "hashes"));
         LongStream.of(SEEDS).forEach(seed -> arguments.add(Long.toString(seed)));
 
-        assertThat(FreshJvm.run(NamingSimulationMain.class, arguments)).isEqualTo(here);
+        assertThat(FreshJvm.run(NamingSimulationMain.class, arguments)).isEqualTo(FIRST_RUN);
     }
 
     @Test
     void aSeedGivesTheSameRunAgain() {
-        assertThat(hashes()).isEqualTo(hashes()).doesNotHaveDuplicates();
+        assertThat(hashes()).isEqualTo(FIRST_RUN).doesNotHaveDuplicates();
     }
 
     private static List<String> hashes() {

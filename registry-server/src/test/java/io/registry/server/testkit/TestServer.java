@@ -134,7 +134,7 @@ public final class TestServer implements AutoCloseable {
      * @param starter the command to which the server's arguments are added
      */
     public static TestServer forkBy(List<String> starter, String... options) {
-        return startBy(new Starter(starter, ""), options);
+        return startBy(new Starter(starter, JVM_OPTIONS), options);
     }
 
     private static TestServer startBy(@Nullable Starter starter, String... options) {

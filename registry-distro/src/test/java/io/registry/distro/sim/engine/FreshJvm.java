@@ -20,6 +20,8 @@ public final class FreshJvm {
     public static List<String> run(Class<?> program, List<String> arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        // The run is too short to repay the optimizing compiler.
+        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         command.add("-cp");
         // Surefire hides the class path in a manifest, and says in a property what it is.
         command.add(System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")));
