@@ -46,6 +46,7 @@
     <test.jvm-options>-XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -Xms384m -Xmn192m -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</test.jvm-options>
     <!-- In a JVM that lives for minutes the optimizing compiler costs more than it saves. Simulations turn it on. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>
+    <test.bounds/>
     <!-- A test that is chosen by name is in only one of the modules that are built. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
@@ -237,7 +238,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire-plugin.version}</version>
           <configuration>
-            <argLine>${test.jvm-options} ${test.jit}</argLine>
+            <argLine>${test.jvm-options} ${test.jit} ${test.bounds}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -301,7 +302,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${surefire-plugin.version}</version>
         <configuration>
-          <argLine>${test.jvm-options} ${test.jit}</argLine>
+          <argLine>${test.jvm-options} ${test.jit} ${test.bounds}</argLine>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>
@@ -394,9 +395,21 @@
       </build>
     </profile>
     <profile>
+      <!-- Only the tests with this tag, with their random rounds bounded by time. -->
       <id>long</id>
       <properties>
+        <groups>long</groups>
+        <error-prone.checks>-XepDisableAllChecks</error-prone.checks>
+        <spotless.check.skip>true</spotless.check.skip>
         <test.jit/>
+        <test.bounds>-Dtests.seeds.seconds=90 -Dtests.fault.minutes=4 -Dtests.fault.client-minutes=3 -Dtests.kill.minutes=3 -Dtests.estate.minutes=3</test.bounds>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Added to "long": all seeds and the full durations. -->
+      <id>soak</id>
+      <properties>
+        <test.bounds/>
       </properties>
     </profile>
     <profile>

@@ -230,6 +230,8 @@
       <id>long</id>
       <properties>
         <excludedGroups>alone</excludedGroups>
+        <!-- The longest classes are in the packages compat and fault; they must not start last. -->
+        <failsafe.runOrder>alphabetical</failsafe.runOrder>
       </properties>
       <build>
         <plugins>

@@ -2,6 +2,7 @@ package io.registry.client.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.distro.sim.engine.Seeds;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
@@ -28,7 +29,7 @@ class ClientSimulationTest {
     }
 
     static void run(long first, long count) {
-        run(LongStream.range(first, first + count));
+        run(Seeds.stream(first, count));
     }
 
     private static void run(LongStream seeds) {

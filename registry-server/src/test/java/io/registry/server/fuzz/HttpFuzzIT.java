@@ -3,6 +3,7 @@ package io.registry.server.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.registry.distro.sim.engine.Seeds;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestServer;
@@ -161,13 +162,13 @@ class HttpFuzzIT {
         send(firstSeed, paths);
         cleanUp();
         long before = server.heapAfterCollection();
-        for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
+        for (long seed : Seeds.of(firstSeed, seeds)) {
             send(seed, paths);
             cleanUp();
             assertThat(logOfTrouble()).as("log after seed " + seed).isEmpty();
         }
         assertThat(server.heapAfterCollection() - before)
-                .as("growth of the heap after %s seeds from %s", seeds, firstSeed)
+                .as("growth of the heap after up to %s seeds from %s", seeds, firstSeed)
                 .isLessThan(HEAP_GROWTH_BYTES_MAX);
     }
 

@@ -2,6 +2,7 @@ package io.registry.server.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.distro.sim.engine.Seeds;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
@@ -92,13 +93,13 @@ class MemberPortsFuzzIT {
         // Once without counting: what is loaded and kept for good is there afterwards.
         send(new Random(firstSeed));
         long before = node().heapAfterCollection();
-        for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
+        for (long seed : Seeds.of(firstSeed, seeds)) {
             send(new Random(seed));
             membersGoOn();
             assertThat(logOfTrouble()).as("log after seed " + seed).isEmpty();
         }
         assertThat(node().heapAfterCollection() - before)
-                .as("growth of the heap after %s seeds from %s", seeds, firstSeed)
+                .as("growth of the heap after up to %s seeds from %s", seeds, firstSeed)
                 .isLessThan(HEAP_GROWTH_BYTES_MAX);
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.registry.distro.sim.engine.Seeds;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.SdkConnection;
@@ -43,7 +44,7 @@ class GrpcFuzzIT {
     @Test
     @Tag("long")
     void nothingBreaksInLongRuns() {
-        for (long seed = 100; seed < 120; seed++) {
+        for (long seed : Seeds.of(100, 20)) {
             fuzz(seed, 10_000);
         }
     }

@@ -2,6 +2,7 @@ package io.registry.server.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.distro.sim.engine.Seeds;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.TestServer;
@@ -15,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -50,13 +52,13 @@ class InterleavingTest {
         server.close();
     }
 
-    static List<Long> seeds() {
+    static LongStream seeds() {
         Long only = Long.getLong("tests.test.seed");
-        return only != null ? List.of(only) : seeds(1, 10);
+        return only != null ? LongStream.of(only) : Seeds.stream(1, 10);
     }
 
-    static List<Long> manySeeds() {
-        return seeds(1_000, Integer.getInteger("tests.test.seeds", 100));
+    static LongStream manySeeds() {
+        return Seeds.stream(1_000, Integer.getInteger("tests.test.seeds", 100));
     }
 
     @ParameterizedTest
@@ -70,14 +72,6 @@ class InterleavingTest {
     @MethodSource("manySeeds")
     void everySubscriberEndsWithTheTruthInLongerRuns(long seed) throws Exception {
         run(seed, 300);
-    }
-
-    private static List<Long> seeds(long first, int count) {
-        List<Long> seeds = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            seeds.add(first + i);
-        }
-        return seeds;
     }
 
     private static void run(long seed, int steps) throws Exception {

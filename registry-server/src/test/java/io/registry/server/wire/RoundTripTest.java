@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.api.check.Names;
 import io.registry.api.model.ServiceKey;
+import io.registry.distro.sim.engine.Seeds;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.RandomText;
 import io.registry.server.testkit.TestServer;
@@ -179,7 +180,7 @@ class RoundTripTest {
     }
 
     private void run(long first, int seeds) {
-        for (long seed = first; seed < first + seeds; seed++) {
+        for (long seed : Seeds.of(first, seeds)) {
             Random random = new Random(seed);
             try (Doors doors = new Doors(server, random);
                     Naming observer = Naming.on(server.port())) {
