@@ -114,7 +114,9 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <!-- Most of these tests wait, for what a program shows after some seconds. -->
-          <forkCount>3</forkCount>
+          <forkCount>2</forkCount>
+          <!-- ExamplesIT takes as long as the others together. -->
+          <runOrder>alphabetical</runOrder>
         </configuration>
         <executions>
           <execution>
