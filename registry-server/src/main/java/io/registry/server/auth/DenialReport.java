@@ -70,7 +70,11 @@ public final class DenialReport {
     }
 
     private static Resource truncate(Resource resource) {
-        return new Resource(truncate(resource.namespace()), truncate(resource.group()), truncate(resource.service()));
+        return new Resource(
+                truncate(resource.namespace()),
+                truncate(resource.group()),
+                truncate(resource.service()),
+                resource.configuration());
     }
 
     private static String truncate(String name) {
