@@ -36,7 +36,7 @@ public record AuditEntry(
         long count) {
 
     /** Returns whether this is about a drain of several or all ports of a host. */
-    boolean spansPorts() {
+    public boolean spansPorts() {
         return port == 0 && (kind == Kind.DRAINED || kind == Kind.DRAIN_ENDED);
     }
 

@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -162,23 +163,51 @@ public final class AuditLog implements Consumer<RegistryEvent> {
      *     searches are running, {@code STORAGE} if the files cannot be read
      */
     public AuditPage search(AuditQuery query) {
+        return read(segments -> AuditSearch.of(query, segments));
+    }
+
+    /**
+     * Passes the entries with numbers below {@code before} to {@code more}, newest first, until it returns false. Is
+     * bounded, and fails, like {@link #search}.
+     *
+     * @return the {@code before} that continues the scan, or 0 at the end of the log
+     */
+    public long scan(long before, Predicate<AuditEntry> more) {
+        return read(segments -> AuditSearch.scan(segments, before, any -> true, (entry, bytes) -> more.test(entry)));
+    }
+
+    private interface Reading<T> {
+        T of(List<AuditFile.Segment> segments) throws IOException;
+    }
+
+    private <T> T read(Reading<T> reading) {
         if (!config.enabled()) {
             throw new RegistryException(
                     ErrorCode.UNSUPPORTED,
                     "registry.flight-recorder.enabled: false (expected: true, to have a record)");
         }
-        if (!searches.tryAcquire()) {
+        if (!awaitSearchPermit()) {
             throw new RegistryException(
                     ErrorCode.OVERLOADED,
                     "concurrent searches: " + SEARCHES_MAX + " (expected: fewer, try again later)");
         }
         try {
             AuditFile present = file;
-            return present == null ? new AuditPage(List.of(), 0) : AuditSearch.of(query, present.segments());
+            return reading.of(present == null ? List.of() : present.segments());
         } catch (IOException e) {
             throw new RegistryException(ErrorCode.STORAGE, "audit log cannot be read: " + e.getMessage());
         } finally {
             searches.release();
+        }
+    }
+
+    /** Waits briefly, because open consoles and other members search too. */
+    private boolean awaitSearchPermit() {
+        try {
+            return searches.tryAcquire(500, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
         }
     }
 

@@ -7,6 +7,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,30 +24,53 @@ final class AuditSearch {
     /** Limits the encoded size of one page. */
     private static final long FOUND_MAX = 1L << 20;
 
-    private final AuditQuery query;
+    private final long before;
+    private final LongPredicate isOfTime;
+    private final Visitor visitor;
     private final ByteBuffer block = ByteBuffer.allocate(AuditFile.BLOCK);
     private final int[] starts = new int[AuditFile.BLOCK / AuditEntryCodec.FRAME + 1];
-    private final List<AuditEntry> found = new ArrayList<>();
-    private long foundBytes;
+
     private long readBytes;
 
     /** The lowest entry number scanned. */
     private long lowest;
 
-    private AuditSearch(AuditQuery query) {
-        this.query = query;
-        this.lowest = query.before();
+    interface Visitor {
+        /** Returns false to stop. */
+        boolean visit(AuditEntry entry, int encodedBytes);
+    }
+
+    private AuditSearch(long before, LongPredicate isOfTime, Visitor visitor) {
+        this.before = before;
+        this.isOfTime = isOfTime;
+        this.visitor = visitor;
+        this.lowest = before;
     }
 
     static AuditPage of(AuditQuery query, List<AuditFile.Segment> segments) throws IOException {
-        AuditSearch search = new AuditSearch(query);
+        List<AuditEntry> found = new ArrayList<>();
+        AtomicLong foundBytes = new AtomicLong();
+        long next = scan(segments, query.before(), query::isOfTime, (entry, bytes) -> {
+            if (!query.fits(entry)) {
+                return true;
+            }
+            found.add(entry);
+            return found.size() < query.limit() && foundBytes.addAndGet(bytes) < FOUND_MAX;
+        });
+        return new AuditPage(found, next);
+    }
+
+    /** Returns the {@code before} that continues the scan, or 0 at the end of the log. */
+    static long scan(List<AuditFile.Segment> segments, long before, LongPredicate isOfTime, Visitor visitor)
+            throws IOException {
+        AuditSearch search = new AuditSearch(before, isOfTime, visitor);
         for (int i = segments.size() - 1; i >= 0; i--) {
             AuditFile.Segment segment = segments.get(i);
-            if (segment.first() < query.before() && !search.through(segment)) {
-                return new AuditPage(search.found, search.lowest);
+            if (segment.first() < before && !search.through(segment)) {
+                return search.lowest;
             }
         }
-        return new AuditPage(search.found, 0);
+        return 0;
     }
 
     /** Returns false if a limit was reached. */
@@ -90,8 +115,7 @@ final class AuditSearch {
         }
         starts[count] = end;
         for (int i = count - 1; i >= 0; i--) {
-            if (AuditEntryCodec.number(block, starts[i]) < query.before()
-                    && !take(starts[i], starts[i + 1] - starts[i])) {
+            if (AuditEntryCodec.number(block, starts[i]) < before && !take(starts[i], starts[i + 1] - starts[i])) {
                 return false;
             }
         }
@@ -100,15 +124,10 @@ final class AuditSearch {
 
     private boolean take(int at, int length) {
         lowest = AuditEntryCodec.number(block, at);
-        if (!query.isOfTime(AuditEntryCodec.atMillis(block, at))) {
+        if (!isOfTime.test(AuditEntryCodec.atMillis(block, at))) {
             return true;
         }
         AuditEntry entry = AuditEntryCodec.entry(block, at, length);
-        if (entry == null || !query.fits(entry)) {
-            return true;
-        }
-        found.add(entry);
-        foundBytes += length;
-        return found.size() < query.limit() && foundBytes < FOUND_MAX;
+        return entry == null || visitor.visit(entry, length);
     }
 }

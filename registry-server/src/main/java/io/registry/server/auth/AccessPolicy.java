@@ -140,6 +140,11 @@ public final class AccessPolicy {
                 && rights(principal.name()).administrator();
     }
 
+    /** Returns whether a list may show a resource to a caller. Denials are neither counted nor reported. */
+    public boolean mayInspect(Principal caller, Resource resource) {
+        return config.operators() != AccessConfig.Login.REQUIRED || mayDo(Rule.INSPECT, caller, resource);
+    }
+
     /** Returns whether clients must log in and hold permissions. */
     public boolean clientsMustLogIn() {
         return config.clients() == AccessConfig.Login.REQUIRED;

@@ -25,6 +25,7 @@ import io.registry.server.core.push.PushService;
 import io.registry.server.core.service.MassLossProtection;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.diagnostics.HealthWatch;
+import io.registry.server.http.ChangeStreams;
 import io.registry.server.metrics.DistroMetrics;
 import io.registry.server.metrics.PushMetrics;
 import io.registry.server.net.MemberTls;
@@ -75,6 +76,7 @@ final class NodeMeters {
         ClientManager clients = node.core.clients();
         PushService pushes = node.core.pushes();
         RegistryLoop loop = local.loop();
+        gauge("registry.change.streams", node.console.streams, ChangeStreams::count);
         gauge("registry.services", local.services(), ServiceManager::serviceCount);
         gauge("registry.instances", local.services(), ServiceManager::instanceCount);
         gauge("registry.instances.unhealthy", node.unhealthy, HealthWatch::size);

@@ -81,6 +81,7 @@ final class NodeRoutes {
         table.addCluster();
         table.addAdministration(setLogLevel);
         new ConfigRoutes(node.configuration, node.configPolls, node.audit).addTo(table.routes);
+        node.console.addTo(table.routes);
         return table.routes;
     }
 
@@ -123,7 +124,9 @@ final class NodeRoutes {
         new ClientRoutes(clients, node.subscribers, core.time()).addTo(routes);
         new AuditRoutes(node.audit).addTo(routes);
         new ProblemRoutes(problems).addTo(routes);
-        new ServerStateRoutes(node.info, loginRequired).addTo(routes);
+        new ServerStateRoutes(
+                        node.info, loginRequired, node.properties.cluster().alone())
+                .addTo(routes);
         if (node.properties.prometheusDiscovery()) {
             long bytesMax = Math.max(PageBody.BYTES_MAX, Runtime.getRuntime().maxMemory() / 16);
             new PrometheusRoutes(services, bytesMax).addTo(routes);

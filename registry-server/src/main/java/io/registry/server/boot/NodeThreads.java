@@ -6,6 +6,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -20,6 +21,8 @@ final class NodeThreads {
     private final ThreadPoolExecutor log;
     private final ThreadPoolExecutor names;
     private final ThreadPoolExecutor lists;
+    private final ScheduledThreadPoolExecutor streams;
+    private final ThreadPoolExecutor clusterCalls;
     private final ThreadPoolExecutor peers;
     private final ThreadPoolExecutor stopping;
 
@@ -30,29 +33,34 @@ final class NodeThreads {
         this.disk = Executors.newSingleThreadExecutor(task -> new Thread(task, "registry-disk"));
         this.audit = new ScheduledThreadPoolExecutor(1, task -> new Thread(task, "registry-audit"));
         this.audit.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        this.udp = Executors.newSingleThreadExecutor(task -> {
-            Thread thread = new Thread(task, "registry-udp");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.udp = Executors.newSingleThreadExecutor(daemon("registry-udp"));
         this.datagrams = occasional("registry-datagrams");
         this.log = new ThreadPoolExecutor(
                 1, 1, 5, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> new Thread(task, "registry-log"));
         this.log.allowCoreThreadTimeOut(true);
-        this.names = new ThreadPoolExecutor(1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-            Thread thread = new Thread(task, "registry-names");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.names = new ThreadPoolExecutor(
+                1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemon("registry-names"));
         this.names.allowCoreThreadTimeOut(true);
         this.lists = occasional("registry-lists");
+        this.streams =
+                new ScheduledThreadPoolExecutor(5, daemon("registry-streams"), new ThreadPoolExecutor.DiscardPolicy());
+        this.streams.setKeepAliveTime(10, TimeUnit.SECONDS);
+        this.streams.allowCoreThreadTimeOut(true);
+        this.clusterCalls = new ThreadPoolExecutor(
+                2, 2, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(32), daemon("registry-cluster-calls"));
+        this.clusterCalls.allowCoreThreadTimeOut(true);
         this.peers = new ThreadPoolExecutor(
                 0, 160, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> new Thread(task, "registry-peers"));
-        this.stopping = new ThreadPoolExecutor(0, 16, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
-            Thread thread = new Thread(task, "registry-stop");
+        this.stopping =
+                new ThreadPoolExecutor(0, 16, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), daemon("registry-stop"));
+    }
+
+    private static ThreadFactory daemon(String name) {
+        return task -> {
+            Thread thread = new Thread(task, name);
             thread.setDaemon(true);
             return thread;
-        });
+        };
     }
 
     /** One thread that exits when idle. Tasks submitted after shutdown are discarded. */
@@ -63,11 +71,7 @@ final class NodeThreads {
                 10,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                task -> {
-                    Thread thread = new Thread(task, name);
-                    thread.setDaemon(true);
-                    return thread;
-                },
+                daemon(name),
                 new ThreadPoolExecutor.DiscardPolicy());
         executor.allowCoreThreadTimeOut(true);
         return executor;
@@ -81,6 +85,16 @@ final class NodeThreads {
     /** Scans all subscriptions for operators. */
     ExecutorService lists() {
         return lists;
+    }
+
+    /** Evaluates and writes change streams. */
+    ScheduledExecutorService streams() {
+        return streams;
+    }
+
+    /** Answers the admin queries of other members. */
+    ExecutorService clusterCalls() {
+        return clusterCalls;
     }
 
     /** Runs the loop and its timers. */
@@ -132,6 +146,8 @@ final class NodeThreads {
         datagrams.shutdownNow();
         names.shutdownNow();
         lists.shutdownNow();
+        streams.shutdownNow();
+        clusterCalls.shutdownNow();
         try {
             if (!disk.awaitTermination(5, TimeUnit.SECONDS)) {
                 disk.shutdownNow();

@@ -47,6 +47,7 @@ import io.registry.server.core.service.ServiceManager;
 import io.registry.server.diagnostics.DeniedCalls;
 import io.registry.server.diagnostics.HealthWatch;
 import io.registry.server.diagnostics.ProblemWatch;
+import io.registry.server.diagnostics.RecentChanges;
 import io.registry.server.grpc.Authorizer;
 import io.registry.server.grpc.ConfigRequests;
 import io.registry.server.grpc.GrpcCounters;
@@ -165,6 +166,7 @@ final class RegistryNode {
     final ServiceDigests digests;
     final ServiceRepair repair;
     final SubscriberSearch subscribers;
+    final NodeConsole console;
 
     private final HttpPort http;
     private final NetworkProbe probe;
@@ -300,6 +302,7 @@ final class RegistryNode {
         healthChecks = new HealthChecks(
                 probe, systemClock, RandomGenerator.getDefault(), probe, store, log, local.switches(), log::leads);
         unhealthy = new HealthWatch(services, clock);
+        RecentChanges recent = new RecentChanges(systemClock::wallMillis);
         DeniedCalls denied = new DeniedCalls(clock);
         problems = ProblemSources.watch(core, threads, membership, unhealthy, denied, raft, tls, audit, info);
 
@@ -337,7 +340,7 @@ final class RegistryNode {
         configPolls = new ConfigPolls(configuration, auth.policy(), loop, limits.longPollBytes());
         httpAuth = new AuthFilter(
                 new AccessGuard(auth.policy()),
-                new AuditFilter(audit.andThen(denied)),
+                new AuditFilter(audit.andThen(denied).andThen(recent)),
                 new CrossSiteCheck(properties.hostNames()));
 
         // Operations that span the members.
@@ -351,9 +354,10 @@ final class RegistryNode {
         repair = new ServiceRepair(loop, distro, services, membership, peers);
         subscribers = new SubscriberSearch(
                 clock, core.clients(), core.pushes(), httpSubscriptions, membership, peers, threads.lists());
+        console = new NodeConsole(this, recent);
 
         InstanceJournal journal = new InstanceJournal(loop, threads.disk()::execute);
-        core.connect(List.of(journal, snapshot, healthChecks, overrideExpiry, audit, unhealthy, configPolls));
+        core.connect(List.of(journal, snapshot, healthChecks, overrideExpiry, audit, unhealthy, configPolls, recent));
         new NodeMeters(meters).bind(this);
         closers.push(this::release);
     }
@@ -408,6 +412,7 @@ final class RegistryNode {
         closers.push(http::close);
         // Not earlier: a client whose poll is answered polls again at once.
         closers.push(configPolls::release);
+        closers.push(console.streams::close);
     }
 
     private void openGrpc() {
@@ -433,7 +438,8 @@ final class RegistryNode {
                     rebalancer,
                     repair,
                     subscribers,
-                    problems::now);
+                    problems::now,
+                    console.cluster::answer);
             try {
                 peers.start(new CoreReceiver(core), requests);
             } catch (IOException e) {

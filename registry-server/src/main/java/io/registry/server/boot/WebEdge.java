@@ -78,8 +78,8 @@ class WebEdge {
                 node.httpAuth,
                 new BodyBudget(node.properties.limits().httpBodyBytes(), BODIES_BYTES_MAX),
                 node.identity.id() + "-" + node.identity.incarnation());
-        ServletRegistrationBean<NamingServlet> registration =
-                new ServletRegistrationBean<>(servlet, "", "/v1/*", "/v2/*", "/v3/*", "/prometheus", "/prometheus/*");
+        ServletRegistrationBean<NamingServlet> registration = new ServletRegistrationBean<>(
+                servlet, "", "/index.html", "/console/*", "/v1/*", "/v2/*", "/v3/*", "/prometheus", "/prometheus/*");
         registration.setName("naming");
         registration.setLoadOnStartup(1);
         return registration;

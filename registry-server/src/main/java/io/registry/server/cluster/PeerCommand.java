@@ -113,4 +113,7 @@ public sealed interface PeerCommand {
 
     /** Probes whether the member can read drains of addresses in the Raft log. Older versions reject the probe. */
     record ReadsDrains() implements PeerCommand {}
+
+    /** Calls a named function of the admin API. The argument, and the message of the reply, are JSON. */
+    record Invoke(String name, String json) implements PeerCommand {}
 }

@@ -297,7 +297,15 @@ public final class PeerCommandCodec {
                     in -> in.message(11, LIST_SUBSCRIPTIONS)),
             new Kind<>(10, PeerCommand.Problems.class, (out, command) -> {}, in -> new PeerCommand.Problems()),
             new Kind<>(11, PeerCommand.ReadsConfig.class, (out, command) -> {}, in -> new PeerCommand.ReadsConfig()),
-            new Kind<>(12, PeerCommand.ReadsDrains.class, (out, command) -> {}, in -> new PeerCommand.ReadsDrains()));
+            new Kind<>(12, PeerCommand.ReadsDrains.class, (out, command) -> {}, in -> new PeerCommand.ReadsDrains()),
+            new Kind<>(
+                    13,
+                    PeerCommand.Invoke.class,
+                    (out, command) -> {
+                        out.string(12, command.name());
+                        out.string(13, command.json());
+                    },
+                    in -> new PeerCommand.Invoke(in.string(12), in.string(13))));
 
     private PeerCommandCodec() {}
 

@@ -71,6 +71,10 @@ public record PeerReply(
         return new PeerReply("", "", 0, 0, 0, 0, false, null, null, null, records, 0, null, List.of());
     }
 
+    public static PeerReply ofJson(String json) {
+        return new PeerReply("", json, 0, 0, 0, 0, false, null, null, null, null, 0, null, List.of());
+    }
+
     public static PeerReply asked(int members) {
         return new PeerReply("", "", 0, 0, 0, 0, false, null, null, null, null, members, null, List.of());
     }

@@ -58,10 +58,6 @@ public record Answer(
         return new Answer(status, TEXT, false, Map.of(), bytes(text), NOTHING, NOTHING);
     }
 
-    public static Answer html(String text) {
-        return new Answer(200, "text/html;charset=UTF-8", false, Map.of(), bytes(text), NOTHING, NOTHING);
-    }
-
     /** Returns a body without a content type, as Nacos's filters do. */
     public static Answer bare(int status, String text) {
         return new Answer(status, null, false, Map.of(), bytes(text), NOTHING, NOTHING);

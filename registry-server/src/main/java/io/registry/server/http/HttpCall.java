@@ -114,13 +114,18 @@ public final class HttpCall {
      * @throws RegistryException on a rejection or a timeout; after a timeout the operation may still take effect
      */
     public <T> T await(CompletionStage<T> answer) {
+        return await(answer, path);
+    }
+
+    /** Waits like {@link #await(CompletionStage)}; {@code what} names the operation in the log. */
+    public static <T> T await(CompletionStage<T> answer, String what) {
         try {
             return answer.toCompletableFuture().get(AWAIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RegistryException refusal) {
                 throw refusal;
             }
-            throw new IllegalStateException("request failed: " + method + " " + path, e.getCause());
+            throw new IllegalStateException("request failed: " + what, e.getCause());
         } catch (TimeoutException e) {
             throw new RegistryException(
                     ErrorCode.OVERLOADED, "no answer within " + AWAIT_MAX.toSeconds() + " s, please try again later!");

@@ -89,6 +89,17 @@ public final class HttpParams {
         return value == null ? otherwise : value;
     }
 
+    /** Returns all values of a parameter as they were sent. */
+    List<String> all(String name) {
+        List<String> values = new ArrayList<>();
+        for (int i = 0; i < namesAndValues.size(); i += 2) {
+            if (namesAndValues.get(i).equals(name)) {
+                values.add(namesAndValues.get(i + 1));
+            }
+        }
+        return values;
+    }
+
     /** Returns whether there is a parameter of this name, blank or not. */
     public boolean has(String name) {
         return raw(name) != null;

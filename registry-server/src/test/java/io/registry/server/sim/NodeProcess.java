@@ -12,6 +12,7 @@ import io.registry.distro.sim.engine.SimProcess;
 import io.registry.server.cluster.BalanceConfig;
 import io.registry.server.cluster.MemberLoads;
 import io.registry.server.cluster.PeerCalls;
+import io.registry.server.cluster.PeerReply;
 import io.registry.server.cluster.Rebalancer;
 import io.registry.server.cluster.ServiceDigests;
 import io.registry.server.cluster.ServiceRepair;
@@ -34,6 +35,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -113,7 +115,15 @@ final class NodeProcess {
         SubscriberSearch search =
                 new SubscriberSearch(clock, core.clients(), core.pushes(), http, membership, peers, Runnable::run);
         return new PeerRequestHandler(
-                core.operators().router(), digests, core.subscriberWait(), loads, rebalancer, repair, search, List::of);
+                core.operators().router(),
+                digests,
+                core.subscriberWait(),
+                loads,
+                rebalancer,
+                repair,
+                search,
+                List::of,
+                call -> CompletableFuture.completedFuture(PeerReply.refused("UNSUPPORTED", "no HTTP API")));
     }
 
     /** Starts as a server does; the ports open when all is loaded. */

@@ -41,7 +41,8 @@ public final class PeerRequestHandler implements PeerCalls.Answers {
             Rebalancer rebalancer,
             ServiceRepair repair,
             SubscriberSearch search,
-            Supplier<List<Problem>> problems) {
+            Supplier<List<Problem>> problems,
+            Function<PeerCommand.Invoke, CompletionStage<PeerReply>> functions) {
         on(PeerCommand.Register.class, router::runForwarded);
         on(PeerCommand.Deregister.class, router::runForwarded);
         on(PeerCommand.Heartbeat.class, router::runForwarded);
@@ -59,6 +60,7 @@ public final class PeerRequestHandler implements PeerCalls.Answers {
         on(PeerCommand.Problems.class, query -> CompletableFuture.completedFuture(PeerReply.of(problems.get())));
         on(PeerCommand.ReadsConfig.class, probe -> CompletableFuture.completedFuture(PeerReply.asked(0)));
         on(PeerCommand.ReadsDrains.class, probe -> CompletableFuture.completedFuture(PeerReply.asked(0)));
+        on(PeerCommand.Invoke.class, functions);
         // Java 17 has no exhaustive switch over types, so a missing row fails at startup instead.
         for (Class<?> type : PeerCommand.class.getDeclaredClasses()) {
             if (type.isRecord() && !handlers.containsKey(type)) {

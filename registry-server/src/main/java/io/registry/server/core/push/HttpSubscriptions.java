@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Subscriptions of clients that poll over HTTP and receive pushes over UDP. Each poll renews the subscription.
@@ -123,6 +124,12 @@ public final class HttpSubscriptions {
         leases.forEach(
                 (key, subscription) -> all.add(new Subscription(key.service(), key.clusters(), subscription.endpoint)));
         return all;
+    }
+
+    /** Returns the endpoint of a subscription, or null if it is not one of these. */
+    public @Nullable Endpoint endpoint(SubscriptionState subscription) {
+        Lease lease = leases.get(new Key(subscription.client(), subscription.service(), subscription.clusters()));
+        return lease == null ? null : lease.endpoint;
     }
 
     public int size() {

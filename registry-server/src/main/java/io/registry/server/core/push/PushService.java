@@ -8,6 +8,7 @@ import io.registry.distro.port.DistroClock;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.service.InstanceSnapshot;
+import io.registry.server.core.service.PastView;
 import io.registry.server.core.service.ReferenceTime;
 import io.registry.server.core.service.ServiceAnswer;
 import io.registry.server.core.service.ServiceDelta;
@@ -71,7 +72,7 @@ public final class PushService implements Consumer<RegistryEvent> {
     private final PendingAcks waits;
     private final FailedPushes failedPushes;
     private final SubscriptionBytes bytes;
-    private final Map<ClientId, Subscriber> subscribers = new ConcurrentHashMap<>();
+    final Map<ClientId, Subscriber> subscribers = new ConcurrentHashMap<>();
     private final Map<ServiceKey, Topic> topics = new LinkedHashMap<>();
 
     /** Services that changed while pushes were disabled. */
@@ -215,8 +216,7 @@ public final class PushService implements Consumer<RegistryEvent> {
             slots = slots() + 1;
         }
         ServiceView view = services.viewOrAbsent(service);
-        slot.sentRevision = view.revision();
-        slot.acknowledgedRevision = view.revision();
+        slot.answered(view.past());
         waits.acknowledged(slot);
         failedPushes.gone(slot);
         slot.settleUntilMillis = clock.monotonicMillis() + config.settle().toMillis();
@@ -428,9 +428,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         int i = from;
         for (; i < all.length && sent < PUSHES_PER_TURN; i++) {
             PushSlot slot = all[i];
-            if (slot.dirtySinceNanos == 0) {
-                slot.dirtySinceNanos = dirtySince;
-            }
+            slot.changed(dirtySince);
             if (tryPush(slot)) {
                 lastSent = slot;
                 sent++;
@@ -506,17 +504,16 @@ public final class PushService implements Consumer<RegistryEvent> {
         long dirtySince = slot.dirtySinceNanos == 0 ? nanos.getAsLong() : slot.dirtySinceNanos;
         Push push = push(slot, id, answer, delta);
         slot.subscriber.pusher.send(push);
-        slot.dirtySinceNanos = 0;
-        slot.sentRevision = view.revision();
+        slot.pushed(view.revision());
+        PastView sent = view.past();
         observer.sent(nanos.getAsLong() - dirtySince, answer.payload().count() == 0);
         if (!slot.subscriber.pusher.acknowledges()) {
-            slot.acknowledgedRevision = view.revision();
+            slot.acknowledged(sent);
             waits.acknowledged(slot);
             return true;
         }
         slot.outstanding = id;
-        acknowledgements.await(
-                id, slot.subscriber.client, outcome -> over(slot, push, view.revision(), dirtySince, outcome));
+        acknowledgements.await(id, slot.subscriber.client, outcome -> over(slot, push, sent, dirtySince, outcome));
         return true;
     }
 
@@ -537,7 +534,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         return new Push.Change(id, delta, put);
     }
 
-    private void over(PushSlot slot, Push push, long revision, long dirtySince, Acknowledgements.Outcome outcome) {
+    private void over(PushSlot slot, Push push, PastView sent, long dirtySince, Acknowledgements.Outcome outcome) {
         boolean acknowledged = outcome == Acknowledgements.Outcome.ACKNOWLEDGED;
         observer.over(nanos.getAsLong() - dirtySince, acknowledged);
         // If nothing is outstanding, a newer push has completed, and this older failure no longer matters.
@@ -545,7 +542,7 @@ public final class PushService implements Consumer<RegistryEvent> {
             failedPushes.over(slot, acknowledged);
         }
         if (acknowledged) {
-            slot.acknowledgedRevision = Math.max(slot.acknowledgedRevision, revision);
+            slot.acknowledged(sent);
             waits.acknowledged(slot);
         }
         boolean change = push instanceof Push.Change;
@@ -557,7 +554,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         slot.outstanding = 0;
         if (!acknowledged && current(slot)) {
             slot.lastSent = null;
-            slot.sentRevision = Math.min(slot.acknowledgedRevision, revision - 1);
+            slot.sentRevision = Math.min(slot.acknowledgedRevision, sent.revision() - 1);
             if (outcome == Acknowledgements.Outcome.REFUSED && !change) {
                 slot.retryAtMillis =
                         clock.monotonicMillis() + config.retryDelay().toMillis();

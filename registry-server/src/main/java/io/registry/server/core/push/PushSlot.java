@@ -2,12 +2,14 @@ package io.registry.server.core.push;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.service.InstanceSnapshot;
+import io.registry.server.core.service.PastView;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The push state of one subscriber, service and filter.
  *
  * <p><b>Threading</b>: on the loop, except {@link #settleUntilMillis}, which queries advance from any thread.
+ * {@link SubscriptionState} reads the other volatile fields.
  */
 final class PushSlot {
 
@@ -43,10 +45,51 @@ final class PushSlot {
     /** Time of the oldest change not yet pushed, or 0. */
     long dirtySinceNanos;
 
+    /** The list that the subscriber is known to have; null until the subscribe response is built. */
+    volatile @Nullable PastView acknowledgedView;
+
+    /** The revision of the last push. Unlike {@link #sentRevision}, a retry does not lower it. */
+    volatile long pushedRevision;
+
+    /** Time of the first change after the subscriber was last current. */
+    volatile long behindSinceNanos;
+
     PushSlot(Subscriber subscriber, ServiceKey service, String clusters) {
         this.subscriber = subscriber;
         this.service = service;
         this.clusters = clusters;
+    }
+
+    /** Records the view that a subscribe response carries. */
+    void answered(PastView view) {
+        sentRevision = view.revision();
+        acknowledgedRevision = view.revision();
+        pushedRevision = view.revision();
+        acknowledgedView = view;
+        behindSinceNanos = 0;
+    }
+
+    void changed(long sinceNanos) {
+        if (dirtySinceNanos == 0) {
+            dirtySinceNanos = sinceNanos;
+            if (acknowledgedRevision >= pushedRevision) {
+                behindSinceNanos = sinceNanos;
+            }
+        }
+    }
+
+    void pushed(long revision) {
+        dirtySinceNanos = 0;
+        sentRevision = revision;
+        pushedRevision = revision;
+    }
+
+    void acknowledged(PastView view) {
+        // Acknowledgements may arrive out of order, and a removed service has revision 0.
+        if (view.revision() >= acknowledgedRevision || view.revision() == pushedRevision) {
+            acknowledgedView = view;
+        }
+        acknowledgedRevision = Math.max(acknowledgedRevision, view.revision());
     }
 
     long dueMillis() {

@@ -52,6 +52,7 @@ public final class ServiceView {
     private volatile @Nullable List<InstanceBytes> instances;
     private volatile @Nullable Set<String> clusters;
     private volatile @Nullable ServicePayload whole;
+    private volatile @Nullable PastView past;
 
     /** Creates a view; {@code times} is null if the service does not exist. */
     ServiceView(ServiceKey key, ServiceState state, @Nullable SentTimes times) {
@@ -82,6 +83,16 @@ public final class ServiceView {
 
     public long revision() {
         return state.revision();
+    }
+
+    /** Returns a handle to this revision that retains none of the lists built from it. */
+    public PastView past() {
+        PastView shared = past;
+        if (shared == null) {
+            shared = new PastView(state);
+            past = shared;
+        }
+        return shared;
     }
 
     public boolean ephemeral() {

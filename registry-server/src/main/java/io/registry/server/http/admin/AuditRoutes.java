@@ -98,7 +98,8 @@ public final class AuditRoutes {
         }
     }
 
-    private static AuditEntry.@Nullable Kind kind(@Nullable String name) {
+    /** Parses the {@code kind} parameter. */
+    public static AuditEntry.@Nullable Kind kind(@Nullable String name) {
         if (name == null) {
             return null;
         }
@@ -125,7 +126,8 @@ public final class AuditRoutes {
         return limit;
     }
 
-    private static long number(FormParams params, String name, long otherwise) {
+    /** Parses a parameter that must not be negative. */
+    public static long number(FormParams params, String name, long otherwise) {
         String value = params.text(name);
         if (value == null) {
             return otherwise;

@@ -13,10 +13,6 @@ import org.jspecify.annotations.Nullable;
 /** The server description that consoles request. Most values are constants that mirror Nacos's defaults. */
 public final class ServerStateRoutes {
 
-    private static final String PAGE = "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\">"
-            + "<title>registry</title></head><body><h1>registry</h1><p>This is a service registry. "
-            + "It has no console here; see <a href=\"actuator/health\">its health</a>.</p></body></html>";
-
     private final byte[] state;
 
     /**
@@ -24,17 +20,16 @@ public final class ServerStateRoutes {
      *
      * @param access whether clients have to log in
      */
-    public ServerStateRoutes(NodeInfo self, boolean access) {
+    public ServerStateRoutes(NodeInfo self, boolean access, boolean standalone) {
         Utf8Json body = new Utf8Json(768).beginObject();
-        values(self, access).forEach(body::field);
+        values(self, access, standalone).forEach(body::field);
         this.state = body.endObject().toBytes();
     }
 
     public void addTo(Routes routes) {
         Answer bare = Answer.json(state);
-        Answer page = Answer.html(PAGE);
-        routes.add("GET", "/", Access.OPEN, Dialect.CONSOLE_V1, call -> page)
-                .add("GET", "/v1/console/server/state", Access.OPEN, Dialect.CONSOLE_V1, call -> bare)
+
+        routes.add("GET", "/v1/console/server/state", Access.OPEN, Dialect.CONSOLE_V1, call -> bare)
                 .add("GET", "/v3/console/server/state", Access.OPEN, Dialect.ENVELOPE, call -> bare)
                 .add("GET", "/v3/admin/core/state", Access.OPEN, Dialect.ENVELOPE, call -> ResultBody.success(bare))
                 .add(
@@ -63,10 +58,10 @@ public final class ServerStateRoutes {
                         call -> ResultBody.success(new Utf8Json(8).value("")));
     }
 
-    private static Map<String, @Nullable String> values(NodeInfo self, boolean access) {
+    private static Map<String, @Nullable String> values(NodeInfo self, boolean access, boolean standalone) {
         Map<String, @Nullable String> values = new LinkedHashMap<>();
         values.put("version", NodeInfo.PROTOCOL_VERSION);
-        values.put("startup_mode", "standalone");
+        values.put("startup_mode", standalone ? "standalone" : "cluster");
         values.put("function_mode", null);
         values.put("server_port", Integer.toString(self.port()));
         values.put("auth_enabled", Boolean.toString(access));

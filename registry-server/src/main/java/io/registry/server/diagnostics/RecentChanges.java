@@ -1,0 +1,141 @@
+package io.registry.server.diagnostics;
+
+import io.registry.api.model.InstanceKey;
+import io.registry.api.model.ServiceKey;
+import io.registry.distro.model.ClientId;
+import io.registry.server.core.event.RegistryEvent;
+import io.registry.server.core.event.Source;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/**
+ * The last minutes in memory: which instances left and why, and how many came and went. Works without the audit log.
+ *
+ * <p><b>Threading</b>: instance events arrive on the loop; operator calls and reads on any thread.
+ */
+public final class RecentChanges implements Consumer<RegistryEvent> {
+    private static final long KEPT_MILLIS = Duration.ofMinutes(5).toMillis();
+    private static final int DEPARTURES_MAX = 1 << 13;
+    private static final long STEP_MILLIS = 10_000;
+    private static final int STEPS = 90;
+
+    /** An operator's call ends at most this long after the removal that it caused. */
+    private static final long CALL_MILLIS = 3_000;
+
+    /** {@code cause} is that of the audit log, or {@code operator}. */
+    public record Departure(long atMillis, ServiceKey service, InstanceKey instance, ClientId client, String cause) {}
+
+    /** The numbers of instances that came and went in each step from {@code fromMillis}. */
+    public record Activity(long fromMillis, long stepMillis, List<Integer> came, List<Integer> gone) {}
+
+    private record Step(long number, AtomicInteger came, AtomicInteger gone) {}
+
+    private final LongSupplier wallMillis;
+    private final AtomicReferenceArray<Departure> departures = new AtomicReferenceArray<>(DEPARTURES_MAX);
+    private final AtomicLong departed = new AtomicLong();
+    private final AtomicReferenceArray<Step> steps = new AtomicReferenceArray<>(STEPS);
+    private final AtomicLong version = new AtomicLong();
+
+    public RecentChanges(LongSupplier wallMillis) {
+        this.wallMillis = wallMillis;
+    }
+
+    @Override
+    public void accept(RegistryEvent event) {
+        if (event instanceof RegistryEvent.InstanceMoved moved) {
+            record(moved);
+        } else if (event instanceof RegistryEvent.Operated call
+                && call.action().equals("DELETE /v3/admin/ns/instance")) {
+            attribute(call);
+        }
+        version.incrementAndGet();
+    }
+
+    private void record(RegistryEvent.InstanceMoved moved) {
+        long now = wallMillis.getAsLong();
+        long number = now / STEP_MILLIS;
+        Step step = steps.get(Math.floorMod(number, STEPS));
+        if (step == null || step.number() != number) {
+            step = new Step(number, new AtomicInteger(), new AtomicInteger());
+            steps.set(Math.floorMod(number, STEPS), step);
+        }
+        (moved.came() ? step.came() : step.gone()).incrementAndGet();
+        if (!moved.came()) {
+            Source source = moved.source();
+            departures.set(
+                    Math.floorMod(departed.get(), DEPARTURES_MAX),
+                    new Departure(
+                            now,
+                            moved.service(),
+                            moved.instance().key(),
+                            source.client(),
+                            removalCause(source.cause())));
+            departed.incrementAndGet();
+        }
+    }
+
+    /** A connection deregisters or replaces an instance by publishing its record without it. */
+    public static String removalCause(String cause) {
+        return cause.equals("published") ? "withdrawn" : cause;
+    }
+
+    private void attribute(RegistryEvent.Operated call) {
+        long since = wallMillis.getAsLong() - CALL_MILLIS;
+        for (int i = 0; i < DEPARTURES_MAX; i++) {
+            Departure each = departures.get(i);
+            if (each != null
+                    && each.atMillis() >= since
+                    && each.service().equals(call.service())
+                    && each.instance().ip().equals(call.ip())
+                    && each.instance().port() == call.port()
+                    && (each.cause().equals("withdrawn") || each.cause().equals("deregistered"))) {
+                departures.compareAndSet(
+                        i,
+                        each,
+                        new Departure(each.atMillis(), each.service(), each.instance(), each.client(), "operator"));
+            }
+        }
+    }
+
+    /** Returns a number that increases with every event. */
+    public long version() {
+        return version.get();
+    }
+
+    /** Returns matching departures of the last five minutes, newest first. The instances may have returned. */
+    public List<Departure> departures(Predicate<Departure> wanted) {
+        long since = wallMillis.getAsLong() - KEPT_MILLIS;
+        long end = departed.get();
+        List<Departure> found = new ArrayList<>();
+        for (long i = end - 1; i >= Math.max(0, end - DEPARTURES_MAX); i--) {
+            Departure each = departures.get(Math.floorMod(i, DEPARTURES_MAX));
+            if (each.atMillis() < since) {
+                break;
+            }
+            if (wanted.test(each)) {
+                found.add(each);
+            }
+        }
+        return found;
+    }
+
+    /** Returns the last 15 minutes. */
+    public Activity activity() {
+        long first = wallMillis.getAsLong() / STEP_MILLIS - STEPS + 1;
+        List<Integer> came = new ArrayList<>();
+        List<Integer> gone = new ArrayList<>();
+        for (long number = first; number < first + STEPS; number++) {
+            Step step = steps.get(Math.floorMod(number, STEPS));
+            came.add(step != null && step.number() == number ? step.came().get() : 0);
+            gone.add(step != null && step.number() == number ? step.gone().get() : 0);
+        }
+        return new Activity(first * STEP_MILLIS, STEP_MILLIS, came, gone);
+    }
+}

@@ -1,0 +1,105 @@
+package io.registry.server.http.console;
+
+import io.registry.server.auth.AccessConfig;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.DenialReport;
+import io.registry.server.auth.Principal;
+import io.registry.server.auth.Verb;
+import io.registry.server.core.persistent.Account;
+import io.registry.server.http.Access;
+import io.registry.server.http.Answer;
+import io.registry.server.http.Dialect;
+import io.registry.server.http.FormParams;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Routes;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+
+/** The access reports of all members as one list, with the permission that each denied call lacks. */
+public final class AccessRoutes {
+    private record Denial(String user, String address, String action, String resource, String reason) {}
+
+    /** {@code granted} is true once the user has the permission; {@code roles} are the user's. */
+    private record Row(Denial denial, long count, long lastMillis, boolean granted, List<String> roles) {
+        Row plus(Row other) {
+            return new Row(
+                    denial,
+                    count + other.count,
+                    Math.max(lastMillis, other.lastMillis),
+                    granted || other.granted,
+                    roles);
+        }
+    }
+
+    private record Part(List<Row> rows) {}
+
+    private record Mode(String clients, boolean loginRequired) {}
+
+    private static final Comparator<Row> OPEN_FIRST =
+            Comparator.comparing(Row::granted).thenComparing(row -> row.denial().toString());
+    private static final Map<String, Comparator<Row>> COLUMNS = Map.of(
+            "user",
+            Comparator.comparing(row -> row.denial().user()),
+            "resource",
+            Comparator.comparing(row -> row.denial().resource()),
+            "count",
+            Comparator.comparingLong(Row::count),
+            "time",
+            Comparator.comparingLong(Row::lastMillis));
+
+    private final AccessPolicy policy;
+    private final Mode mode;
+    private final Function<SearchTerms, ClusterCalls.Results<Part>> parts;
+
+    public AccessRoutes(AccessPolicy policy, AccessConfig config, DenialReport report, ClusterCalls cluster) {
+        this.policy = policy;
+        mode = new Mode(
+                config.clients().name().toLowerCase(Locale.ROOT), config.operators() == AccessConfig.Login.REQUIRED);
+        parts = cluster.define(
+                "denials",
+                SearchTerms.class,
+                Part.class,
+                search -> new Part(report.lines().stream()
+                        .filter(line -> search.match(
+                                line.user(), line.address(), line.resource().toString()))
+                        .map(this::row)
+                        .toList()));
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("GET", "/v3/admin/core/access/mode", Access.OPEN, Dialect.ENVELOPE, call -> RecordJson.success(mode))
+                .add("GET", "/v3/admin/core/access/denials", Access.ADMINISTER, Dialect.ENVELOPE, this::denials);
+    }
+
+    private Row row(DenialReport.Line line) {
+        Verb verb = line.rule().verb();
+        Account account = policy.accounts().user(line.user());
+        Denial denial = new Denial(
+                line.user(),
+                line.address(),
+                verb == null ? "" : verb.name().toLowerCase(Locale.ROOT),
+                line.resource().toString(),
+                line.why());
+        return new Row(
+                denial,
+                line.count(),
+                line.lastMillis(),
+                account != null && policy.allows(Principal.user(line.user()), line.rule(), line.resource()),
+                account == null ? List.of() : List.copyOf(account.roles()));
+    }
+
+    private Answer denials(HttpCall call) {
+        Listing listing = Listing.of(new FormParams(call));
+        Comparator<Row> order = listing.order(COLUMNS, OPEN_FIRST);
+        ClusterCalls.Results<Part> results = parts.apply(listing.search());
+        Map<Denial, Row> rows = new HashMap<>();
+        results.byMember()
+                .values()
+                .forEach(part -> part.rows().forEach(row -> rows.merge(row.denial(), row, Row::plus)));
+        return RecordJson.success(listing.page(rows.values(), order, rows.size()), results.unreachable());
+    }
+}

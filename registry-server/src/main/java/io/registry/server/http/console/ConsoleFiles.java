@@ -1,0 +1,91 @@
+package io.registry.server.http.console;
+
+import io.registry.server.codec.Sha256;
+import io.registry.server.http.Access;
+import io.registry.server.http.Answer;
+import io.registry.server.http.Dialect;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Routes;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the console from the class path. A file is read and compressed on first use; browsers revalidate it by its
+ * ETag, so an upgrade takes effect with the next page load.
+ */
+public final class ConsoleFiles {
+    private static final Pattern PATH =
+            Pattern.compile("/console(?:/[\\w-]{1,40}){1,4}(?:\\.[a-z]{1,8}){0,2}\\.(js|css|svg)");
+    private static final Map<String, String> TYPES =
+            Map.of("js", "text/javascript", "css", "text/css", "svg", "image/svg+xml");
+    private static final byte[] NOTHING = {};
+
+    private record Loaded(String tag, Answer plain, Answer compressed) {}
+
+    private final Map<String, Loaded> loaded = new ConcurrentHashMap<>();
+
+    public void addTo(Routes routes) {
+        routes.add("GET", "/", Access.OPEN, Dialect.CONSOLE_V1, call -> serve(call, "/console/index.html", "text/html"))
+                .add(
+                        "GET",
+                        "/index.html",
+                        Access.OPEN,
+                        Dialect.CONSOLE_V1,
+                        call -> Answer.bare(302, "").with(Map.of("Location", "./")))
+                .add("GET", "/console/{**}", Access.OPEN, Dialect.CONSOLE_V1, call -> {
+                    Matcher path = PATH.matcher(call.path());
+                    return path.matches()
+                            ? serve(call, call.path(), Objects.requireNonNull(TYPES.get(path.group(1))))
+                            : missing();
+                });
+    }
+
+    private Answer serve(HttpCall call, String path, String type) {
+        Loaded file = loaded.computeIfAbsent(path, any -> load(path, type + ";charset=UTF-8"));
+        if (file == null) {
+            return missing();
+        }
+        if (call.header("If-None-Match").contains(file.tag())) {
+            return Answer.bare(304, "").with(file.plain().headers());
+        }
+        return call.header("Accept-Encoding").contains("gzip") ? file.compressed() : file.plain();
+    }
+
+    private static Answer missing() {
+        return Answer.text(404, "the console has no such file");
+    }
+
+    private static @Nullable Loaded load(String path, String type) {
+        try (InputStream in = ConsoleFiles.class.getResourceAsStream(path)) {
+            if (in == null) {
+                return null;
+            }
+            byte[] bytes = in.readAllBytes();
+            ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+            try (GZIPOutputStream out = new GZIPOutputStream(compressed)) {
+                out.write(bytes);
+            }
+            String tag = "W/\"" + HexFormat.of().formatHex(Sha256.of(bytes), 0, 8) + "\"";
+            Map<String, String> headers = Map.of("ETag", tag, "Cache-Control", "no-cache", "Vary", "Accept-Encoding");
+            Map<String, String> gzip = new HashMap<>(headers);
+            gzip.put("Content-Encoding", "gzip");
+            return new Loaded(
+                    tag,
+                    new Answer(200, type, false, headers, NOTHING, bytes, NOTHING),
+                    new Answer(200, type, false, gzip, NOTHING, compressed.toByteArray(), NOTHING));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

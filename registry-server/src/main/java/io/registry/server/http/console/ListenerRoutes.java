@@ -1,0 +1,103 @@
+package io.registry.server.http.console;
+
+import io.registry.server.auth.Resource;
+import io.registry.server.core.Core;
+import io.registry.server.core.config.ConfigNames;
+import io.registry.server.core.persistent.ConfigEntry;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.push.ConfigListeners;
+import io.registry.server.http.Access;
+import io.registry.server.http.Answer;
+import io.registry.server.http.Dialect;
+import io.registry.server.http.FormParams;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Routes;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/** {@code /v3/admin/cs/config/listeners}: who listens to an entry on any member, and whether each has its newest text. */
+public final class ListenerRoutes {
+    private static final int SCANNED_MAX = 100_000;
+
+    private record Row(String ip, String application, String protocol, String member, String md5, boolean current) {}
+
+    private record Query(String namespace, String group, String dataId, String md5, Listing listing) {}
+
+    private record Part(int total, int behind, List<Row> first) {}
+
+    /** {@code md5} is empty if the entry does not exist. */
+    private record Listeners(String md5, int behind, Listing.Page<Row> listeners) {}
+
+    private static final Comparator<Row> BEHIND_FIRST = Comparator.comparing(Row::current)
+            .thenComparing(Row::application)
+            .thenComparing(Row::ip)
+            .thenComparing(Row::member);
+    private static final Map<String, Comparator<Row>> COLUMNS = Map.of(
+            "state",
+            Comparator.comparing(Row::current),
+            "application",
+            Comparator.comparing(Row::application),
+            "address",
+            Comparator.comparing(Row::ip),
+            "member",
+            Comparator.comparing(Row::member));
+
+    private final Core core;
+    private final Function<Query, ClusterCalls.Results<Part>> parts;
+
+    public ListenerRoutes(Core core, ConfigListeners.Polls polls, ClusterCalls cluster) {
+        this.core = core;
+        parts = cluster.define("listeners", Query.class, Part.class, query -> local(query, polls, cluster.self()));
+    }
+
+    public void addTo(Routes routes) {
+        Access access = Access.inspect(call -> Resource.of(new ConfigKey(
+                call.params().text("namespaceId", ""),
+                call.params().text("groupName", Resource.ALL),
+                call.params().text("dataId", Resource.ALL))));
+        routes.add("GET", "/v3/admin/cs/config/listeners", access, Dialect.ENVELOPE, routes.limited(this::listeners));
+    }
+
+    private Part local(Query query, ConfigListeners.Polls polls, String member) {
+        int depth = query.listing().depth();
+        ConfigKey key = new ConfigKey(query.namespace(), query.group(), query.dataId());
+        List<Row> rows =
+                HttpCall.await(core.configuration().list(key, SCANNED_MAX, polls), "listeners").listeners().stream()
+                        .filter(each -> query.listing().search().match(each.address(), each.application()))
+                        .map(each -> new Row(
+                                each.address(),
+                                Consumers.truncate(each.application()),
+                                each.protocol().label(),
+                                member,
+                                each.md5(),
+                                each.md5().equals(query.md5())))
+                        .sorted(query.listing().order(COLUMNS, BEHIND_FIRST))
+                        .toList();
+        return new Part(
+                rows.size(),
+                (int) rows.stream().filter(row -> !row.current()).count(),
+                rows.stream().limit(depth).toList());
+    }
+
+    private Answer listeners(HttpCall call) {
+        FormParams params = new FormParams(call);
+        ConfigKey key = ConfigNames.key(
+                params.text("namespaceId", ""), params.required("groupName"), params.required("dataId"));
+        Listing listing = Listing.of(params);
+        Comparator<Row> order = listing.order(COLUMNS, BEHIND_FIRST);
+        ConfigEntry entry = core.local().store().state().configuration().get(key);
+        String md5 = entry == null ? "" : entry.md5();
+        ClusterCalls.Results<Part> results =
+                parts.apply(new Query(key.namespace(), key.group(), key.dataId(), md5, listing));
+        Collection<Part> all = results.byMember().values();
+        Listing.Page<Row> page = listing.page(
+                all.stream().flatMap(part -> part.first().stream()).toList(),
+                order,
+                all.stream().mapToInt(Part::total).sum());
+        return RecordJson.success(
+                new Listeners(md5, all.stream().mapToInt(Part::behind).sum(), page), results.unreachable());
+    }
+}

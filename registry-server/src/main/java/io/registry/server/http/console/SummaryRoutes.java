@@ -1,0 +1,134 @@
+package io.registry.server.http.console;
+
+import io.registry.server.cluster.ClusterMember;
+import io.registry.server.cluster.DistroSampler;
+import io.registry.server.cluster.Membership;
+import io.registry.server.core.Core;
+import io.registry.server.core.command.MassLossOperator;
+import io.registry.server.core.service.ServiceManager;
+import io.registry.server.diagnostics.RecentChanges;
+import io.registry.server.http.Access;
+import io.registry.server.http.Answer;
+import io.registry.server.http.Dialect;
+import io.registry.server.http.FormParams;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Routes;
+import io.registry.server.http.Subject;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The figures of all members in one response, and the end of a hold on all of them. */
+public final class SummaryRoutes {
+    /** One member's view of its replication to another. */
+    private record Link(String address, boolean up, long waiting, long lagMillis, long differing) {}
+
+    private record Figures(
+            String status, int services, int instances, int connections, int subscriptions, List<Link> peers) {}
+
+    /** {@code figures} is null for a member that did not answer. */
+    private record MemberRow(
+            String id,
+            String address,
+            boolean leader,
+            boolean self,
+            @Nullable Figures figures) {}
+
+    private record Summary(
+            int services,
+            int instances,
+            int connections,
+            int subscriptions,
+            List<MemberRow> members,
+            RecentChanges.Activity activity) {}
+
+    private record Nothing() {}
+
+    private final Core core;
+    private final Membership membership;
+    private final DistroSampler sampler;
+    private final RecentChanges recent;
+    private final Function<Nothing, ClusterCalls.Results<Figures>> figures;
+    private final Function<ServiceName, ClusterCalls.Results<Integer>> release;
+
+    public SummaryRoutes(
+            Core core, Membership membership, DistroSampler sampler, RecentChanges recent, ClusterCalls cluster) {
+        this.core = core;
+        this.membership = membership;
+        this.sampler = sampler;
+        this.recent = recent;
+        figures = cluster.define("figures", Nothing.class, Figures.class, nothing -> localFigures());
+        MassLossOperator losses =
+                new MassLossOperator(core.local().loop(), core.local().protection());
+        release = cluster.define(
+                "release",
+                ServiceName.class,
+                Integer.class,
+                service -> HttpCall.await(losses.release(service.key()), "release"));
+    }
+
+    public void addTo(Routes routes) {
+        routes.add(
+                        "GET",
+                        "/v3/admin/core/state/summary",
+                        Access.inspect(Subject.ALL),
+                        Dialect.ENVELOPE,
+                        call -> summary())
+                .add(
+                        "DELETE",
+                        "/v3/admin/ns/hold/everywhere",
+                        Access.operate(Subject.SERVICE),
+                        Dialect.ENVELOPE,
+                        call -> {
+                            ClusterCalls.Results<Integer> released =
+                                    release.apply(ServiceName.of(new FormParams(call).service()));
+                            return RecordJson.success(released.byMember(), released.unreachable());
+                        });
+    }
+
+    private Figures localFigures() {
+        List<Link> links = HttpCall.await(sampler.now(), "replication status").peers().stream()
+                .map(peer -> new Link(
+                        membership.httpOf(peer.member().id()),
+                        peer.member().up(),
+                        peer.waiting(),
+                        peer.lagMillis(),
+                        peer.differing()))
+                .toList();
+        ServiceManager services = core.local().services();
+        return new Figures(
+                core.local().readiness().status(),
+                services.serviceCount(),
+                services.instanceCount(),
+                core.clients().connections().size(),
+                core.pushes().slots(),
+                links);
+    }
+
+    private Answer summary() {
+        ClusterCalls.Results<Figures> results = figures.apply(new Nothing());
+        Collection<Figures> all = results.byMember().values();
+        Figures own = all.iterator().next();
+        List<MemberRow> members = membership.members().stream()
+                .sorted(Comparator.comparing(ClusterMember::http))
+                .map(member -> new MemberRow(
+                        member.id().value(),
+                        member.http(),
+                        membership.leader().equals(Optional.of(member.id())),
+                        membership.self().equals(member.id()),
+                        results.byMember().get(member.http())))
+                .toList();
+        return RecordJson.success(
+                new Summary(
+                        own.services(),
+                        own.instances(),
+                        all.stream().mapToInt(Figures::connections).sum(),
+                        all.stream().mapToInt(Figures::subscriptions).sum(),
+                        members,
+                        recent.activity()),
+                results.unreachable());
+    }
+}

@@ -1,0 +1,260 @@
+package io.registry.server.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.TestCluster;
+import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.core.annotation.Order;
+import tools.jackson.databind.JsonNode;
+
+/** The calls behind the console, on a cluster that requires logins. Changes go to one member and reads to another. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ConsoleCallsTest {
+    private TestCluster cluster;
+    private AdminApi here;
+    private AdminApi there;
+
+    @BeforeAll
+    void start() {
+        cluster = TestCluster.start(2, "--registry.access.mode=required");
+        here = AdminApi.of(cluster.node(0));
+        there = AdminApi.of(cluster.node(1));
+    }
+
+    @AfterAll
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void theCatalogIsSearchedSortedAndPagedWithinTheUsersRights() {
+        here.register("cat-a", "127.1.0.1", "");
+        here.register("cat-b", "127.1.0.1", "");
+        here.register("cat-b", "127.1.0.2", "");
+        here.register("cat-c", "127.1.0.1", "&namespaceId=shop");
+        String catalog = "admin/ns/catalog?search=CAT-";
+
+        assertThat(here.values(catalog, "serviceName")).containsExactly("cat-a", "cat-b", "cat-c");
+        assertThat(here.values(catalog + "+shop", "serviceName")).containsExactly("cat-c");
+        assertThat(here.values(catalog + "&sort=-instances&pageSize=1", "serviceName"))
+                .containsExactly("cat-b");
+        assertThat(here.values(catalog + "&pageSize=2&pageNo=2", "serviceName")).containsExactly("cat-c");
+        assertThat(here.get("admin/ns/search?search=127.1.0.").path("addresses"))
+                .hasSize(2);
+
+        AdminApi limited = here.reader("shopper", "shop:*:*");
+        assertThat(limited.values(catalog, "serviceName")).containsExactly("cat-c");
+        assertThat(limited.values("admin/ns/search?search=cat-", "serviceName")).containsExactly("cat-c");
+        assertThat(limited.get("admin/ns/search?search=127.1.0.").path("addresses"))
+                .isEmpty();
+        assertThat(limited.get("admin/ns/search?search=shopper").path("users")).isEmpty();
+        try (AdminApi.Lines all = here.watch(catalog);
+                AdminApi.Lines own = limited.watch(catalog)) {
+            all.await(0, "cat-a");
+            own.await(0, "cat-c");
+            assertThat(own.received.toString()).doesNotContain("cat-a");
+        }
+    }
+
+    @Test
+    void aStreamSendsChangesOnlyAndStopsWithThePermission() {
+        AdminApi user = here.reader("watcher", "public:*:naming/watched");
+        try (AdminApi.Lines lines = user.watch(
+                "admin/ns/catalog/service?serviceName=watched", "admin/ns/catalog/service?serviceName=secret")) {
+            lines.await(0, "\"totalCount\":0");
+            lines.await(1, "\"status\":403");
+            try (Application provider = Application.connect(there, "provider", "127.0.0.1")) {
+                provider.publish("watched", "127.2.0.1").publish("secret", "127.2.0.2");
+                lines.await(0, "\"state\":\"serving\"");
+            }
+            lines.await(0, "\"cause\":\"disconnected\"");
+
+            there.call("DELETE", "auth/user?username=watcher");
+            lines.await(0, "\"status\":403");
+            assertThat(lines.received).doesNotHaveDuplicates();
+            assertThat(lines.received.toString()).doesNotContain("127.2.0.2");
+        }
+    }
+
+    @Test
+    void aConsumerThatDoesNotAcknowledgeStillHasTheAddress() {
+        there.register("stock", "127.3.0.7", "");
+        there.register("stock", "127.3.0.8", "");
+        String holders = "admin/ns/consumers?sort=application&ip=127.3.0.7";
+        String explain = "admin/ns/explain?serviceName=stock&port=80&ip=127.3.0.";
+        try (Application quick = Application.connect(here, "quick", "127.0.0.1");
+                Application stuck = Application.connect(there, "stuck", "127.3.0.8");
+                Application east = Application.connect(there, "east", "127.0.0.1")) {
+            quick.subscribe("stock", "");
+            east.subscribe("stock", "east");
+            stuck.subscribe("stock", "").hang();
+            here.await(holders, "application", "quick", "stuck");
+            assertThat(here.values(holders + "&pageSize=1&pageNo=2", "application"))
+                    .containsExactly("stuck");
+
+            there.remove("stock", "127.3.0.7");
+            there.register("stock", "127.3.0.9", "");
+            here.await(holders, "application", "stuck");
+            here.await(
+                    "admin/ns/consumers?serviceName=stock&behind=true",
+                    "member",
+                    there.server().address());
+            here.await(explain + "7&consumer=stuck", "reason", "stale");
+            here.await(explain + "7&consumer=quick", "reason", "gone");
+            here.await(explain + "9&consumer=stuck", "reason", "behind");
+            here.await(explain + "9&consumer=quick", "reason", "serving");
+            here.await(explain + "9&consumer=east", "reason", "other-cluster");
+            here.await(explain + "9&consumer=absent", "reason", "not-subscribed");
+            here.await(explain + "9&user=stranger", "reason", "no-permission");
+            JsonNode atAddress = here.get("admin/ns/address?ip=127.3.0.8");
+            assertThat(atAddress.findValuesAsString("state")).containsExactly("serving");
+            assertThat(atAddress.findValuesAsString("application")).containsExactly("stuck");
+
+            stuck.subscribe("stock", "");
+            here.await(holders, "application");
+        }
+    }
+
+    @Test
+    void explainNamesWhatHidesAnInstance() {
+        String instance = "serviceName=why&ip=127.4.0.1&port=80";
+        String explain = "admin/ns/explain?" + instance;
+        here.await(explain, "reason", "not-registered");
+        here.register("why", "127.4.0.1", "&enabled=false");
+        here.await(explain, "reason", "disabled");
+        here.register("why", "127.4.0.1", "&weight=0");
+        here.await(explain, "reason", "no-weight");
+        here.register("why", "127.4.0.1", "&healthy=false");
+        here.await(explain, "reason", "unhealthy");
+        here.call("PUT", "admin/ns/service?serviceName=why&protectThreshold=0.5&ephemeral=true");
+        here.await(explain, "reason", "protected");
+        here.call("PUT", "admin/ns/override?scope=address&enabled=false&" + instance);
+        here.await(explain, "reason", "overridden");
+        here.call("PUT", "admin/ns/drain?ip=127.4.0.1");
+        here.await(explain, "text", "127.4.0.1:80 is not shown, because an operator has drained its address.");
+    }
+
+    @Test
+    void theHistoryHasEachChangeOnceAndShowsCallersOnlyToTheAdministrator() {
+        String history = "admin/ns/history?serviceName=story";
+        List<String> newestFirst = new ArrayList<>();
+        for (int i = 1; i <= 5; i++) {
+            there.register("story", "127.5.0." + i, "");
+            newestFirst.add(0, "127.5.0." + i);
+            here.await("admin/core/ops/flight?serviceName=story", "ip", newestFirst.toArray(String[]::new));
+            here.await(history, "ip", newestFirst.toArray(String[]::new));
+        }
+        assertThat(here.get(history).findValues("members")).allMatch(members -> members.size() == 2);
+        List<String> paged = new ArrayList<>();
+        String before = "";
+        do {
+            JsonNode page = here.get(history + "&limit=2&before=" + before);
+            paged.addAll(page.findValuesAsString("ip"));
+            before = page.path("next").asString("");
+        } while (!before.isEmpty());
+        assertThat(paged).isEqualTo(newestFirst);
+
+        there.remove("story", "127.5.0.1");
+        here.await(history + "&kind=gone&audit=true", "user", "nacos");
+        here.await(history + "&kind=operated&audit=true", "user", "nacos");
+        AdminApi reader = here.reader("historian", "*:*:*");
+        assertThat(reader.get(history).toString()).contains("withdrawn").doesNotContain("nacos");
+        assertThat(reader.get("admin/ns/history?search=historian").path("entries"))
+                .isEmpty();
+        assertThat(reader.exchange("GET", history + "&audit=1").statusCode()).isEqualTo(403);
+        assertThat(reader.exchange("GET", "admin/ns/explain?serviceName=story&ip=a&port=1&user=nacos")
+                        .statusCode())
+                .isEqualTo(403);
+    }
+
+    @Test
+    void listenersOfAllMembersShowWhetherTheyHaveTheNewestText() {
+        String entry = "?groupName=DEFAULT_GROUP&dataId=a.yaml";
+        here.call("POST", "admin/cs/config" + entry + "&content=one");
+        try (Application listener = Application.connect(there, "listener", "127.0.0.1")) {
+            listener.listen(
+                    "a.yaml", here.get("admin/cs/config" + entry).path("md5").asString());
+            here.await("admin/cs/config/listeners" + entry, "current", "true");
+            here.call("POST", "admin/cs/config" + entry + "&content=two");
+            here.await("admin/cs/config/listeners" + entry, "current", "false");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "admin/ns/catalog?sort=colour,sort",
+        "admin/ns/catalog?pageNo=0,pageNo",
+        "admin/ns/catalog?search=1+2+3+4+5+6+7+8+9,search",
+        "admin/ns/consumers?pageNo=2147483647,pageNo",
+        "admin/ns/consumers?port=80,ip",
+        "admin/ns/address,ip",
+        "admin/ns/address?ip=a&clientId=b,clientId",
+        "admin/ns/history?before=7,before",
+        "admin/ns/history?kind=left,kind",
+        "admin/ns/history?audit=perhaps,audit",
+        "admin/ns/history/service?serviceName=a&atMillis=noon,atMillis",
+        "admin/core/watch,call",
+        "admin/core/watch?call=/v3/admin/core/ops/backup,call",
+        "admin/core/watch?call=/v3/auth/key&timeoutSeconds=-1,timeoutSeconds"
+    })
+    void badInputNamesItsParameter(String path, String parameter) {
+        HttpResponse<String> response = here.exchange("GET", path);
+
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(response.body()).contains("'" + parameter + "'");
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aStoppedMemberIsNamedAndKnowsThePastAfterItsRestart() {
+        there.register("past", "127.6.0.1", "");
+        there.register("past", "127.6.0.2", "");
+        long both = instant();
+        there.remove("past", "127.6.0.1");
+        there.register("past", "127.6.0.3", "");
+        String past = "admin/ns/history/service?serviceName=past&atMillis=";
+        assertThat(there.values(past + both, "ip")).containsExactly("127.6.0.1", "127.6.0.2");
+
+        try (AdminApi.Lines lines = there.watch("admin/core/state/summary")) {
+            lines.await(0, "members");
+            there.server().stop();
+            assertThat(lines.ended).succeedsWithin(AdminApi.WAIT);
+        }
+        long stopped = instant();
+        for (String path : List.of(
+                "core/state/summary",
+                "core/access/denials",
+                "ns/history",
+                "ns/consumers",
+                "ns/search?search=a",
+                "ns/address?ip=a")) {
+            assertThat(here.call("GET", "admin/" + path).path("unreachable").toString())
+                    .contains(there.server().address());
+        }
+
+        there.server().restart();
+        assertThat(there.values(past + both, "ip")).containsExactly("127.6.0.1", "127.6.0.2");
+        assertThat(there.values(past + both, "complete")).containsExactly("true");
+        assertThat(there.values(past + stopped, "complete")).containsExactly("false");
+        assertThat(there.values(past + 1, "complete")).containsExactly("false");
+    }
+
+    /** Returns a time between all earlier and all later events. */
+    private static long instant() {
+        long millis = System.currentTimeMillis() + 1;
+        Await.until("the clock advances", AdminApi.WAIT, () -> System.currentTimeMillis() > millis);
+        return millis;
+    }
+}
