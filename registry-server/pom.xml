@@ -22,6 +22,8 @@
     <server.jvm-options>-XX:TieredStopAtLevel=1</server.jvm-options>
     <!-- The client whose API the driver of the compatibility tests is compiled against. -->
     <nacos-client.version>3.2.1-2026.03.30</nacos-client.version>
+    <lit-html.version>3.3.2</lit-html.version>
+    <uplot.version>1.6.30</uplot.version>
     <dependency-plugin.version>3.8.1</dependency-plugin.version>
   </properties>
 
@@ -96,6 +98,19 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Drives the machine's Chromium, with the machine's Node instead of a bundled one. -->
+      <groupId>com.microsoft.playwright</groupId>
+      <artifactId>playwright</artifactId>
+      <version>1.64.0</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>com.microsoft.playwright</groupId>
+          <artifactId>driver-bundle</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>com.alibaba.nacos</groupId>
       <artifactId>nacos-client</artifactId>
       <version>${nacos-client.version}</version>
@@ -149,7 +164,54 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
+        <dependencies>
+          <dependency>
+            <groupId>org.webjars.npm</groupId>
+            <artifactId>lit-html</artifactId>
+            <version>${lit-html.version}</version>
+            <exclusions>
+              <exclusion>
+                <groupId>*</groupId>
+                <artifactId>*</artifactId>
+              </exclusion>
+            </exclusions>
+          </dependency>
+          <dependency>
+            <groupId>org.webjars.npm</groupId>
+            <artifactId>uplot</artifactId>
+            <version>${uplot.version}</version>
+          </dependency>
+        </dependencies>
         <executions>
+          <execution>
+            <!-- Only the files that the console loads: the whole WebJars would add 800 KB. -->
+            <id>console-libraries</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <unzip dest="${project.build.outputDirectory}/console/lib">
+                  <restrict>
+                    <path refid="maven.plugin.classpath"/>
+                    <name regex="(lit-html|uplot)-[0-9.]+jar$"/>
+                  </restrict>
+                  <patternset excludes="**/development/**,**/node/**">
+                    <include name="**/LICENSE"/>
+                    <include name="**/lit-html.js"/>
+                    <include name="**/directive.js"/>
+                    <include name="**/directive-helpers.js"/>
+                    <include name="**/directives/keyed.js"/>
+                    <include name="**/directives/repeat.js"/>
+                    <include name="**/uPlot.iife.min.js"/>
+                    <include name="**/uPlot.min.css"/>
+                  </patternset>
+                  <regexpmapper from="webjars/([^/]+)/[^/]+/(.+)" to="\1/\2" handledirsep="true"/>
+                </unzip>
+              </target>
+            </configuration>
+          </execution>
           <execution>
             <!-- Beside the jar: bin/registry, which starts it from a class archive. -->
             <id>start-script</id>

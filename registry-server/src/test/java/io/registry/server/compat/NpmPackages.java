@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Installs a package for Node with the npm on the path, as it is set up, below {@code target}. */
-final class NpmPackages {
+public final class NpmPackages {
 
     private static final Path DIRECTORY = Path.of("target", "foreign");
     private static final Path PROGRAMS = Path.of("src", "test", "foreign", "npm");
@@ -21,7 +21,7 @@ final class NpmPackages {
      *
      * @param version the exact version
      */
-    static synchronized Path install(String name, String version) {
+    public static synchronized Path install(String name, String version) {
         Path directory = DIRECTORY.resolve("npm-" + name + "-" + version).toAbsolutePath();
         Path done = directory.resolve("installed");
         try {

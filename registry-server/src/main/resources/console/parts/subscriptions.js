@@ -1,0 +1,42 @@
+// The table of consumers.
+/** @import {Consumer} from '../types.js' */
+import {html} from '../lit.js';
+import {t} from '../text.js';
+import {addressLink, badge, serviceLink, table} from '../ui.js';
+
+/** @param {Consumer[]} rows @param {boolean} sortable @param {string} [empty] */
+export function subscriptionTable(rows, sortable, empty) {
+  /** @param {string} column */
+  const by = column => (sortable ? column : undefined);
+  return table(
+    rows,
+    [
+      {
+        title: t('application'),
+        sort: by('application'),
+        cell: row => html`${row.application}<small>${row.agent}</small>`,
+      },
+      {title: t('address'), sort: by('address'), cell: addressLink},
+      {
+        title: t('service'),
+        sort: by('service'),
+        cell: row => html`${serviceLink(row.service)}<small>${row.clusters}</small>`,
+      },
+      {title: t('state'), sort: by('state'), cell: state},
+      {title: t('sent'), kind: 'number', cell: row => row.sentRevision},
+      {
+        title: t('acknowledged'),
+        kind: 'number',
+        cell: row => (row.protocol === 'udp' ? '–' : row.acknowledgedRevision),
+      },
+      {title: t('member'), sort: by('member'), cell: row => row.member},
+    ],
+    {key: row => JSON.stringify([row.member, row.clientId, row.service, row.clusters]), empty},
+  );
+}
+
+/** @param {Consumer} row */
+function state({behindSeconds, protocol}) {
+  if (behindSeconds !== undefined) return badge('bad', t('behindFor', behindSeconds));
+  return protocol === 'udp' ? badge('plain', t('sentUdp')) : badge('good', t('upToDate'));
+}

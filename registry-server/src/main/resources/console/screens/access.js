@@ -1,0 +1,265 @@
+/** @import {Denial, Params} from '../types.js' */
+/** @import {Field} from '../action.js' */
+import {propose} from '../action.js';
+import {html, nothing} from '../lit.js';
+import {once, watch} from '../live.js';
+import {eventTable} from '../parts/events.js';
+import {link, listing, route} from '../route.js';
+import {session} from '../session.js';
+import {count, t, term, time} from '../text.js';
+import {badge, button, card, filter, heading, linkButton, loaded, loginLink, notice, pager, table} from '../ui.js';
+
+const TABS = new Map(Object.entries({denied, users, roles, permissions, keys}));
+const need = t('administrator');
+
+/** @type {Field} */
+const USER = {name: 'username', label: t('user')};
+/** @type {Field} */
+const ROLE = {name: 'role', label: t('role')};
+
+export function view() {
+  const {user} = session;
+  const title = heading(
+    t('access'),
+    term('mode', once('admin/core/access/mode').data?.clients),
+    user && button(t('changePassword'), () => changePassword(user.username)),
+  );
+  if (!user) return [title, notice('plain', [t('needsLogin', need), loginLink()])];
+  if (!user.globalAdmin) return [title, notice('plain', t('lacks', user.username, need))];
+  const {tab: current = 'denied'} = route().params;
+  const tabs = [...TABS.keys()].map(
+    tab =>
+      html`<a href=${link('access', {tab})} aria-current=${tab === current ? 'page' : nothing}>${term('tab', tab)}</a>`,
+  );
+  return [title, html`<div class="tabs">${tabs}</div>`, TABS.get(current)?.()];
+}
+
+/** The parameters of the account lists, which search one column. @param {string} column */
+function accountListing(column) {
+  const {search, pageNo} = listing();
+  return {search: 'blur', [column]: search && `*${search}*`, pageNo};
+}
+
+function denied() {
+  const report = watch('admin/core/access/denials', {}, listing());
+  const refusals = watch('admin/ns/history', {audit: true, kind: 'refused', limit: 10});
+  return [
+    card(
+      t('wouldBeDenied'),
+      loaded(
+        report,
+        page => [
+          table(
+            page.pageItems,
+            [
+              {
+                title: t('user'),
+                sort: 'user',
+                cell: ({denial}) => html`${denial.user || t('anonymous')}<small>${denial.address}</small>`,
+              },
+              {
+                title: t('resource'),
+                sort: 'resource',
+                cell: ({denial}) => html`<code>${denial.resource}</code><small>${denial.action}</small>`,
+              },
+              {title: t('calls'), sort: 'count', kind: 'number', cell: row => count(row.count)},
+              {title: t('time'), sort: 'time', cell: row => time(row.lastMillis)},
+              {title: t('actions'), kind: 'actions', cell: remedy},
+            ],
+            {key: row => JSON.stringify(row.denial), faded: row => row.granted, empty: t('noDenials')},
+          ),
+          pager(page),
+        ],
+        need,
+      ),
+      filter('search', t('search')),
+    ),
+    card(
+      t('wereDenied'),
+      loaded(refusals, data => eventTable(data), need),
+      linkButton(t('show'), link('history', {kind: 'refused'})),
+    ),
+  ];
+}
+
+/** @param {Denial} row */
+function remedy(row) {
+  if (row.granted) return badge('good', t('granted'));
+  if (!row.denial.user) return t('giveLogin');
+  return row.denial.action ? button(t('grant'), () => grant(row)) : t('lacks', row.denial.user, need);
+}
+
+/** @param {Denial} row */
+function grant({denial: {user, action, resource}, roles}) {
+  /** @param {string} method @param {string | undefined} role */
+  const permit = (method, role) => ({method, path: 'auth/permission', params: {role, resource, action}});
+  propose({
+    title: t('grant'),
+    subject: user,
+    need,
+    fields: [{...ROLE, value: roles[0] ?? user}],
+    effect: ({role = ''}) =>
+      `${t('grantEffect', role, action, resource)} ${roles.includes(role) ? '' : t('joinsRole', user)}`,
+    calls: ({role = ''}) => [
+      ...(roles.includes(role) ? [] : [{method: 'POST', path: 'auth/role', params: {role, username: user}}]),
+      permit('POST', role),
+    ],
+    undo: ({role = ''}) =>
+      roles.includes(role)
+        ? permit('DELETE', role)
+        : {method: 'DELETE', path: 'auth/role', params: {role, username: user}},
+  });
+}
+
+/** @param {string} path @param {Field[]} fields @param {string} effect */
+function tools(path, fields, effect) {
+  const create = () =>
+    propose({
+      title: t('create'),
+      need,
+      fields,
+      effect: () => effect,
+      calls: params => ({method: 'POST', path, params}),
+    });
+  return [filter('search', t('search')), button(t('create'), create, 'primary')];
+}
+
+/** @param {string} path @param {Params} params @param {string} effect */
+function removal(path, params, effect, reversible = false) {
+  return button(t('remove'), () =>
+    propose({
+      title: t('remove'),
+      subject: Object.values(params).join(' '),
+      need,
+      dangerous: true,
+      effect: () => effect,
+      calls: () => ({method: 'DELETE', path, params}),
+      undo: reversible ? () => ({method: 'POST', path, params}) : undefined,
+    }),
+  );
+}
+
+/** @param {string} username */
+function changePassword(username) {
+  propose({
+    title: t('changePassword'),
+    subject: username,
+    need,
+    fields: [{name: 'newPassword', label: t('password'), type: 'password'}],
+    effect: () => t('passwordEffect'),
+    calls: values => ({method: 'PUT', path: 'auth/user', params: {username, ...values}}),
+  });
+}
+
+function users() {
+  return card(
+    t('tab.users'),
+    loaded(
+      watch('auth/user/list', {}, accountListing('username')),
+      page => [
+        table(page.pageItems, [
+          {title: t('user'), cell: row => row.username},
+          {
+            title: t('actions'),
+            kind: 'actions',
+            cell: ({username}) => [
+              button(t('changePassword'), () => changePassword(username)),
+              removal('auth/user', {username}, t('removeUserEffect')),
+            ],
+          },
+        ]),
+        pager(page),
+      ],
+      need,
+    ),
+    tools('auth/user', [USER, {name: 'password', label: t('password'), type: 'password'}], t('createUserEffect')),
+  );
+}
+
+function roles() {
+  return card(
+    t('tab.roles'),
+    loaded(
+      watch('auth/role/list', {}, accountListing('role')),
+      page => [
+        table(page.pageItems, [
+          {
+            title: t('role'),
+            cell: row => html`<a href=${link('access', {tab: 'permissions', search: row.role})}>${row.role}</a>`,
+          },
+          {title: t('user'), cell: row => row.username},
+          {title: t('actions'), kind: 'actions', cell: row => removal('auth/role', row, t('removeRoleEffect'))},
+        ]),
+        pager(page),
+      ],
+      need,
+    ),
+    tools('auth/role', [ROLE, USER], t('createRoleEffect')),
+  );
+}
+
+function permissions() {
+  /** @type {Field[]} */
+  const fields = [
+    ROLE,
+    {name: 'resource', label: t('resource'), value: 'public:*:*'},
+    {
+      name: 'action',
+      label: t('allows'),
+      value: 'discover',
+      options: ['discover', 'register', 'register,discover', 'operate', 'rw'].map(each => [each, term('action', each)]),
+    },
+  ];
+  return card(
+    t('tab.permissions'),
+    loaded(
+      watch('auth/permission/list', {}, accountListing('role')),
+      page => [
+        table(page.pageItems, [
+          {title: t('role'), cell: row => row.role},
+          {title: t('resource'), cell: row => html`<code>${row.resource}</code>`},
+          {title: t('allows'), cell: row => term('action', row.action)},
+          {title: t('actions'), kind: 'actions', cell: row => removal('auth/permission', row, t('revokeEffect'), true)},
+        ]),
+        pager(page),
+      ],
+      need,
+    ),
+    tools('auth/permission', fields, t('createPermissionEffect')),
+  );
+}
+
+function keys() {
+  const rotate = () =>
+    propose({
+      title: t('rotate'),
+      need,
+      fields: [
+        {
+          name: 'keep',
+          label: t('oldTokens'),
+          value: 'true',
+          options: [
+            ['true', t('stayValid')],
+            ['false', t('endNow')],
+          ],
+        },
+      ],
+      effect: () => t('rotateEffect'),
+      calls: params => ({method: 'POST', path: 'auth/key', params}),
+    });
+  return card(
+    t('tab.keys'),
+    loaded(
+      watch('auth/key'),
+      all =>
+        table(all, [
+          {title: t('key'), cell: row => html`<code>${row.id}</code>`},
+          {title: t('time'), cell: row => (row.createdAt ? time(row.createdAt) : '')},
+          {title: t('expires'), cell: row => (row.validUntil ? time(row.validUntil) : t('never'))},
+        ]),
+      need,
+    ),
+    button(t('rotate'), rotate),
+  );
+}

@@ -1,0 +1,118 @@
+/** @import {Member, Peer, Service} from '../types.js' */
+import {propose} from '../action.js';
+import {html, nothing} from '../lit.js';
+import {once, refresh, watch} from '../live.js';
+import {chosenService} from '../route.js';
+import {count, t} from '../text.js';
+import {badge, button, card, filters, heading, loaded, notice, permission, serviceFilters, table} from '../ui.js';
+
+const PATH = 'admin/core/cluster/member';
+
+export function view() {
+  const summary = watch('admin/core/state/summary');
+  const service = chosenService();
+  return [
+    heading(t('cluster'), t('clusterLead')),
+    loaded(summary, ({members}) => [
+      card(t('members'), memberTable(members), button(t('addMember'), add)),
+      members.length > 1 ? card(t('replication'), pairs(members)) : nothing,
+    ]),
+    card(
+      t('compare'),
+      [filters(serviceFilters()), service ? comparison(service) : nothing],
+      service && [button(t('again'), refresh), button(t('repair'), () => repair(service))],
+    ),
+  ];
+}
+
+/** @param {Member[]} members */
+function memberTable(members) {
+  return table(
+    members,
+    [
+      {title: t('member'), cell: row => html`${row.address}<small>${row.self ? t('thisMember') : ''}</small>`},
+      {
+        title: t('state'),
+        cell: ({figures}) =>
+          figures ? badge(figures.status === 'UP' ? 'good' : 'warn', figures.status) : badge('bad', t('silent')),
+      },
+      {title: t('role'), cell: row => t(row.leader ? 'leader' : 'follower')},
+      {title: t('instances'), kind: 'number', cell: ({figures}) => figures && count(figures.instances)},
+      {title: t('connections'), kind: 'number', cell: ({figures}) => figures && count(figures.connections)},
+      {title: t('subscriptions'), kind: 'number', cell: ({figures}) => figures && count(figures.subscriptions)},
+      members.length > 1 && {
+        title: t('actions'),
+        kind: 'actions',
+        cell: row => button(t('remove'), () => remove(row, members.length - 1)),
+      },
+    ],
+    {key: row => row.id},
+  );
+}
+
+/** @param {Member[]} members */
+function pairs(members) {
+  /** @type {import('../ui.js').Column<Member>[]} */
+  const targets = members.map(({address}) => ({
+    title: address,
+    cell: row => agreement(row.figures?.peers.find(peer => peer.address === address)),
+  }));
+  return table(members, [{title: t('fromTo'), cell: row => row.address}, ...targets], {key: row => row.id});
+}
+
+/** @param {Peer} [peer] */
+function agreement(peer) {
+  if (!peer) return '–';
+  if (!peer.up) return badge('bad', t('silent'));
+  return html`${peer.differing ? badge('warn', t('differing', peer.differing)) : badge('good', t('agrees'))}<small
+      >${t('lag', peer.waiting, peer.lagMillis)}</small
+    >`;
+}
+
+/** @param {Service} service */
+function comparison(service) {
+  return loaded(
+    once('admin/core/cluster/distro/service/verify', service),
+    ({equal, differences, members}) => [
+      equal ? notice('good', t('equal')) : notice('warn', t('unequal', differences)),
+      table(members, [
+        {title: t('member'), cell: row => row.address},
+        {title: t('records'), cell: row => row.records ?? row.reason},
+      ]),
+    ],
+    permission('discover', service),
+  );
+}
+
+/** @param {Service} service */
+function repair(service) {
+  propose({
+    title: t('repair'),
+    subject: service.serviceName,
+    need: permission('operate', service),
+    effect: () => t('repairEffect'),
+    calls: () => ({method: 'POST', path: 'admin/core/cluster/distro/service/repair', params: service}),
+  });
+}
+
+function add() {
+  propose({
+    title: t('addMember'),
+    need: t('administrator'),
+    fields: [{name: 'address', label: t('hostAndPort')}],
+    effect: () => t('addMemberEffect'),
+    calls: params => ({method: 'POST', path: PATH, params}),
+  });
+}
+
+/** @param {Member} member @param {number} left */
+function remove({id, address}, left) {
+  propose({
+    title: t('remove'),
+    subject: address,
+    need: t('administrator'),
+    dangerous: true,
+    effect: () => t('removeMemberEffect', left, Math.floor(left / 2) + 1),
+    calls: () => ({method: 'DELETE', path: PATH, params: {id}}),
+  });
+}

@@ -1,0 +1,226 @@
+// The building blocks of screens. Values are bound as text, never as HTML.
+/** @import {Failure, Page, Result, Service} from './types.js' */
+import {lacksLogin, lacksPermission} from './api.js';
+import {html, nothing, repeat} from './lit.js';
+import {here, link, redraw, route} from './route.js';
+import {session} from './session.js';
+import {count, t} from './text.js';
+
+/** @typedef {'good' | 'warn' | 'bad' | 'plain'} Tone */
+
+/**
+ * @template T
+ * @typedef {{title: string, cell: (row: T) => unknown, sort?: string, kind?: 'number' | 'actions'}} Column
+ */
+
+/** @param {Tone} tone @param {string} text */
+export const badge = (tone, text) => html`<span class="badge ${tone}">${text}</span>`;
+
+/** @param {Tone} tone @param {unknown} content */
+export const notice = (tone, content) => html`<div class="notice ${tone}">${content}</div>`;
+
+/** @param {string} label @param {() => unknown} act */
+export const button = (label, act, kind = '') =>
+  html`<button type="button" class=${kind} @click=${act}>${label}</button>`;
+
+/** @param {string} label @param {string} target */
+export const linkButton = (label, target) => html`<a class="button" href=${target}>${label}</a>`;
+
+/** @param {string} title @param {unknown} lead @param {unknown} [tools] */
+export const heading = (title, lead, tools) =>
+  html`<div class="heading">
+    <div>
+      <h1 tabindex="-1">${title}</h1>
+      <p>${lead}</p>
+    </div>
+    <div class="tools">${tools}</div>
+  </div>`;
+
+/** @param {string} title @param {unknown} content @param {unknown} [tools] */
+export const card = (title, content, tools) =>
+  html`<section class="card">
+    <div class="heading">
+      <h2>${title}</h2>
+      <div class="tools">${tools}</div>
+    </div>
+    ${content}
+  </section>`;
+
+/** @param {[string, number][]} values */
+export const figures = values =>
+  html`<dl class="figures">
+    ${values.map(
+      ([name, value]) =>
+        html`<div>
+          <dt>${name}</dt>
+          <dd>${count(value)}</dd>
+        </div>`,
+    )}
+  </dl>`;
+
+/** @param {number} total @param {number} behind */
+export const progress = (total, behind) =>
+  total
+    ? html`<label class="progress"
+        ><progress max=${total} value=${total - behind}></progress>${t('upToDateOf', total - behind, total)}</label
+      >`
+    : nothing;
+
+/** @param {Service} service */
+export function serviceLink(service) {
+  const usual = service.namespaceId === 'public' && service.groupName === 'DEFAULT_GROUP';
+  return html`<a href=${link('service', service)}>${service.serviceName}</a
+    >${usual ? nothing : html`<small>${service.namespaceId} / ${service.groupName}</small>`}`;
+}
+
+/** @param {{ip?: string, port?: number}} at */
+export function addressLink({ip, port}) {
+  return ip ? html`<a class="address" href=${link('address', {ip})}>${port ? `${ip}:${port}` : ip}</a>` : nothing;
+}
+
+export const loginLink = () => linkButton(t('logIn'), here({login: true}));
+
+/** Describes a permission, for the case that it is missing. @param {string} action @param {Partial<Service>} [on] */
+export function permission(action, {namespaceId = '*', groupName = '*', serviceName = '*'} = {}) {
+  return t('permissionOn', action, `${namespaceId}:${groupName}:naming/${serviceName}`);
+}
+
+/** @param {Failure} failure @param {string} need */
+export function failed(failure, need) {
+  /** @type {unknown} */
+  let text = failure.status ? failure.message : t('noAnswer');
+  if (lacksPermission(failure)) text = t('lacks', session.user?.username ?? '', need);
+  if (lacksLogin(failure)) text = html`${t('needsLogin', need)} ${loginLink()}`;
+  return html`<div class="notice bad" role="alert">${text}</div>`;
+}
+
+/**
+ * Renders a result, and names the members that are missing from it.
+ * @template T
+ * @param {Result<T>} result @param {(data: T) => unknown} view
+ */
+export function loaded({data, failure, unreachable}, view, need = permission('discover')) {
+  if (failure) return failed(failure, need);
+  if (data === undefined) return html`<p class="empty" aria-busy="true">${t('loading')}</p>`;
+  return html`${unreachable ? notice('warn', t('unreachable', unreachable.join(', '))) : nothing}${view(data)}`;
+}
+
+/**
+ * @template T
+ * @param {T[]} rows @param {(Column<T> | false)[]} wanted
+ * @param {{key?: (row: T) => string, faded?: (row: T) => boolean, empty?: unknown}} [options]
+ *   The key keeps the focus on its row while others come and go.
+ */
+export function table(rows, wanted, {key = row => JSON.stringify(row), faded, empty = t('noRows')} = {}) {
+  if (!rows.length) return html`<div class="empty">${empty}</div>`;
+  const columns = wanted.filter(column => column !== false);
+  /** @param {T} row */
+  const cells = row => columns.map(column => html`<td class=${column.kind ?? ''}>${column.cell(row)}</td>`);
+  return html`<div class="scroll" tabindex="0">
+    <table>
+      <thead>
+        <tr>
+          ${columns.map(header)}
+        </tr>
+      </thead>
+      <tbody>
+        ${repeat(
+          rows,
+          key,
+          row =>
+            html`<tr class=${faded?.(row) ? 'faded' : ''}>
+              ${cells(row)}
+            </tr>`,
+        )}
+      </tbody>
+    </table>
+  </div>`;
+}
+
+/** @param {Omit<Column<never>, 'cell'>} column */
+function header({title, sort, kind}) {
+  if (!sort) return html`<th class=${kind}>${title}</th>`;
+  const current = route().params.sort ?? '';
+  const [first, second] = kind === 'number' ? [`-${sort}`, sort] : [sort, `-${sort}`];
+  const direction = new Map([
+    [sort, 'ascending'],
+    [`-${sort}`, 'descending'],
+  ]).get(current);
+  return html`<th class=${kind} aria-sort=${direction ?? 'none'}>
+    <a href=${here({sort: current === first ? second : first})}>${title}</a>
+  </th>`;
+}
+
+/** @param {Page<unknown>} page */
+export function pager({pageNumber, pagesAvailable, totalCount}, name = 'pageNo') {
+  if (pagesAvailable < 2 && pageNumber < 2) return nothing;
+  return html`<div class="pager">
+    <span>${t('pageOf', pageNumber, pagesAvailable, totalCount)}</span>
+    ${pageNumber > 1 ? linkButton(t('previous'), here({[name]: pageNumber - 1})) : nothing}
+    ${pageNumber < pagesAvailable ? linkButton(t('next'), here({[name]: pageNumber + 1})) : nothing}
+  </div>`;
+}
+
+/** @param {Event} event */
+export const valueOf = event => /** @type {HTMLInputElement} */ (event.target).value;
+
+/** What was typed into filters, untrimmed and possibly not yet in the URL. @type {Map<string, string>} */
+const typed = new Map();
+let typing = 0;
+
+/** Applies a filter after a pause in the typing. @param {string} name @param {string} value */
+export function setFilter(name, value) {
+  typed.set(name, value);
+  clearTimeout(typing);
+  typing = setTimeout(() => {
+    history.replaceState(null, '', here(Object.fromEntries([...typed].map(([key, text]) => [key, text.trim()]))));
+    redraw();
+  }, 150);
+}
+
+/** @param {string} name */
+export const filterValue = name => typed.get(name) ?? route().params[name] ?? '';
+
+addEventListener('hashchange', () => {
+  clearTimeout(typing);
+  typed.clear();
+});
+
+/** An input that is bound to a parameter of the URL. @param {string} name @param {string} label @param {string[]} [hints] */
+export function filter(name, label, placeholder = '', hints = []) {
+  /** @param {Event} event */
+  const changed = event => setFilter(name, valueOf(event));
+  return html`<label
+      >${label}<input
+        type="search"
+        spellcheck="false"
+        placeholder=${placeholder}
+        list=${hints.length ? `${name}-hints` : nothing}
+        .value=${filterValue(name)}
+        @input=${changed}
+    /></label>
+    <datalist id="${name}-hints">${hints.map(hint => html`<option value=${hint}></option>`)}</datalist>`;
+}
+
+/** @param {string} name @param {string} label @param {[string, string][]} options Values with their texts. */
+export function choice(name, label, options) {
+  /** @param {Event} event */
+  const changed = event => setFilter(name, valueOf(event));
+  return html`<label
+    >${label}<select @change=${changed}>
+      ${options.map(([value, text]) => html`<option value=${value} .selected=${value === filterValue(name)}>${text}</option>`)}
+    </select></label
+  >`;
+}
+
+/** @param {...unknown} inputs */
+export const filters = (...inputs) => html`<div class="filters">${inputs}</div>`;
+
+export function serviceFilters() {
+  const named = Boolean(route().params.serviceName);
+  return [
+    filter('serviceName', t('service')),
+    named ? filter('groupName', t('group'), 'DEFAULT_GROUP') : nothing,
+    filter('namespaceId', t('namespace'), named ? 'public' : t('all')),
+  ];
+}

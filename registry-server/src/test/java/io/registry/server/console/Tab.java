@@ -1,0 +1,117 @@
+package io.registry.server.console;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ColorScheme;
+import io.registry.server.compat.NpmPackages;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.assertj.core.api.Assertions;
+
+/** The console in a browser. Closing it fails after a script error, a policy violation or a request to another host. */
+public final class Tab implements AutoCloseable {
+    private static final String AXE = """
+            async rules => (await axe.run({runOnly: rules, resultTypes: ['violations'], preload: false})).violations
+                .flatMap(rule => rule.nodes.map(node => `${rule.id} ${node.target}: ${node.failureSummary}`))""";
+    private static final List<String> WCAG = List.of("wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa");
+
+    private final Page page;
+    private final List<String> errors = new ArrayList<>();
+
+    Tab(Page page, String root, String screen) {
+        this.page = page;
+        page.onPageError(errors::add);
+        page.onConsoleMessage(message -> {
+            if (message.type().equals("error") && !message.text().startsWith("Failed to load resource")) {
+                errors.add(message.text());
+            }
+        });
+        page.onRequest(request -> {
+            if (!request.url().startsWith(root)) {
+                errors.add("request to " + request.url());
+            }
+        });
+        page.navigate(root + "#/" + screen);
+    }
+
+    public Page page() {
+        return page;
+    }
+
+    /** Follows a link without reloading. */
+    public Tab go(String screen) {
+        page.evaluate(
+                "hash => new Promise(done => { location.hash = hash; requestAnimationFrame(done); })", "#/" + screen);
+        return this;
+    }
+
+    public Tab logIn(String user, String password) {
+        page.locator("[name=username]").fill(user);
+        page.locator("[name=password]").fill(password);
+        page.keyboard().press("Enter");
+        return this;
+    }
+
+    /** Clicks the link or button with this text, outside the menu. */
+    public Tab click(String text) {
+        page.locator(":is(header, main, dialog) :is(a, button)")
+                .filter(new Locator.FilterOptions().setHasText(Pattern.compile(text)))
+                .first()
+                .click();
+        return this;
+    }
+
+    /** Confirms the open dialog. */
+    public Tab confirm() {
+        page.locator("dialog .tools button").last().click();
+        return this;
+    }
+
+    public Locator row(String text) {
+        return page.locator("tbody tr:has-text('" + text + "')");
+    }
+
+    public Tab sees(String text) {
+        assertThat(page.locator("body")).containsText(text);
+        return this;
+    }
+
+    public Tab seesRow(String row, String text) {
+        assertThat(row(row).first()).containsText(text);
+        return this;
+    }
+
+    /** Checks both themes with axe-core. With {@code -Dtests.screenshots=DIRECTORY}, also saves pictures. */
+    void checkAccessibility(String name) throws IOException {
+        assertThat(page.locator("[aria-busy]")).hasCount(0);
+        if ("undefined".equals(page.evaluate("typeof axe"))) {
+            page.evaluate(Files.readString(
+                            NpmPackages.install("axe-core", "4.14.1").resolve("node_modules/axe-core/axe.min.js"))
+                    + ";0");
+        }
+        String pictures = System.getProperty("tests.screenshots");
+        for (ColorScheme theme : List.of(ColorScheme.DARK, ColorScheme.LIGHT)) {
+            page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(theme));
+            // A theme changes only colours.
+            List<String> rules = theme == ColorScheme.LIGHT ? WCAG : List.of("color-contrast", "link-in-text-block");
+            ((List<?>) Objects.requireNonNull(page.evaluate(AXE, rules)))
+                    .forEach(violation -> errors.add(name + " " + theme + " " + violation));
+            if (pictures != null) {
+                page.screenshot(new Page.ScreenshotOptions().setPath(Path.of(pictures, name + "-" + theme + ".png")));
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        page.close();
+        Assertions.assertThat(errors).isEmpty();
+    }
+}
