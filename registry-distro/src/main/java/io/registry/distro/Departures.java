@@ -44,14 +44,16 @@ final class Departures<K, D> {
     }
 
     /**
-     * Starts the grace period of a client that left during a process pause. While this node reloads, the period is
-     * capped at the lease that remains on its peers. Returns false if there is no record to retain.
+     * Starts the grace period of a client that left during a process pause. It is half the drain grace, 15 s by
+     * default: long enough for an SDK's backoff (5 s), server check (3 s) and redo (3 s), and short enough that consumers
+     * polling every 10 s drop a terminated client within 30 s. While this node reloads, the period is capped at the lease
+     * that remains on its peers. Returns false if there is no record to retain.
      */
     boolean leftDuringPause(ClientId client) {
         peers.checkForPause();
         Standstill last = node.ports().clock().standstill();
         Duration left = node.config().ownerLease().minusMillis(last.millis());
-        Duration grace = node.config().drainGrace();
+        Duration grace = node.config().drainGrace().dividedBy(2);
         return keep(client, peers.isReady() || left.compareTo(grace) > 0 ? grace : left);
     }
 

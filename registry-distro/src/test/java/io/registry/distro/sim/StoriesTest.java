@@ -229,6 +229,16 @@ class StoriesTest {
         assertThat(story.settles()).isLessThan(10);
     }
 
+    /** An SDK needs up to 11 s to register again, and polling consumers see a removal up to 10 s late. */
+    @Test
+    void aConnectionClosedDuringAPauseIsRemovedWithin20Seconds() {
+        Scenario story = Scenario.of(1).connect("x", "a", "orders").after(1);
+        story.standsStill("a", 21).after(1).closes("x").after(20);
+
+        assertThat(story.after(12).shown("a")).containsExactly("x");
+        assertThat(story.after(7).shown("a")).isEmpty();
+    }
+
     @Test
     void whatDiedWhileItsNodeStoodStillDoesNotReturnWithIt() {
         Scenario story = Scenario.of(3).connect("x", "a", "orders").after(1);
