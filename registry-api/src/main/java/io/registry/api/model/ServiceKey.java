@@ -1,6 +1,8 @@
 package io.registry.api.model;
 
 import java.util.Comparator;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The identity of a service. Wire formats use the grouped name, {@code group@@name}. Keys are ordered by namespace,
@@ -33,6 +35,20 @@ public record ServiceKey(String namespace, String group, String name) implements
     /** Returns {@code namespace@@group@@name}, the form in which fuzzy watches name a service. */
     public String fullName() {
         return namespace + SEPARATOR + group + SEPARATOR + name;
+    }
+
+    // The generated methods use method handles, which are slow until C2 compiles them. Each push does several lookups.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ServiceKey key
+                && Objects.equals(name, key.name)
+                && Objects.equals(group, key.group)
+                && Objects.equals(namespace, key.namespace);
+    }
+
+    @Override
+    public int hashCode() {
+        return (Objects.hashCode(namespace) * 31 + Objects.hashCode(group)) * 31 + Objects.hashCode(name);
     }
 
     @Override

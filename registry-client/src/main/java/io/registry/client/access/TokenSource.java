@@ -182,6 +182,11 @@ public final class TokenSource {
         return token == null ? Map.of() : Map.of(TOKEN, token);
     }
 
+    /** Whether any subject was denied and has not been granted since. */
+    public boolean hasDenials() {
+        return !refused.isEmpty();
+    }
+
     /** Records that a request was authorized. */
     public void granted(Object subject) {
         if (refused.remove(subject) != null && refused.isEmpty()) {

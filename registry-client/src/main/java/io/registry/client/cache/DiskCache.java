@@ -2,6 +2,7 @@ package io.registry.client.cache;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceInfo;
+import io.registry.api.model.ServiceKey;
 import io.registry.client.runtime.ClientRuntime;
 import io.registry.client.server.ServerAddress;
 import io.registry.proto.codec.KnownHosts;
@@ -61,8 +62,8 @@ public final class DiskCache {
     private final Path ofNamespace;
     private final Path directory;
 
-    /** Unwritten views by file name. */
-    private Map<String, ServiceView> dirty = new LinkedHashMap<>();
+    /** Unwritten views. */
+    private Map<ServiceKey, ServiceView> dirty = new LinkedHashMap<>();
 
     private boolean scheduled;
     private int confirmed;
@@ -90,7 +91,7 @@ public final class DiskCache {
 
     /** Schedules a view for writing. */
     public void save(ServiceView view) {
-        dirty.put(ServiceFiles.name(view.info().service()), view);
+        dirty.put(view.info().service(), view);
         if (!scheduled) {
             scheduled = true;
             runtime.loop().after(GATHER, () -> {
@@ -105,10 +106,13 @@ public final class DiskCache {
     public void confirm(Collection<ServiceView> views) {
         List<ServiceView> written = views.stream()
                 .filter(ServiceView::fromServer)
-                .filter(view -> !dirty.containsKey(ServiceFiles.name(view.info().service())))
+                .filter(view -> !dirty.containsKey(view.info().service()))
                 .toList();
         boolean tidy = confirmed++ % CONFIRMED_BETWEEN == 0;
-        flush();
+        if (!scheduled) {
+            // Retry failed writes.
+            flush();
+        }
         runtime.files().execute(() -> {
             FileTime now = FileTime.from(Instant.now());
             for (ServiceView view : written) {
@@ -129,7 +133,7 @@ public final class DiskCache {
 
     /** Starts writing all pending views. */
     public void flush() {
-        Map<String, ServiceView> now = dirty;
+        Map<ServiceKey, ServiceView> now = dirty;
         if (!now.isEmpty()) {
             runtime.files().execute(() -> write(now));
             dirty = new LinkedHashMap<>();
@@ -233,8 +237,9 @@ public final class DiskCache {
         }
     }
 
-    private void write(Map<String, ServiceView> views) {
-        views.forEach((name, view) -> {
+    private void write(Map<ServiceKey, ServiceView> views) {
+        views.forEach((service, view) -> {
+            String name = ServiceFiles.name(service);
             try {
                 Files.createDirectories(directory);
                 Path unfinished =
@@ -248,7 +253,7 @@ public final class DiskCache {
             } catch (IOException e) {
                 failed(e);
                 // Retry with the next flush, within a minute. The stale file is not touched meanwhile.
-                runtime.loop().execute(() -> dirty.putIfAbsent(name, view));
+                runtime.loop().execute(() -> dirty.putIfAbsent(service, view));
             }
         });
     }

@@ -54,7 +54,7 @@ public final class PublicationEntry extends RedoEntry {
 
     private @Nullable Instance last;
 
-    /** The instances that a server may list, from any connection. */
+    /** The instances that a server may list, from any connection. Replaced, never modified. */
     private Map<InstanceKey, Instance> listed = Map.of();
 
     /** The instances that a server may have listed before the last request. */
@@ -88,6 +88,9 @@ public final class PublicationEntry extends RedoEntry {
     public void withdraw(Object owner, Collection<InstanceKey> instances) {
         for (Map<Object, Map<InstanceKey, Instance>> each : List.of(owners, sentAndWanted, before)) {
             each.computeIfPresent(owner, (key, all) -> {
+                if (all.size() == 1 && instances.containsAll(all.keySet())) {
+                    return null;
+                }
                 Map<InstanceKey, Instance> left = new LinkedHashMap<>(all);
                 left.keySet().removeAll(instances);
                 return left.isEmpty() ? null : left;
@@ -124,18 +127,17 @@ public final class PublicationEntry extends RedoEntry {
 
     @Override
     RequestPayload request() {
-        sent = Map.copyOf(owners);
+        sent = new LinkedHashMap<>(owners);
         sentAndWanted = new LinkedHashMap<>(owners);
         Map<InstanceKey, Instance> all = all(owners);
         listedBefore = listed;
-        leftOver = publishedOn == sentOn ? null : leftOver(all);
+        leftOver = publishedOn == sentOn || listed.isEmpty() ? null : leftOver(all);
         if (leftOver != null) {
             return request(InstanceRequest.DEREGISTER, leftOver);
         }
         if (!all.isEmpty()) {
             publishedOn = sentOn;
-            listed = new LinkedHashMap<>(listed);
-            listed.putAll(all);
+            listed = union(listed, all);
         }
         if (all.size() > 1) {
             return new BatchInstanceRequest(
@@ -159,9 +161,22 @@ public final class PublicationEntry extends RedoEntry {
     }
 
     private static Map<InstanceKey, Instance> all(Map<Object, Map<InstanceKey, Instance>> owners) {
+        if (owners.size() <= 1) {
+            return owners.isEmpty() ? Map.of() : owners.values().iterator().next();
+        }
         Map<InstanceKey, Instance> all = new LinkedHashMap<>();
         owners.values().forEach(all::putAll);
         return all;
+    }
+
+    private static Map<InstanceKey, Instance> union(
+            Map<InstanceKey, Instance> older, Map<InstanceKey, Instance> newer) {
+        if (older.isEmpty()) {
+            return newer;
+        }
+        Map<InstanceKey, Instance> both = new LinkedHashMap<>(older);
+        both.putAll(newer);
+        return both;
     }
 
     /** Returns an instance that a server may still list although its address was deregistered, or null. */
