@@ -328,8 +328,8 @@ final class NamingCore {
         @Override
         public void connected(GrpcConnection connection) {
             streamViews.begin();
+            connection.witness().onStart(() -> scheduleProbationCheck(connection));
             grpcProxy.connected();
-            scheduleProbationCheck(connection);
         }
 
         @Override

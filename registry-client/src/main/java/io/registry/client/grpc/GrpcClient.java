@@ -308,7 +308,6 @@ public final class GrpcClient {
         connectedMillis = loop.nowMillis();
         healthMisses = 0;
         checking = false;
-        connection.begin();
         current = connection;
         state = State.CONNECTED;
         trouble = "";

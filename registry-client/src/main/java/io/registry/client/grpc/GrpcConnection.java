@@ -15,6 +15,8 @@ import io.registry.client.server.Witness;
 import io.registry.proto.envelope.Envelope;
 import io.registry.proto.envelope.Methods;
 import io.registry.proto.envelope.OutboundEnvelope;
+import io.registry.proto.payload.Ack;
+import io.registry.proto.payload.PayloadError;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
@@ -55,7 +57,7 @@ public final class GrpcConnection {
     private String id = "";
     private long lastReceivedMillis;
     private boolean closed;
-    private Witness witness;
+    private final Witness witness;
 
     private GrpcConnection(
             ClientLoop loop, ServerAddress server, Listener listener, ManagedChannel channel, ClientCounters counters) {
@@ -89,6 +91,15 @@ public final class GrpcConnection {
         return witness;
     }
 
+    /** Updates the probation with the result of a naming request. */
+    public void answered(Ack ack) {
+        if (ack.succeeded()) {
+            witness.accepted();
+        } else if (ack.errorCode() == PayloadError.NO_RIGHT.code()) {
+            witness.denied();
+        }
+    }
+
     /** Whether the server advertised the ability. */
     public boolean can(String ability) {
         return Boolean.TRUE.equals(abilities.get(ability));
@@ -102,11 +113,6 @@ public final class GrpcConnection {
     /** Whether the client has closed this connection. */
     public boolean closed() {
         return closed;
-    }
-
-    /** Starts the probation when the connection becomes the current one. */
-    void begin() {
-        witness = new Witness(loop, SILENCE_MAX);
     }
 
     private void onReceived() {

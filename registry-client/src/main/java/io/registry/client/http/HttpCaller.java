@@ -146,12 +146,9 @@ public final class HttpCaller {
         String name = answer.process().isEmpty() ? server.toString() : answer.process();
         processes.put(server, name);
         Witness known = witnesses.get(name);
-        if (known == null || answer.process().isEmpty() && known.isSilent()) {
+        if (known == null || answer.process().isEmpty() && known.hasStarted() && known.isSilent()) {
             known = new Witness(loop, answer.process().isEmpty() ? SILENCE_MAX : NAMED_SILENCE_MAX);
-            // Probation starts with the first success: a server that rejects this client may reject providers too.
-            if (answer.succeeded()) {
-                witnesses.put(name, known);
-            }
+            witnesses.put(name, known);
         }
         known.heard();
         return known;

@@ -189,6 +189,10 @@ final class BeatingInstance {
         long after = failures == 0
                 ? intervalMillis
                 : Math.min(intervalMillis, AFTER_FAILURE_MILLIS << Math.min(failures - 1, 10));
+        long untilRetry = againMillis - loop.nowMillis();
+        if (refusal != null && untilRetry > 0) {
+            after = Math.min(after, untilRetry);
+        }
         next = loop.after(Duration.ofMillis(Math.max(100, after)), () -> {
             next = null;
             beat(number);

@@ -205,6 +205,11 @@ final class HttpNaming {
                 answered.completeExceptionally(failure);
                 return;
             }
+            if (answer.status() == 403) {
+                http.witness().denied();
+            } else if (answer.succeeded() && path.startsWith(INSTANCE)) {
+                http.witness().accepted();
+            }
             if (answer.status() != 403) {
                 tokens.granted(subject);
             } else if (tokens.denied(subject, token)) {

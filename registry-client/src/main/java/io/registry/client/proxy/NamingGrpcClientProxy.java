@@ -356,7 +356,8 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
     }
 
     private void send(PendingRequest pending) {
-        if (client.connection() == null || tokens.isAwaited()) {
+        GrpcConnection connection = client.connection();
+        if (connection == null || tokens.isAwaited()) {
             waiting.removeIf(each -> each.answer.isDone());
             waiting.add(pending);
             return;
@@ -365,7 +366,17 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
         Outcome.of(client.request(pending.request, headers), (answer, failure) -> {
             if (failure != null) {
                 pending.answer.completeExceptionally(failure);
-            } else if (!isDenied(answer)) {
+                return;
+            }
+            Ack ack;
+            try {
+                ack = PayloadDecoder.decodeAck(answer);
+            } catch (MalformedBodyException e) {
+                pending.answer.completeExceptionally(Failures.malformed(e));
+                return;
+            }
+            connection.answered(ack);
+            if (!Failures.isDenied(ack)) {
                 tokens.granted(pending.request);
                 pending.answer.complete(answer);
             } else if (tokens.denied(pending.request, headers)) {
@@ -374,15 +385,6 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
                 pending.answer.complete(answer);
             }
         });
-    }
-
-    private static boolean isDenied(Envelope answer) {
-        try {
-            return Failures.isDenied(PayloadDecoder.decodeAck(answer));
-        } catch (MalformedBodyException e) {
-            // checked() reports the malformed response.
-            return false;
-        }
     }
 
     private void checked(Envelope answer) {

@@ -1,6 +1,7 @@
 package io.registry.client.redo;
 
 import io.registry.client.grpc.GrpcConnection;
+import io.registry.client.runtime.ClientLoop;
 import io.registry.proto.envelope.Envelope;
 import io.registry.proto.payload.RequestPayload;
 import java.util.ArrayList;
@@ -56,6 +57,9 @@ public abstract class RedoEntry {
 
     /** When to retry a rejected request on the same connection. */
     long againMillis;
+
+    /** Fires at {@link #againMillis}. */
+    ClientLoop.Timer retry = () -> {};
 
     private @Nullable String refusal;
 
@@ -128,7 +132,7 @@ public abstract class RedoEntry {
 
     /** Whether any caller is still waiting. */
     final boolean isAwaited() {
-        return waiters.stream().anyMatch(waiter -> !waiter.future.isDone());
+        return !waiters.isEmpty() && waiters.stream().anyMatch(waiter -> !waiter.future.isDone());
     }
 
     /** Returns a future that completes when the current version is acknowledged. */

@@ -71,6 +71,7 @@ public final class RedoService {
 
     public void close() {
         closed = true;
+        entries.values().forEach(entry -> entry.retry.cancel());
         queue.clear();
     }
 
@@ -235,6 +236,7 @@ public final class RedoService {
         } catch (MalformedBodyException e) {
             ack = new Ack(answer.type(), Ack.FAILURE, 0, "malformed answer: " + e.getMessage(), null);
         }
+        connection.answered(ack);
         if (ack.succeeded()) {
             if (entry.wasStep()) {
                 goOn(entry);
@@ -243,7 +245,9 @@ public final class RedoService {
             entry.acknowledged = version;
             entry.acknowledgedOn = connection;
             entry.refusals = 0;
-            tokens.granted(entry.subject());
+            if (tokens.hasDenials()) {
+                tokens.granted(entry.subject());
+            }
             if (entry.refusal() != null) {
                 log.info("accepted after earlier rejection: {}", entry.subject());
                 entry.refuse(null);
@@ -271,7 +275,11 @@ public final class RedoService {
         if (Failures.isForGood(ack)) {
             counters.refused();
             entry.refusals += waiting.isEmpty() ? 1 : 0;
-            entry.againMillis = Failures.isMalformed(ack) ? Long.MAX_VALUE : againMillis(entry.refusals);
+            if (Failures.isMalformed(ack)) {
+                entry.againMillis = Long.MAX_VALUE;
+            } else {
+                retryLater(entry);
+            }
             refused(entry, connection, version, !waiting.isEmpty(), failure);
         } else {
             entry.stays();
@@ -318,12 +326,16 @@ public final class RedoService {
         drive(entry);
     }
 
-    private long againMillis(int refusals) {
-        return loop.nowMillis()
-                + loop.patience().refused(Math.max(0, refusals - 1)).toMillis();
+    /** Uses a timer of its own: waiting for the next tick could outlast the server's probation with consumers. */
+    private void retryLater(RedoEntry entry) {
+        Duration delay = loop.patience().refused(Math.max(0, entry.refusals - 1));
+        entry.againMillis = loop.nowMillis() + delay.toMillis();
+        entry.retry.cancel();
+        entry.retry = loop.after(delay, () -> drive(entry));
     }
 
     private void remove(RedoEntry entry) {
+        entry.retry.cancel();
         if (entry.key != null) {
             entries.remove(entry.key, entry);
         }

@@ -21,6 +21,9 @@ public record Patience(
         Duration newcomer,
         Duration executor) {
 
+    /** A restart can cause several rejections in a row. The delay after them must still be shorter than a probation. */
+    private static final int REJECTIONS_PER_STEP = 4;
+
     /** The production values. Only tests use others. */
     public static final Patience ORDINARY = new Patience(
             Duration.ofSeconds(15),
@@ -32,7 +35,7 @@ public record Patience(
 
     /** Returns the retry delay after a rejection, given the number of earlier rejections. */
     public Duration refused(int before) {
-        long doubled = refusedFirst.toMillis() << Math.min(before, 10);
+        long doubled = refusedFirst.toMillis() << Math.min(before / REJECTIONS_PER_STEP, 10);
         return Duration.ofMillis(Math.min(refusedLast.toMillis(), doubled));
     }
 }

@@ -8,6 +8,9 @@ import java.time.Duration;
  * <i>probation</i>: it may add instances but not remove those known from other sources. A server that has just started
  * knows no instances, and providers need a few seconds to reconnect.
  *
+ * <p>Probation starts with the first naming request that the source accepts. Until then it may be rejecting providers
+ * too, for example because it restarted without its accounts.
+ *
  * <p><b>Threading</b>: for the client loop.
  */
 public final class Witness {
@@ -19,11 +22,14 @@ public final class Witness {
     private final Duration silenceMax;
     private long lastReceivedMillis;
 
-    /** The uptime credited so far. */
+    /** The uptime credited so far; negative during the extension after a denial. */
     private long uptimeMillis;
 
+    private boolean started;
+    private Runnable onStart = () -> {};
+
     /**
-     * Starts a probation.
+     * Creates a source that has accepted no request yet.
      *
      * @param silenceMax the gap between messages that restarts an unfinished probation
      */
@@ -33,11 +39,41 @@ public final class Witness {
         this.lastReceivedMillis = loop.nowMillis();
     }
 
+    /** Sets the callback for the start of the probation. */
+    public void onStart(Runnable callback) {
+        onStart = callback;
+    }
+
+    /** Records that the source accepted a naming request. */
+    public void accepted() {
+        if (!started) {
+            started = true;
+            onStart.run();
+        }
+    }
+
+    /** Records a 403. Before the first accepted request, it extends the probation by the backoff of denied providers. */
+    public void denied() {
+        if (!started) {
+            uptimeMillis = loop.patience()
+                    .refusedFirst()
+                    .minus(loop.patience().refusedLast())
+                    .toMillis();
+        }
+    }
+
+    /** Whether the source has accepted a naming request. */
+    public boolean hasStarted() {
+        return started;
+    }
+
     /** Records a message from the source. */
     public void heard() {
         long nowMillis = loop.nowMillis();
-        if (isNew()) {
-            uptimeMillis = isSilent() ? 0 : uptimeMillis + Math.min(CREDIT_MILLIS_MAX, nowMillis - lastReceivedMillis);
+        if (started && isNew()) {
+            uptimeMillis = isSilent()
+                    ? Math.min(0, uptimeMillis)
+                    : uptimeMillis + Math.min(CREDIT_MILLIS_MAX, nowMillis - lastReceivedMillis);
         }
         lastReceivedMillis = nowMillis;
     }

@@ -82,6 +82,7 @@ class ServiceCacheTest {
     private void last(Witness witness) {
         for (int i = 0; i < 3; i++) {
             time.pass(2_500);
+            witness.accepted();
             witness.heard();
         }
     }
@@ -89,6 +90,7 @@ class ServiceCacheTest {
     @Test
     void aServerThatWasHeardTwiceOnlyIsStillNew() {
         time.pass(7_500);
+        first.accepted();
         first.heard();
 
         assertThat(first.isNew()).isTrue();
