@@ -337,7 +337,8 @@ final class RegistryNode {
                 properties.push().settle(),
                 threads.datagrams());
         httpSubscriptions = new HttpSubscriptions(loop, clock, core.pushes(), udp);
-        configPolls = new ConfigPolls(configuration, auth.policy(), loop, limits.longPollBytes());
+        configPolls = new ConfigPolls(
+                configuration, auth.policy(), loop, limits.longPollBytes(), limits.longPollRequestBytes());
         httpAuth = new AuthFilter(
                 new AccessGuard(auth.policy()),
                 new AuditFilter(audit.andThen(denied).andThen(recent)),

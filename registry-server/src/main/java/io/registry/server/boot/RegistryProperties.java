@@ -288,6 +288,10 @@ record RegistryProperties(
             return Runtime.getRuntime().maxMemory() / 100 * persistentPercent;
         }
 
+        long longPollRequestBytes() {
+            return Runtime.getRuntime().maxMemory() / 4;
+        }
+
         long longPollBytes() {
             return Math.min(subscriptionBytes, Runtime.getRuntime().maxMemory() / 8);
         }

@@ -114,6 +114,9 @@ final class FormBody {
     void release() {
         budget.release(taken);
         taken = 0;
+        // A long poll keeps its reader until it ends.
+        bytes = NOTHING;
+        length = 0;
     }
 
     private void grow() throws IOException {

@@ -30,13 +30,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Long polls for configuration changes. A poll ends when one of its entries changes or its timeout expires. Clients
- * poll again immediately, so errors are sent after a delay.
+ * poll again immediately, so errors are sent after a delay while there is memory to hold them.
  *
  * <p><b>Threading</b>: thread-safe. Change events arrive on the loop.
  */
@@ -56,6 +57,12 @@ public final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls
 
     /** The memory for one entry of a poll, excluding its names. */
     private static final long ENTRY_BYTES = 600;
+
+    /** The buffers that Tomcat keeps for an open request, as measured. */
+    private static final long REQUEST_BYTES = 112 * 1024;
+
+    /** One in so many open requests is reserved for delayed errors. */
+    private static final int REFUSALS_PART = 8;
 
     /** Limits the polls completed in one loop turn, so that registrations can run in between. */
     private static final int POLLS_PER_TURN = 64;
@@ -77,6 +84,7 @@ public final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls
         final Map<ConfigKey, WatchedEntry> entries = new ConcurrentHashMap<>();
         volatile Cancellable end = () -> {};
         long bytes;
+        int permits;
         final String address;
         final String application;
 
@@ -101,14 +109,23 @@ public final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls
     private final Set<Poll> all = ConcurrentHashMap.newKeySet();
     private final AtomicLong held = new AtomicLong();
     private final long heldMax;
+    private final int pollsMax;
+    private final Semaphore pollPermits;
+    private final Semaphore refusalPermits;
     private volatile boolean stopping;
 
     /**
      * Creates the handler.
      *
-     * @param heldMax the memory limit for all waiting polls, in bytes
+     * @param heldMax the memory limit for the entries of all waiting polls, in bytes
+     * @param requestBytesMax the memory limit for their open requests
      */
-    public ConfigPolls(ConfigOperator configuration, AccessPolicy policy, DistroTimer timer, long heldMax) {
+    public ConfigPolls(
+            ConfigOperator configuration, AccessPolicy policy, DistroTimer timer, long heldMax, long requestBytesMax) {
+        int requests = (int) (requestBytesMax / REQUEST_BYTES);
+        this.pollsMax = requests - requests / REFUSALS_PART;
+        this.pollPermits = new Semaphore(pollsMax);
+        this.refusalPermits = new Semaphore(requests - pollsMax);
         this.policy = policy;
         this.heldMax = heldMax;
         this.configuration = configuration;
@@ -166,7 +183,11 @@ public final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls
             throw refusal;
         }
         watched.forEach(each -> poll.entries.put(each.key(), each));
-        boolean waits = call.header("Long-Pulling-Timeout-No-Hangup").isEmpty() && !stopping;
+        // A stale client needs no room, so it learns of changes even at the limits.
+        boolean waits = call.header("Long-Pulling-Timeout-No-Hangup").isEmpty()
+                && !stopping
+                && watched.stream()
+                        .noneMatch(each -> configuration.compare(each.key(), each.md5()) == ConfigOperator.Copy.STALE);
         if (waits) {
             hold(poll, watched);
             // Register before comparing the hashes, so that no change is missed.
@@ -212,10 +233,17 @@ public final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls
     }
 
     private void hold(Poll poll, List<WatchedEntry> watched) {
+        if (!pollPermits.tryAcquire()) {
+            throw new RegistryException(
+                    ErrorCode.OVER_LIMIT,
+                    "polls for configuration: " + pollsMax + " are open (expected: fewer, or a larger heap)");
+        }
+        poll.permits = 1;
         poll.bytes = watched.stream().mapToLong(WatchedEntry::bytes).sum();
         long now = held.addAndGet(poll.bytes);
         if (now > heldMax) {
             held.addAndGet(-poll.bytes);
+            pollPermits.release(poll.permits);
             throw new RegistryException(
                     ErrorCode.OVER_LIMIT,
                     "polls for configuration: " + now + " bytes (expected: at most " + heldMax + "; try again later)");
@@ -235,10 +263,13 @@ public final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls
     @Override
     public CompletionStage<Answer> refused(Answer refusal) {
         CompletableFuture<Answer> later = new CompletableFuture<>();
-        if (stopping) {
+        if (stopping || !refusalPermits.tryAcquire()) {
             later.complete(refusal);
         } else {
-            var unused = timer.after(REFUSED_AFTER, () -> later.complete(refusal));
+            var unused = timer.after(REFUSED_AFTER, () -> {
+                refusalPermits.release();
+                later.complete(refusal);
+            });
         }
         return later;
     }
@@ -274,6 +305,7 @@ public final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls
         if (poll.answer.complete(answer(changed))) {
             poll.end.cancel();
             held.addAndGet(-poll.bytes);
+            pollPermits.release(poll.permits);
             forget(poll);
         }
     }

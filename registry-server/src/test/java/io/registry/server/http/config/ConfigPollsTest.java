@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,7 +65,7 @@ class ConfigPollsTest {
             () -> ++lastId,
             () -> complete,
             new ConfigOperator.Limits(1_000, 3));
-    private final ConfigPolls polls = new ConfigPolls(configuration, policy(), loop, ROOM);
+    private ConfigPolls polls = new ConfigPolls(configuration, policy(), loop, ROOM, 1 << 20);
 
     ConfigPollsTest() {
         events.subscribers(List.of(polls));
@@ -203,5 +204,20 @@ class ConfigPollsTest {
         List.of("a", "b", "c", "a").forEach(this::publish);
 
         assertThatThrownBy(() -> publish("d")).hasMessage("configuration entries: 3 and 1 more (expected: at most 3)");
+    }
+
+    @Test
+    void openRequestsAreBoundedButAStaleClientIsStillAnswered() {
+        publish("changed");
+        polls = new ConfigPolls(configuration, policy(), loop, 1 << 20, 1 << 20);
+        for (int round = 0; round < 2; round++) {
+            IntStream.range(0, 8).forEach(i -> assertThat(poll(absent("a"))).isNotDone());
+
+            assertThatThrownBy(() -> poll(absent("a"))).hasMessageContaining("8 are open");
+            assertThat(body(poll(absent("changed")))).isEqualTo("changed%02G%01\n");
+            assertThat(polls.refused(Answer.OK)).isNotDone();
+            assertThat(polls.refused(Answer.OK)).isDone();
+            time.advance(Duration.ofSeconds(30));
+        }
     }
 }
