@@ -191,12 +191,16 @@ public final class ConfigOperator {
         return new ConfigEntry(
                 text,
                 md5(bytes),
-                TYPES.contains(draft.type()) ? draft.type() : PLAIN,
+                isType(draft.type()) ? draft.type() : PLAIN,
                 checked("encryptedDataKey", draft.encryptedDataKey()),
                 LogSanitizer.sanitize(draft.application()),
                 now,
                 now,
                 id);
+    }
+
+    public static boolean isType(String type) {
+        return TYPES.contains(type);
     }
 
     private static String checked(String name, String value) {

@@ -105,7 +105,7 @@ record ConfigArchive(Map<ConfigKey, ConfigOperator.Draft> entries, List<String> 
                 ConfigKey key = ConfigNames.key(namespace, path[0], path[1]);
                 ConfigOperator.Draft draft = new ConfigOperator.Draft(
                         text,
-                        item.getOrDefault("type", typeOf(name)),
+                        type(item.getOrDefault("type", ""), name),
                         item.getOrDefault("encryptedDataKey", ""),
                         item.getOrDefault(
                                 "appName", applications.getOrDefault(ArchiveMetadata.applicationKey(key), "")));
@@ -124,6 +124,11 @@ record ConfigArchive(Map<ConfigKey, ConfigOperator.Draft> entries, List<String> 
                     "files named group/dataId" + (described ? " and listed in " + ArchiveMetadata.V2.file : ""));
         }
         return new ConfigArchive(entries, unrecognized);
+    }
+
+    /** Returns the declared type if it is known, and otherwise that of the extension. */
+    private static String type(String declared, String file) {
+        return typeOf(ConfigOperator.isType(typeOf(declared)) ? declared : file);
     }
 
     private static String typeOf(String name) {

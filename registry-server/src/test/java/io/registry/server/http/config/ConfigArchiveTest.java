@@ -26,6 +26,7 @@ import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Export and import, with archives as Nacos, people and file managers make them. */
@@ -203,5 +204,15 @@ class ConfigArchiveTest {
         assertThatThrownBy(() ->
                         ConfigArchive.write(Collections.nCopies(10_001, Map.entry(key, entry)), ArchiveMetadata.V2))
                 .hasMessageContaining("10001 (expected: at most 10000");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"JSON, json", "htm, html", "unknown, yaml", "null, yaml"})
+    void typeIsTheDeclaredOneOrThatOfTheExtension(String declared, String type) throws IOException {
+        assertThat(read(zip("G/a.yml", "a", ".metadata.yml", METADATA.replace("json", declared)))
+                        .entries()
+                        .values())
+                .extracting(ConfigOperator.Draft::type)
+                .containsExactly(type);
     }
 }
