@@ -10,7 +10,7 @@ import {count, t} from './text.js';
 
 /**
  * @template T
- * @typedef {{title: string, cell: (row: T) => unknown, sort?: string, kind?: 'number' | 'actions'}} Column
+ * @typedef {{title: string, cell: (row: T) => unknown, sort?: string, kind?: 'number' | 'actions' | 'links'}} Column
  */
 
 /** @param {Tone} tone @param {string} text */

@@ -251,6 +251,10 @@ const texts = {
   'cause.forgotten': 'Its member was lost',
   'cause.restored': 'Restored at start',
   'cause.drained': 'Operator',
+  'cause.time is over': 'Protection timed out',
+  'cause.enough are back': 'Enough instances are back',
+  'cause.an operator has ended it': 'Ended by an operator',
+  'cause.its client is back without it': 'Its client returned without it',
   'cause.expired': 'Expired',
   'cause.removed': 'Removed',
 

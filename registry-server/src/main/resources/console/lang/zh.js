@@ -248,6 +248,10 @@ const texts = {
   'cause.forgotten': '所属节点失联',
   'cause.restored': '启动时恢复',
   'cause.drained': '运维操作',
+  'cause.time is over': '保护已到期',
+  'cause.enough are back': '已有足够的实例恢复',
+  'cause.an operator has ended it': '被运维结束',
+  'cause.its client is back without it': '客户端已重连，但未再注册它',
   'cause.expired': '已到期',
   'cause.removed': '已删除',
 

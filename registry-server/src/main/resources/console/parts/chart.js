@@ -19,13 +19,17 @@ const library = new Promise((resolve, reject) => {
 class ActivityChart extends HTMLElement {
   /** @type {import('uplot') | undefined} */
   #plot;
-  /** @type {[number[], number[], number[]]} */
+  /** @type {[number[], ...(number | null)[][]]} */
   #data = [[], [], []];
   #resizing = new ResizeObserver(() => this.#plot?.setSize({width: this.clientWidth, height: HEIGHT}));
 
   /** @param {Activity} activity */
   set activity({fromMillis, stepMillis, came, gone}) {
-    this.#data = [came.map((_, i) => fromMillis + i * stepMillis), came, gone.map(value => -value)];
+    this.#data = [
+      came.map((_, i) => fromMillis + i * stepMillis),
+      came.map(value => value || null),
+      gone.map(value => -value || null),
+    ];
     this.#plot?.setData(this.#data);
   }
 

@@ -29,7 +29,10 @@ export function eventTable({entries, next}, brief = false) {
   return table(
     entries,
     [
-      {title: t('time'), cell: ({event}) => html`<time>${time(event.atMillis)}</time>`},
+      {
+        title: t('time'),
+        cell: ({event, members}) => html`<time>${time(event.atMillis)}</time>${brief ? '' : recorders(members)}`,
+      },
       {title: t('event'), cell: ({event}) => badge(TONES[event.kind] ?? 'plain', term('kind', event.kind))},
       {title: t('service'), cell: ({event}) => event.service && serviceLink(event.service)},
       {title: t('address'), cell: ({event}) => addressLink(event)},
@@ -41,17 +44,16 @@ export function eventTable({entries, next}, brief = false) {
             >`,
       },
       Boolean(audit()) && {title: t('by'), cell: ({event}) => caller(event)},
-      !brief && {
-        title: t('seenBy'),
-        cell: ({members}) =>
-          html`<span class="address" title=${members.join(', ')}
-            >${members.length > 1 ? t('memberCount', members.length) : members}</span
-          >`,
-      },
-      !brief && {title: t('related'), kind: 'actions', cell: ({event}) => related(event)},
+      !brief && {title: t('related'), kind: 'links', cell: ({event}) => related(event)},
     ],
     {empty: t(next ? 'noneYet' : 'noRows')},
   );
+}
+
+/** @param {string[]} members */
+function recorders(members) {
+  const text = members.length > 1 ? t('memberCount', members.length) : members;
+  return html`<small class="address" title="${t('seenBy')} ${members.join(', ')}">${text}</small>`;
 }
 
 /** @param {HistoryEvent} event */

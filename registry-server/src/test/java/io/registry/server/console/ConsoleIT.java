@@ -17,12 +17,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.core.annotation.Order;
 
 /** The screens and their actions in Chromium, on a cluster in report mode. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -64,7 +64,7 @@ class ConsoleIT {
                 "admin/ns/override?serviceName=orders&scope=address&ip=127.0.1.3&port=8080&weight=0.2&expiresAfterSeconds=3600");
         api.call("PUT", "admin/ns/drain?ip=127.0.1.5&expiresAfterSeconds=1800");
         api.reader("billing", "public:*:naming/orders").get("admin/cs/config?" + ENTRY);
-        tab = chromium.open(cluster.node(0), "en", "now?login=true");
+        tab = chromium.open(cluster.node(0), "en", "now");
         tab.logIn("nacos", Administrator.PASSWORD).sees("Log out");
     }
 
@@ -90,7 +90,10 @@ class ConsoleIT {
     @Order(1)
     void everyScreenIsAccessibleInBothThemes(String language) throws IOException {
         try (Tab fresh = chromium.open(cluster.node(0), language, "")) {
-            Page page = fresh.sees(language.equals("en") ? "Last 15 minutes" : "最近 15 分钟")
+            fresh.page().locator("form").waitFor();
+            fresh.checkAccessibility(language + "-login");
+            Page page = fresh.logIn("nacos", Administrator.PASSWORD)
+                    .sees(language.equals("en") ? "Last 15 minutes" : "最近 15 分钟")
                     .page();
             page.locator("canvas").waitFor();
             Integer bytes = (Integer)
@@ -98,8 +101,7 @@ class ConsoleIT {
                             "performance.getEntries().filter(each => !each.name.includes('/v3/')).reduce((sum, each) => sum + (each.encodedBodySize ?? 0), 0)");
             System.out.println("first load, compressed bytes: " + bytes);
             assertThat(bytes).isBetween(30_000, 60_000);
-            fresh.go("now?login=true").checkAccessibility(language + "-login");
-            fresh.logIn("nacos", Administrator.PASSWORD).row("nacos").first().waitFor();
+
             for (String screen : List.of(
                     "now",
                     "services",

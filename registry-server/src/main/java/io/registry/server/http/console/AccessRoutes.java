@@ -37,6 +37,7 @@ public final class AccessRoutes {
 
     private record Part(List<Row> rows) {}
 
+    /** In report mode the console logs in too, or its own calls would fill the report. */
     private record Mode(String clients, boolean loginRequired) {}
 
     private static final Comparator<Row> OPEN_FIRST =
@@ -58,7 +59,7 @@ public final class AccessRoutes {
     public AccessRoutes(AccessPolicy policy, AccessConfig config, DenialReport report, ClusterCalls cluster) {
         this.policy = policy;
         mode = new Mode(
-                config.clients().name().toLowerCase(Locale.ROOT), config.operators() == AccessConfig.Login.REQUIRED);
+                config.clients().name().toLowerCase(Locale.ROOT), config.operators() != AccessConfig.Login.OPEN);
         parts = cluster.define(
                 "denials",
                 SearchTerms.class,
