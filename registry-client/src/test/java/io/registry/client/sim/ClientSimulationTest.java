@@ -28,6 +28,11 @@ class ClientSimulationTest {
         run(LongStream.of(310_366, 368_789));
     }
 
+    @Test
+    void anExtendedPauseKeepsRequestsInOrder() {
+        run(LongStream.of(140_648));
+    }
+
     static void run(long first, long count) {
         run(Seeds.stream(first, count));
     }

@@ -25,10 +25,12 @@ import io.registry.proto.payload.SubscribeServiceRequest;
 import io.registry.proto.payload.WireInstance;
 import java.net.URI;
 import java.net.URLDecoder;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +50,10 @@ final class SimServer {
     private final String host;
     private final List<Session> sessions = new ArrayList<>();
     private final List<SimChannel> channels = new ArrayList<>();
+
+    /** Keeps tasks in arrival order. The process alone reorders them when a pause is extended. */
+    private final Queue<Runnable> backlog = new ArrayDeque<>();
+
     private @Nullable SimProcess process;
     private int starts;
     private int connections;
@@ -98,6 +104,7 @@ final class SimServer {
         SimProcess now = process;
         if (now != null) {
             now.end();
+            backlog.clear();
             process = null;
             downUntilMillis = time.nowMillis() + awayMillis;
             List.copyOf(sessions).forEach(session -> session.end(kept));
@@ -153,7 +160,8 @@ final class SimServer {
         if (now == null) {
             refused.run();
         } else {
-            now.turn(task);
+            backlog.add(task);
+            now.turn(() -> backlog.remove().run());
         }
     }
 
