@@ -1,9 +1,10 @@
 // Every change goes through one dialog, which shows its effect and its curl command, and offers an undo afterwards.
 /** @import {Call, Failure, Result} from './types.js' */
-import {curl, send} from './api.js';
+import {curl, lacksLogin, send} from './api.js';
 import {html, nothing, render} from './lit.js';
 import {refresh} from './live.js';
 import {redraw} from './route.js';
+import {session} from './session.js';
 import {t} from './text.js';
 import {button, failed, valueOf} from './ui.js';
 
@@ -19,7 +20,9 @@ import {button, failed, valueOf} from './ui.js';
  * @property {Field[]} [fields]
  * @property {(values: Values) => unknown} effect
  * @property {(values: Values) => Call | Call[]} calls
- * @property {(values: Values, response: any) => Call | Promise<Call>} [undo]
+ * @property {(values: Values) => Call | Call[] | Promise<Call>} [undo]
+ * @property {{seen: unknown, read: () => Promise<Result<unknown>>}} [guard] The state that the change replaces. Neither
+ *   it nor its undo is sent if that has changed. The check is a call of its own, so it misses simultaneous changes.
  * @property {boolean} [dangerous]
  */
 
@@ -39,7 +42,17 @@ export function announce(content) {
   redraw();
 }
 
-addEventListener('session', () => announce(undefined));
+/** Reopens the dialog that had to wait for a login. @type {(() => void) | undefined} */
+let resume;
+
+addEventListener('session', () => {
+  if (session.user) {
+    resume?.();
+    resume = undefined;
+  } else if (!session.expired) {
+    announce(undefined);
+  }
+});
 addEventListener('hashchange', () => document.querySelector('dialog')?.close());
 
 /** @param {string} label */
@@ -85,14 +98,19 @@ export function propose(action) {
     if (busy) return;
     busy = true;
     draw();
+    announce(undefined);
     const sent = {...values};
-    const result = await sendAll([action.calls(sent)].flat());
+    const result = await sendAll(action, action.guard?.seen, action.calls(sent));
     failure = result.failure;
     busy = false;
     refresh();
+    resume =
+      failure && lacksLogin(failure)
+        ? () => propose({...action, fields: fields.map(field => ({...field, value: values[field.name]}))})
+        : undefined;
     if (failure) return dialog.open ? draw() : announce(failed(failure, need));
     dialog.close();
-    announceDone(action, sent, result);
+    await announceDone(action, sent, result);
   }
 
   /** @param {Field} field */
@@ -111,12 +129,10 @@ export function propose(action) {
         <pre>${[action.calls(values)].flat().map(curl).join('\n')}</pre>
         ${failure ? failed(failure, need) : nothing}
         <div class="tools">
-          ${button(t('cancel'), () => dialog.close())}<button
-            class=${action.dangerous ? 'danger' : 'primary'}
-            aria-disabled=${busy}
-          >
-            ${title}
-          </button>
+          ${button(t('cancel'), () => {
+            resume = undefined;
+            dialog.close();
+          })}<button class=${action.dangerous ? 'danger' : 'primary'} aria-disabled=${busy}>${title}</button>
         </div>
       </form>`,
       dialog,
@@ -125,24 +141,28 @@ export function propose(action) {
   draw();
 }
 
-/** Stops at the first failure. @param {Call[]} calls */
-async function sendAll(calls) {
-  /** @type {Result<unknown>} */
-  let result = {};
-  for (const call of calls) {
+/** Stops at the first failure. @param {Action} action @param {unknown} expected @param {Call | Call[]} calls */
+async function sendAll({guard}, expected, calls) {
+  let result = (await guard?.read()) ?? {};
+  if (!result.failure && JSON.stringify(result.data) !== JSON.stringify(expected))
+    result = {failure: {status: 409, message: t('conflict')}};
+  for (const call of [calls].flat()) {
     if (!result.failure) result = await send(call);
   }
   return result;
 }
 
 /** @param {Action} action @param {Values} values @param {Result<unknown>} result */
-function announceDone({title, subject = '', undo, need}, values, {data, unreachable}) {
+async function announceDone(action, values, {unreachable}) {
+  const {title, subject = '', undo, need} = action;
+  const after = await action.guard?.read();
+  /** @type {unknown} */
   const revert =
     undo &&
     button(t('undo'), async () => {
       announce(undefined);
-      const {failure} = await send(await undo(values, data));
-      announce(failure ? failed(failure, need) : t('undone'));
+      const {failure} = await sendAll(action, after?.data, await undo(values));
+      announce(failure ? [failed(failure, need), revert] : t('undone'));
       refresh();
     });
   announce(

@@ -2,7 +2,9 @@
 /** @import {Call, Failure, Params, Responses, Result} from './types.js' */
 import {query} from './route.js';
 import {session, setUser} from './session.js';
+import {t} from './text.js';
 
+const CONFLICT = 20005;
 const TIMEOUT_MILLIS = 60_000;
 
 /** @returns {Record<string, string>} */
@@ -26,7 +28,7 @@ export function lacksLogin(failure) {
  */
 export function unwrap(status, body) {
   if (status === 200 && !body.code) return {data: body.code === 0 ? body.data : body, unreachable: body.unreachable};
-  const failure = {status, message: String(body.data ?? body.message ?? body)};
+  const failure = {status, message: body.code === CONFLICT ? t('conflict') : String(body.data ?? body.message ?? body)};
   if (session.user && lacksLogin(failure)) setUser(null, true);
   return {failure};
 }

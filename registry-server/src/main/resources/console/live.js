@@ -16,7 +16,7 @@ const slots = new Map();
 let followed = '';
 let stream = new AbortController();
 
-export const connection = {lost: false};
+export const connection = {lost: false, paused: false};
 
 /**
  * Returns the latest response to a call, and follows it.
@@ -36,6 +36,8 @@ export const once = (path, params = {}, view = {}) => {
     /** @type {Promise<void>} */
     const request = get(path, {...params, ...view}).then(result => {
       if (slot.request === request) slot.result = result;
+      const status = result.failure?.status ?? 200;
+      if (status === 0 || status === 429 || status >= 500) setTimeout(() => retry(slot, request), 3 * RETRY_MILLIS);
       redraw();
     });
     slot.request = request;
@@ -49,12 +51,20 @@ function use(path, params, view, live) {
   const call = `/v3/${path}?${query({...params, ...view})}`;
   const slot = slots.get(key) ?? {call, live, used: true, result: {}};
   if (slot.call !== call) slot.request = undefined;
+  if (slot.call !== call || !slots.has(key)) connection.paused = false;
   slots.set(key, Object.assign(slot, {call, used: true}));
   return slot;
 }
 
+/** @param {Slot} slot @param {Promise<unknown>} failed */
+function retry(slot, failed) {
+  if (slot.request === failed) slot.request = undefined;
+  redraw();
+}
+
 /** Reads everything anew, so that the screen shows a write that has just returned. */
 export function refresh() {
+  connection.paused = false;
   stream.abort();
   followed = '';
   slots.forEach(slot => (slot.request = undefined));
@@ -68,7 +78,7 @@ export function followRendered() {
     slot.used = false;
   }
   // Hidden tabs must not use up the browser's six connections per server.
-  const wanted = document.hidden ? [] : [...slots.values()].filter(slot => slot.live);
+  const wanted = document.hidden || connection.paused ? [] : [...slots.values()].filter(slot => slot.live);
   const calls = new URLSearchParams(wanted.map(slot => ['call', slot.call])).toString();
   if (calls === followed) return;
   followed = calls;

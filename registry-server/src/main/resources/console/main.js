@@ -63,6 +63,11 @@ function switchTheme() {
   redraw();
 }
 
+function switchPause() {
+  connection.paused = !connection.paused;
+  redraw();
+}
+
 function switchShortcut() {
   localStorage.setItem(SHORTCUT, hasShortcut() ? 'off' : 'on');
   redraw();
@@ -81,7 +86,10 @@ function menu(screen) {
 
 /** @param {boolean} loggingIn */
 function bar(loggingIn) {
-  const state = connection.lost ? badge('bad', t('offline')) : badge('good', t('live'));
+  const running = connection.lost ? badge('bad', t('offline')) : badge('good', t('live'));
+  const state = html`<button class="live" title=${t('pause')} @click=${switchPause}>
+    ${connection.paused ? badge('warn', t('paused')) : running}
+  </button>`;
   const account = session.user ? button(t('logOut', session.user.username), () => setUser(null)) : loginLink();
   return html`<header>
     ${loggingIn ? nothing : html`<button class="search" @click=${search}>${t('searchAll')}<kbd aria-hidden="true">/</kbd></button><span role="status">${state}</span>`}
@@ -99,13 +107,15 @@ function draw() {
   const loggingIn = !session.user && Boolean(params.login || mode.data?.loginRequired);
   const known = SCREENS.has(wanted) ? wanted : 'now';
   const screen = loggingIn ? 'login' : known;
+  // Before the bar, because asking for new data ends a pause.
+  const body = mode.data || mode.failure ? content(screen) : loaded({}, () => nothing);
+  const active = document.activeElement;
   document.documentElement.dataset.theme = localStorage.getItem(THEME) ?? '';
   render(
     html`${menu(screen)}${bar(loggingIn)}
       <main>
         ${connection.lost && !loggingIn ? notice('bad', t('stale')) : nothing}
-        ${session.expired ? notice('warn', t('sessionEnded')) : nothing}
-        ${mode.data || mode.failure ? content(screen) : loaded({}, () => nothing)}${outcome()}
+        ${session.expired ? notice('warn', t('sessionEnded')) : nothing} ${body}${outcome()}
       </main>`,
     document.body,
   );
@@ -114,6 +124,7 @@ function draw() {
   if (!title) return;
   document.title = `${title.textContent} · Registry`;
   if (focused && focused !== screen) title.focus();
+  else if (!active?.isConnected) title.focus({preventScroll: true});
   focused = screen;
 }
 

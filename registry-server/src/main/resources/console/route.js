@@ -22,13 +22,13 @@ export function link(screen, params = {}) {
 /** Links to this screen with other parameters, on its first page unless they name one. @param {Params} changes */
 export function here(changes) {
   const {screen, params} = route();
-  return link(screen, {...params, pageNo: undefined, before: undefined, ...changes});
+  return link(screen, {...params, pageNo: undefined, 'extra.pageNo': undefined, before: undefined, ...changes});
 }
 
-/** The parameters of the screen's main list. */
-export function listing() {
-  const {search, sort, pageNo} = route().params;
-  return {search, sort, pageNo};
+/** The parameters of a list. A screen's second list has a prefix in the URL. */
+export function listing(prefix = '') {
+  const {params} = route();
+  return {search: params[`${prefix}search`], sort: params[`${prefix}sort`], pageNo: params[`${prefix}pageNo`]};
 }
 
 /** @returns {Service | undefined} */
@@ -37,10 +37,16 @@ export function chosenService() {
   return serviceName ? {namespaceId, groupName, serviceName} : undefined;
 }
 
-/** Accepts `ip`, `ip:port` and `[ipv6]:port`. @param {string} [text] */
+/** Accepts `host` and `host:port`. An IPv6 address stays whole, because it is compared as spelled. @param {string} [text] */
 export function splitAddress(text) {
   const [, ip = text, port] = /^([^:]+|\[.+\]):(\d+)$/.exec(text ?? '') ?? [];
   return {ip, port};
+}
+
+export function chosenAddress() {
+  const {params} = route();
+  const {ip, port = params.port} = splitAddress(params.ip);
+  return {ip, port: ip && port};
 }
 
 export function redraw() {

@@ -76,8 +76,8 @@ export function openSearch() {
 
   function draw() {
     render(
-      html`<label>${t('searchAll')}<input spellcheck="false" @input=${typed} /></label
-        >${text ? loaded(result, hits) : nothing}`,
+      html`<label>${t('searchAll')}<input spellcheck="false" @input=${typed} /></label>
+        <div aria-live="polite">${text ? loaded(result, hits) : nothing}</div>`,
       dialog,
     );
   }

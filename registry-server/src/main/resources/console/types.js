@@ -39,7 +39,7 @@
  * @typedef {{denial: {user: string, address: string, action: string, resource: string, reason: string},
  *   count: number, lastMillis: number, granted: boolean, roles: string[]}} Denial
  * @typedef {{namespaceId: string, groupName: string, dataId: string, type: string, md5: string, appName: string,
- *   encryptedDataKey: string, modifyTime: number, content: string}} Entry
+ *   id: string, encryptedDataKey: string, modifyTime: number, content: string}} Entry
  */
 
 /**
@@ -68,7 +68,7 @@
  *   'admin/core/access/denials': Page<Denial>,
  *   'admin/cs/config': Entry,
  *   'admin/cs/config/list': Page<Omit<Entry, 'content'>>,
- *   'admin/cs/config/listeners': {md5: string, behind: number,
+ *   'admin/cs/config/listeners': {entryId: string, behind: number,
  *     listeners: Page<{ip: string, application: string, protocol: string, member: string, current: boolean}>},
  *   'auth/user/list': Page<{username: string}>,
  *   'auth/role/list': Page<{role: string, username: string}>,

@@ -2,7 +2,7 @@
 /** @import {Failure, Page, Result, Service} from './types.js' */
 import {lacksLogin, lacksPermission} from './api.js';
 import {html, nothing, repeat} from './lit.js';
-import {here, link, redraw, route} from './route.js';
+import {here, link, listing, redraw, route} from './route.js';
 import {session} from './session.js';
 import {count, t} from './text.js';
 
@@ -40,7 +40,7 @@ export const heading = (title, lead, tools) =>
 export const card = (title, content, tools) =>
   html`<section class="card">
     <div class="heading">
-      <h2>${title}</h2>
+      <h2 aria-live="polite">${title}</h2>
       <div class="tools">${tools}</div>
     </div>
     ${content}
@@ -108,10 +108,10 @@ export function loaded({data, failure, unreachable}, view, need = permission('di
 /**
  * @template T
  * @param {T[]} rows @param {(Column<T> | false)[]} wanted
- * @param {{key?: (row: T) => string, faded?: (row: T) => boolean, empty?: unknown}} [options]
+ * @param {{key?: (row: T) => string, faded?: (row: T) => boolean, empty?: unknown, prefix?: string}} [options]
  *   The key keeps the focus on its row while others come and go.
  */
-export function table(rows, wanted, {key = row => JSON.stringify(row), faded, empty = t('noRows')} = {}) {
+export function table(rows, wanted, {key = row => JSON.stringify(row), faded, empty = t('noRows'), prefix = ''} = {}) {
   if (!rows.length) return html`<div class="empty">${empty}</div>`;
   const columns = wanted.filter(column => column !== false);
   /** @param {T} row */
@@ -120,7 +120,7 @@ export function table(rows, wanted, {key = row => JSON.stringify(row), faded, em
     <table>
       <thead>
         <tr>
-          ${columns.map(header)}
+          ${columns.map(column => header(column, prefix))}
         </tr>
       </thead>
       <tbody>
@@ -137,17 +137,17 @@ export function table(rows, wanted, {key = row => JSON.stringify(row), faded, em
   </div>`;
 }
 
-/** @param {Omit<Column<never>, 'cell'>} column */
-function header({title, sort, kind}) {
+/** @param {Omit<Column<never>, 'cell'>} column @param {string} prefix */
+function header({title, sort, kind}, prefix) {
   if (!sort) return html`<th class=${kind}>${title}</th>`;
-  const current = route().params.sort ?? '';
+  const current = listing(prefix).sort ?? '';
   const [first, second] = kind === 'number' ? [`-${sort}`, sort] : [sort, `-${sort}`];
   const direction = new Map([
     [sort, 'ascending'],
     [`-${sort}`, 'descending'],
   ]).get(current);
   return html`<th class=${kind} aria-sort=${direction ?? 'none'}>
-    <a href=${here({sort: current === first ? second : first})}>${title}</a>
+    <a href=${here({[`${prefix}sort`]: current === first ? second : first})}>${title}</a>
   </th>`;
 }
 
@@ -160,6 +160,9 @@ export function pager({pageNumber, pagesAvailable, totalCount}, name = 'pageNo')
     ${pageNumber < pagesAvailable ? linkButton(t('next'), here({[name]: pageNumber + 1})) : nothing}
   </div>`;
 }
+
+/** Lists that are merged from all members end after 40 pages. @param {Page<unknown>} page */
+export const mergedPager = page => pager({...page, pagesAvailable: Math.min(page.pagesAvailable, 40)});
 
 /** @param {Event} event */
 export const valueOf = event => /** @type {HTMLInputElement} */ (event.target).value;
@@ -188,10 +191,11 @@ addEventListener('hashchange', () => {
 
 /** An input that is bound to a parameter of the URL. @param {string} name @param {string} label @param {string[]} [hints] */
 export function filter(name, label, placeholder = '', hints = []) {
-  /** @param {Event} event */
-  const changed = event => setFilter(name, valueOf(event));
+  /** @param {InputEvent} event */
+  const changed = event => event.isComposing || setFilter(name, valueOf(event));
   return html`<label
       >${label}<input
+        @compositionend=${changed}
         type="search"
         spellcheck="false"
         placeholder=${placeholder}

@@ -37,6 +37,15 @@ function publish(entry, changes) {
   };
 }
 
+/** The server's comparison accepts any MD5 for a removed entry, and a removal compares nothing. @param {Entry} entry */
+function guard(entry) {
+  async function read() {
+    const {data, failure} = await get(PATH, entryKey(entry));
+    return failure?.status === 404 ? {} : {data: data?.id, failure};
+  }
+  return {seen: entry.id, read};
+}
+
 /** @param {string} namespaceId */
 export function createEntry(namespaceId) {
   propose({
@@ -62,6 +71,7 @@ export function editEntry(entry) {
     subject: entry.dataId,
     need: configPermission('operate', entry),
     fields: textFields(entry.type, entry.content),
+    guard: guard(entry),
     effect: ({content}) => [t('saveEntryEffect'), diff(entry.content, text(content))],
     calls: ({type, content}) => publish(entry, {type, content: text(content), casMd5: entry.md5}),
     undo: async ({content}) => {
@@ -78,6 +88,7 @@ export function removeEntry(entry) {
     subject: entry.dataId,
     need: configPermission('operate', entry),
     dangerous: true,
+    guard: guard(entry),
     effect: () => t('removeEntryEffect'),
     calls: () => ({method: 'DELETE', path: PATH, params: entryKey(entry)}),
     undo: () => publish(entry, {casMd5: ABSENT}),

@@ -1,6 +1,7 @@
 // The table of instances, and the changes that it offers.
-/** @import {Call, Instance, Page, Params, Patch} from '../types.js' */
+/** @import {Call, Instance, Override, Page, Params, Patch} from '../types.js' */
 import {expiryField, propose} from '../action.js';
+import {get} from '../api.js';
 import {html, nothing} from '../lit.js';
 import {link} from '../route.js';
 import {t, term, time} from '../text.js';
@@ -62,11 +63,12 @@ export function metadata(pairs = {}) {
 function actions(row) {
   const about = {...row.service, ip: row.ip, port: row.port};
   const explain = html`<a href=${link('consumers', about)}>${t('explain')}</a>`;
-  if (!row.shown) return html`<a href=${link('history', about)}>${t('history')}</a> ${explain}`;
+  const history = html`<a href=${link('history', about)}>${t('history')}</a>`;
+  if (!row.shown) return [history, explain];
   const toggle = row.shown.enabled ? button(t('disable'), () => disable(row)) : button(t('enable'), () => enable(row));
   // Only its own connection can deregister an instance that came over gRPC.
   const removable = row.registered && row.clientId?.includes('#');
-  return html`${row.state === 'drained' ? nothing : toggle}${button(t('edit'), () => edit(row))}${removable ? button(t('remove'), () => remove(row)) : nothing}
+  return html`${row.state === 'drained' ? history : toggle}${button(t('edit'), () => edit(row))}${removable ? button(t('remove'), () => remove(row)) : nothing}
   ${explain}`;
 }
 
@@ -92,6 +94,25 @@ function override(row, changes) {
   return {method: empty ? 'DELETE' : 'PUT', path: 'admin/ns/override', params: empty ? scope : {...scope, ...set}};
 }
 
+/** @param {Override} scope @param {Patch} [seen] */
+export function overrideGuard({namespaceId, groupName, serviceName, scope, ip, port, clusterName}, seen) {
+  async function read() {
+    const search = ip ? `${ip}:${port}` : 'all';
+    const {data, failure} = await get('admin/ns/override/list', {
+      namespaceId,
+      groupName,
+      serviceName,
+      search,
+      sort: '-scope',
+    });
+    const found = data?.pageItems.find(
+      each => each.scope === scope && each.ip === ip && each.port === port && each.clusterName === clusterName,
+    );
+    return {data: patchParams(found), failure};
+  }
+  return {seen: patchParams(seen), read};
+}
+
 /** An existing override keeps its expiry, which applies to all its settings. @param {Instance} row @param {string} effect */
 function overriding(row, effect) {
   const until = row.override?.expiresAtMillis;
@@ -101,6 +122,7 @@ function overriding(row, effect) {
     fields: row.override ? [] : [expiryField()],
     effect: () => `${effect} ${kept}`,
     undo: () => override(row),
+    guard: overrideGuard({...target(row), scope: 'incarnation'}, row.override),
   };
 }
 
@@ -115,8 +137,15 @@ function disable(row) {
 }
 
 /** @param {Instance} row */
-function enable(row) {
-  const enabled = row.override?.enabled === false ? undefined : true;
+async function enable(row) {
+  const {data} = await get('admin/ns/override/list', {...row.service, sort: '-scope', pageSize: 500});
+  const wider = data?.pageItems.some(
+    each =>
+      each.enabled === false &&
+      (each.scope === 'service' || (each.scope === 'address' && each.ip === row.ip && each.port === row.port)),
+  );
+  // Dropping the setting is enough unless a lower layer disables the instance too.
+  const enabled = wider === false && row.registered?.enabled ? undefined : true;
   propose({
     ...overriding(row, ''),
     title: t('enable'),

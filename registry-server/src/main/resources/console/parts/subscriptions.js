@@ -4,8 +4,8 @@ import {html} from '../lit.js';
 import {t} from '../text.js';
 import {addressLink, badge, serviceLink, table} from '../ui.js';
 
-/** @param {Consumer[]} rows @param {boolean} sortable @param {string} [empty] */
-export function subscriptionTable(rows, sortable, empty) {
+/** @param {Consumer[]} rows @param {boolean} sortable @param {string} [ip] The address that they were asked about. */
+export function subscriptionTable(rows, sortable, ip) {
   /** @param {string} column */
   const by = column => (sortable ? column : undefined);
   return table(
@@ -22,7 +22,11 @@ export function subscriptionTable(rows, sortable, empty) {
         sort: by('service'),
         cell: row => html`${serviceLink(row.service)}<small>${row.clusters}</small>`,
       },
-      {title: t('state'), sort: by('state'), cell: state},
+      {
+        title: t('state'),
+        sort: by('state'),
+        cell: row => html`${state(row)}<small>${ip && !row.holds ? t('mayHave') : ''}</small>`,
+      },
       {title: t('sent'), kind: 'number', cell: row => row.sentRevision},
       {
         title: t('acknowledged'),
@@ -31,7 +35,7 @@ export function subscriptionTable(rows, sortable, empty) {
       },
       {title: t('member'), sort: by('member'), cell: row => row.member},
     ],
-    {key: row => JSON.stringify([row.member, row.clientId, row.service, row.clusters]), empty},
+    {key: row => JSON.stringify([row.member, row.clientId, row.service, row.clusters]), empty: ip && t('noneHas', ip)},
   );
 }
 

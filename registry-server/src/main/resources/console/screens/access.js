@@ -36,8 +36,8 @@ export function view() {
 
 /** The parameters of the account lists, which search one column. @param {string} column */
 function accountListing(column) {
-  const {search, pageNo} = listing();
-  return {search: 'blur', [column]: search && `*${search}*`, pageNo};
+  const {search, sort, pageNo} = listing();
+  return {search: 'blur', [column]: search && `*${search}*`, sort, pageNo};
 }
 
 function denied() {
@@ -93,22 +93,24 @@ function remedy(row) {
 function grant({denial: {user, action, resource}, roles}) {
   /** @param {string} method @param {string | undefined} role */
   const permit = (method, role) => ({method, path: 'auth/permission', params: {role, resource, action}});
-  propose({
-    title: t('grant'),
-    subject: user,
-    need,
-    fields: [{...ROLE, value: roles[0] ?? user}],
-    effect: ({role = ''}) =>
-      `${t('grantEffect', role, action, resource)} ${roles.includes(role) ? '' : t('joinsRole', user)}`,
-    calls: ({role = ''}) => [
-      ...(roles.includes(role) ? [] : [{method: 'POST', path: 'auth/role', params: {role, username: user}}]),
-      permit('POST', role),
-    ],
-    undo: ({role = ''}) =>
-      roles.includes(role)
-        ? permit('DELETE', role)
-        : {method: 'DELETE', path: 'auth/role', params: {role, username: user}},
-  });
+  const common = {title: t('grant'), subject: user, need};
+  if (roles.length) {
+    // None of the user's roles has the permission yet, so revoking it is an exact undo.
+    propose({
+      ...common,
+      fields: [{...ROLE, value: roles[0], options: roles.map(role => [role, role])}],
+      effect: ({role = ''}) => t('grantEffect', role, action, resource),
+      calls: ({role}) => permit('POST', role),
+      undo: ({role}) => permit('DELETE', role),
+    });
+  } else {
+    propose({
+      ...common,
+      fields: [{...ROLE, value: user}],
+      effect: ({role = ''}) => `${t('grantEffect', role, action, resource)} ${t('joinsRole', user)}`,
+      calls: ({role}) => [{method: 'POST', path: 'auth/role', params: {role, username: user}}, permit('POST', role)],
+    });
+  }
 }
 
 /** @param {string} path @param {Field[]} fields @param {string} effect */
@@ -158,7 +160,7 @@ function users() {
       watch('auth/user/list', {}, accountListing('username')),
       page => [
         table(page.pageItems, [
-          {title: t('user'), cell: row => row.username},
+          {title: t('user'), sort: 'user', cell: row => row.username},
           {
             title: t('actions'),
             kind: 'actions',
@@ -185,9 +187,10 @@ function roles() {
         table(page.pageItems, [
           {
             title: t('role'),
+            sort: 'role',
             cell: row => html`<a href=${link('access', {tab: 'permissions', search: row.role})}>${row.role}</a>`,
           },
-          {title: t('user'), cell: row => row.username},
+          {title: t('user'), sort: 'user', cell: row => row.username},
           {title: t('actions'), kind: 'actions', cell: row => removal('auth/role', row, t('removeRoleEffect'))},
         ]),
         pager(page),
@@ -216,8 +219,8 @@ function permissions() {
       watch('auth/permission/list', {}, accountListing('role')),
       page => [
         table(page.pageItems, [
-          {title: t('role'), cell: row => row.role},
-          {title: t('resource'), cell: row => html`<code>${row.resource}</code>`},
+          {title: t('role'), sort: 'role', cell: row => row.role},
+          {title: t('resource'), sort: 'resource', cell: row => html`<code>${row.resource}</code>`},
           {title: t('allows'), cell: row => term('action', row.action)},
           {title: t('actions'), kind: 'actions', cell: row => removal('auth/permission', row, t('revokeEffect'), true)},
         ]),

@@ -5,10 +5,9 @@ import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {instanceTable} from '../parts/instances.js';
 import {subscriptionTable} from '../parts/subscriptions.js';
-import {link, listing, route, splitAddress} from '../route.js';
+import {chosenAddress, link, listing, route} from '../route.js';
 import {t, time} from '../text.js';
 import {
-  addressLink,
   button,
   card,
   failed,
@@ -27,20 +26,22 @@ import {
 const PATH = 'admin/ns/drain';
 
 export function view() {
-  const {ip: typed, clientId, drainPage} = route().params;
-  const address = splitAddress(typed);
-  const name = clientId ?? typed;
+  const {clientId} = route().params;
+  const address = chosenAddress();
+  const name = clientId ?? (address.port ? `${address.ip}:${address.port}` : address.ip);
   const target = clientId ? {clientId} : address;
-  const drains = watch('admin/ns/drain/list', {ip: address.ip}, {pageNo: drainPage});
+  const drains = watch('admin/ns/drain/list', {ip: address.ip}, listing('extra.'));
   const tools = name && [
     clientId ? nothing : linkButton(t('whoHasIt'), link('consumers', address)),
     linkButton(t('history'), link('history', clientId ? {search: clientId} : address)),
-    button(t('drain'), () => drain(name, target, drains.data?.pageItems ?? []), 'danger'),
+    button(t('drain'), () => drain(name, target), 'danger'),
   ];
   return [
     heading(name ?? t('address'), t('addressLead'), tools),
-    clientId ? nothing : filters(filter('ip', t('ipOrHost'), '10.0.0.7')),
-    !name || drains.data?.totalCount ? card(t('drains'), loaded(drains, drainTable)) : nothing,
+    clientId ? nothing : filters(filter('ip', t('ipOrHost'), '10.0.0.7'), filter('port', t('port'), t('all'))),
+    !name || drains.data?.totalCount
+      ? card(t('drains'), loaded(drains, drainTable), name ? nothing : filter('extra.search', t('search')))
+      : nothing,
     name ? contents(target, clientId ?? address.ip) : nothing,
   ];
 }
@@ -72,33 +73,59 @@ function drainTable(page) {
     table(
       page.pageItems,
       [
-        {title: t('address'), cell: row => row.addresses.map(ip => html`${addressLink({ip})} `)},
-        {title: t('expires'), cell: row => (row.expiresAtMillis ? time(row.expiresAtMillis) : t('never'))},
+        {
+          title: t('address'),
+          sort: 'address',
+          cell: row => html`<a href=${link('address', targetOf(row))}>${row.addresses.join(' ')}</a>`,
+        },
+        {
+          title: t('expires'),
+          sort: 'expiry',
+          cell: row => (row.expiresAtMillis ? time(row.expiresAtMillis) : t('never')),
+        },
         {title: t('actions'), kind: 'actions', cell: row => button(t('endDrain'), () => endDrain(row))},
       ],
-      {empty: t('noDrains')},
+      {empty: t('noDrains'), prefix: 'extra.'},
     ),
-    pager(page, 'drainPage'),
+    pager(page, 'extra.pageNo'),
   ];
 }
 
-/** @param {string} subject @param {Params} target @param {Drain[]} active */
-async function drain(subject, target, active) {
-  const {data, failure} = await get('admin/ns/drain/preview', target);
+/** An id is `client:ID`, `host:IP` or `address:IP:PORT`. @param {Drain} drain @returns {Params} */
+function targetOf({id}) {
+  const rest = id.slice(id.indexOf(':') + 1);
+  if (id.startsWith('client:')) return {clientId: rest};
+  const colon = rest.lastIndexOf(':');
+  return id.startsWith('host:') ? {ip: rest} : {ip: rest.slice(0, colon), port: rest.slice(colon + 1)};
+}
+
+/** Reads the drain of exactly this target. @param {Params} target */
+async function current({clientId, ip, port}) {
+  const ofAddress = port ? `address:${ip}:${Number(port)}` : `host:${ip}`;
+  const id = clientId ? `client:${clientId}` : ofAddress;
+  const {data, failure} = await get('admin/ns/drain/list', {search: id});
+  return {data: data?.pageItems.find(each => each.id === id), failure};
+}
+
+/** @param {string} subject @param {Params} target */
+async function drain(subject, target) {
+  const [{data, failure}, {data: earlier}] = await Promise.all([
+    get('admin/ns/drain/preview', target),
+    current(target),
+  ]);
   if (!data) return announce(failure && failed(failure, permission('discover')));
+  const replaces =
+    earlier && notice('warn', t('replacesDrain', earlier.expiresAtMillis ? time(earlier.expiresAtMillis) : t('never')));
   propose({
     title: t('drain'),
     subject,
     need: permission('operate'),
     dangerous: true,
     fields: [expiryField()],
-    effect: () => preview(data),
+    effect: () => [replaces, data.instances ? preview(data) : notice('warn', t('nothingThere'))],
     calls: values => ({method: 'PUT', path: PATH, params: {...target, ...values}}),
-    undo: (_, {id}) =>
-      restore(
-        target,
-        active.find(each => each.id === id),
-      ),
+    guard: {seen: earlier, read: () => current(target)},
+    undo: () => restore(target, earlier),
   });
 }
 
@@ -125,12 +152,15 @@ function preview({instances, services, emptiedCount, emptied}) {
 }
 
 /** @param {Drain} drain */
-function endDrain({id, addresses}) {
+function endDrain(drain) {
+  const {id, addresses} = drain;
   propose({
     title: t('endDrain'),
     subject: addresses.join(' '),
     need: permission('operate'),
     effect: () => t('endDrainEffect'),
     calls: () => ({method: 'DELETE', path: PATH, params: {id}}),
+    guard: {seen: drain, read: () => current(targetOf(drain))},
+    undo: () => restore(targetOf(drain), drain),
   });
 }

@@ -2,7 +2,7 @@
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {subscriptionTable} from '../parts/subscriptions.js';
-import {chosenService, listing, route} from '../route.js';
+import {chosenAddress, chosenService, listing, route} from '../route.js';
 import {session} from '../session.js';
 import {t, term} from '../text.js';
 import {
@@ -13,18 +13,19 @@ import {
   heading,
   loaded,
   notice,
-  pager,
+  mergedPager,
   permission,
   progress,
   serviceFilters,
 } from '../ui.js';
 
 export function view() {
-  const {namespaceId, ip, port, consumer, behind, user} = route().params;
+  const {ip, port} = chosenAddress();
+  const {namespaceId, consumer, behind, user} = route().params;
   const service = chosenService();
-  const chosen = {namespaceId, ...service, ip, port: ip && port, consumer};
+  const chosen = {namespaceId, ...service, ip, port, consumer};
   const need = permission('discover', service ?? {namespaceId});
-  const found = watch('admin/ns/consumers', {}, {...chosen, behind, ...listing()});
+  const found = watch('admin/ns/consumers', {...chosen, behind}, listing());
   const explainable = service && ip && port;
   return [
     heading(t('consumers'), t('consumersLead')),
@@ -46,7 +47,7 @@ export function view() {
       data =>
         card(
           ip ? t('whoHas', ip) : t('subscriptions'),
-          [subscriptionTable(data.consumers.pageItems, true, ip && t('noneHas', ip)), pager(data.consumers)],
+          [subscriptionTable(data.consumers.pageItems, true, ip), mergedPager(data.consumers)],
           progress(data.consumers.totalCount, data.behind),
         ),
       need,
@@ -58,7 +59,7 @@ export function view() {
 /** @param {Params} params @param {string} need */
 function explanation(params, need) {
   return loaded(
-    watch('admin/ns/explain', {}, params),
+    watch('admin/ns/explain', params),
     ({reason, text}) =>
       notice(
         reason === 'serving' ? 'good' : 'warn',

@@ -14,7 +14,7 @@ import {
   linkButton,
   loaded,
   notice,
-  pager,
+  mergedPager,
   progress,
   table,
 } from '../ui.js';
@@ -24,8 +24,8 @@ export function view() {
   const key = {namespaceId, groupName, dataId};
   const need = configPermission('discover', key);
   const listeners = watch('admin/cs/config/listeners', key, listing());
-  // The text may be too long for the stream. It is fetched again when its MD5 changes.
-  const result = once('admin/cs/config', key, {md5: listeners.data?.md5});
+  // The text may be too long for the stream. It is fetched again after each write.
+  const result = once('admin/cs/config', key, {version: listeners.data?.entryId});
   const entry = result.data;
   return [
     heading(
@@ -67,7 +67,7 @@ export function view() {
               {title: t('member'), sort: 'member', cell: row => row.member},
             ],
           ),
-          pager(data.listeners),
+          mergedPager(data.listeners),
         ],
         need,
       ),

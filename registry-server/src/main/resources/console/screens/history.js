@@ -2,7 +2,7 @@
 import {html, nothing} from '../lit.js';
 import {once, watch} from '../live.js';
 import {audit, eventTable} from '../parts/events.js';
-import {chosenService, here, route} from '../route.js';
+import {chosenAddress, chosenService, here, route} from '../route.js';
 import {session} from '../session.js';
 import {t, term, time} from '../text.js';
 import {
@@ -43,13 +43,14 @@ const KINDS = [
 ];
 
 export function view() {
-  const {namespaceId, ip, port, kind, search, fromMillis, toMillis, before} = route().params;
+  const {ip, port} = chosenAddress();
+  const {namespaceId, kind, search, fromMillis, toMillis, before} = route().params;
   const service = chosenService();
   const need = permission('discover', service ?? {namespaceId});
   const history = watch(
     'admin/ns/history',
-    {audit: audit()},
-    {namespaceId, ...service, ip, port, kind, search, fromMillis, toMillis, before},
+    {audit: audit(), namespaceId, ...service, ip, port, kind, fromMillis, toMillis},
+    {search, before},
   );
   /** @type {[string, string][]} */
   const kinds = KINDS.map(each => [each, term('kind', each)]);
@@ -103,14 +104,15 @@ function past(service, oldest, need) {
   const state =
     atMillis &&
     loaded(
-      once('admin/ns/history/service', service, {atMillis, pageNo}),
+      once('admin/ns/history/service', {...service, atMillis}, {pageNo}),
       ({complete, instances}) => [
         complete ? nothing : notice('warn', t('incomplete')),
         table(instances.pageItems, [
           {title: t('address'), cell: addressLink},
           {
             title: t('state'),
-            cell: row => (row.healthy === false ? badge('bad', t('state.unhealthy')) : badge('good', t('kind.came'))),
+            cell: row =>
+              row.healthy === false ? badge('bad', t('state.unhealthy')) : badge('good', t('wasRegistered')),
           },
           {title: t('instanceCluster'), cell: row => row.clusterName},
           {title: t('client'), cell: row => row.clientId},

@@ -2,8 +2,8 @@
 import {propose} from '../action.js';
 import {nothing} from '../lit.js';
 import {watch} from '../live.js';
-import {instanceTable, metadata, patchParams} from '../parts/instances.js';
-import {chosenService, link, listing, route} from '../route.js';
+import {instanceTable, metadata, overrideGuard, patchParams} from '../parts/instances.js';
+import {chosenService, link, listing} from '../route.js';
 import {t, term, time} from '../text.js';
 import {
   addressLink,
@@ -25,7 +25,7 @@ export function view() {
   if (!service) return heading(t('service'), t('noRows'), linkButton(t('services'), link('services')));
   const detail = watch('admin/ns/catalog/service', service, listing());
   const hold = watch('admin/ns/hold/list', service).data?.pageItems[0];
-  const overrides = watch('admin/ns/override/list', service, {pageNo: route().params.overridePage}).data;
+  const overrides = watch('admin/ns/override/list', service, listing('extra.')).data;
   const summary = detail.data?.summary;
   return [
     heading(service.serviceName, `${service.namespaceId} / ${service.groupName}`, [
@@ -53,26 +53,32 @@ export function view() {
       loaded(detail, data => instanceTable(data.instances, false), permission('discover', service)),
       filter('search', t('search')),
     ),
-    overrides?.totalCount ? card(t('overrides'), overrideTable(service, overrides)) : nothing,
+    overrides && (overrides.totalCount || listing('extra.').search)
+      ? card(t('overrides'), overrideTable(service, overrides), filter('extra.search', t('search')))
+      : nothing,
   ];
 }
 
 /** @param {Service} service @param {Page<Override>} page */
 function overrideTable(service, page) {
   return [
-    table(page.pageItems, [
-      {title: t('scope'), cell: row => term('scope', row.scope)},
-      {title: t('address'), cell: addressLink},
-      {
-        title: t('state'),
-        cell: row => (row.enabled === undefined ? '' : t(row.enabled ? 'enabled' : 'state.disabled')),
-      },
-      {title: t('weight'), kind: 'number', cell: row => row.weight},
-      {title: t('metadata'), cell: row => metadata(row.metadata)},
-      {title: t('expires'), cell: row => (row.expiresAtMillis ? time(row.expiresAtMillis) : t('never'))},
-      {title: t('actions'), kind: 'actions', cell: row => button(t('endOverride'), () => endOverride(service, row))},
-    ]),
-    pager(page, 'overridePage'),
+    table(
+      page.pageItems,
+      [
+        {title: t('scope'), sort: 'scope', cell: row => term('scope', row.scope)},
+        {title: t('address'), sort: 'address', cell: addressLink},
+        {
+          title: t('state'),
+          cell: row => (row.enabled === undefined ? '' : t(row.enabled ? 'enabled' : 'state.disabled')),
+        },
+        {title: t('weight'), kind: 'number', cell: row => row.weight},
+        {title: t('metadata'), cell: row => metadata(row.metadata)},
+        {title: t('expires'), cell: row => (row.expiresAtMillis ? time(row.expiresAtMillis) : t('never'))},
+        {title: t('actions'), kind: 'actions', cell: row => button(t('endOverride'), () => endOverride(service, row))},
+      ],
+      {prefix: 'extra.'},
+    ),
+    pager(page, 'extra.pageNo'),
   ];
 }
 
@@ -85,6 +91,7 @@ function endOverride(service, row) {
     subject: row.ip ?? service.serviceName,
     need: permission('operate', service),
     effect: () => t('endOverrideEffect'),
+    guard: overrideGuard(row, row),
     calls: () => ({method: 'DELETE', path, params}),
     undo: () => ({method: 'PUT', path, params: {...params, ...patchParams(row)}}),
   });

@@ -22,32 +22,34 @@ import io.registry.server.http.console.HistoryRoutes;
 import io.registry.server.http.console.InstanceRows;
 import io.registry.server.http.console.ListenerRoutes;
 import io.registry.server.http.console.SummaryRoutes;
-import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.function.LongSupplier;
 
 /** The parts behind the console, and their routes. */
 final class NodeConsole {
-    /** The calls that a change stream may follow. */
-    private static final List<String> WATCHABLE = List.of(
+    /** The calls that a change stream may follow, and that this member answers alone. */
+    private static final List<String> LOCAL_CALLS = List.of(
             "/v3/admin/ns/catalog",
             "/v3/admin/ns/catalog/service",
-            "/v3/admin/ns/address",
-            "/v3/admin/ns/consumers",
-            "/v3/admin/ns/explain",
-            "/v3/admin/ns/history",
             "/v3/admin/ns/drain/list",
             "/v3/admin/ns/hold/list",
             "/v3/admin/ns/override/list",
-            "/v3/admin/core/state/summary",
-            "/v3/admin/core/state/problems",
-            "/v3/admin/core/access/denials",
             "/v3/admin/cs/config/list",
-            "/v3/admin/cs/config/listeners",
             "/v3/auth/user/list",
             "/v3/auth/role/list",
             "/v3/auth/permission/list",
             "/v3/auth/key");
+
+    /** Those that ask the other members. */
+    private static final List<String> CLUSTER_CALLS = List.of(
+            "/v3/admin/ns/address",
+            "/v3/admin/ns/consumers",
+            "/v3/admin/ns/explain",
+            "/v3/admin/ns/history",
+            "/v3/admin/core/state/summary",
+            "/v3/admin/core/state/problems",
+            "/v3/admin/core/access/denials",
+            "/v3/admin/cs/config/listeners");
 
     final ClusterCalls cluster;
     final ChangeStreams streams;
@@ -61,11 +63,7 @@ final class NodeConsole {
                 node.membership, node.peers, node.sampler, node.info.address(), node.threads.clusterCalls());
         Gate gate = new ReadinessFilter(node.local.readiness(), node.local.switches());
         streams = new ChangeStreams(
-                node.httpAuth,
-                gate,
-                node.threads.streams(),
-                node.systemClock::nanos,
-                ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime);
+                node.httpAuth, gate, node.threads.streams(), node.systemClock::nanos, cluster::causedCpuNanos);
     }
 
     /** Call last, since streams follow other routes too. */
@@ -78,11 +76,11 @@ final class NodeConsole {
         new ConsoleFiles().addTo(routes);
         new BrowseRoutes(services, instances, consumers, policy).addTo(routes);
         new ExplainRoutes(services, instances, consumers, policy).addTo(routes);
-        new HistoryRoutes(node.audit, clients, cluster).addTo(routes);
+        new HistoryRoutes(node.audit, services, clients, cluster).addTo(routes);
         new SummaryRoutes(node.core, node.membership, node.sampler, recent, cluster).addTo(routes);
         new AccessRoutes(policy, node.properties.access().config(), node.auth.denials(), cluster).addTo(routes);
         new ListenerRoutes(node.core, node.configPolls, cluster).addTo(routes);
-        streams.addTo(routes, WATCHABLE, this::version);
+        streams.addTo(routes, LOCAL_CALLS, CLUSTER_CALLS, this::version);
     }
 
     /** A call about one service follows its revision; any other follows all events. */

@@ -43,7 +43,7 @@ final class NodeThreads {
         this.names.allowCoreThreadTimeOut(true);
         this.lists = occasional("registry-lists");
         this.streams =
-                new ScheduledThreadPoolExecutor(5, daemon("registry-streams"), new ThreadPoolExecutor.DiscardPolicy());
+                new ScheduledThreadPoolExecutor(7, daemon("registry-streams"), new ThreadPoolExecutor.DiscardPolicy());
         this.streams.setKeepAliveTime(10, TimeUnit.SECONDS);
         this.streams.allowCoreThreadTimeOut(true);
         this.clusterCalls = new ThreadPoolExecutor(

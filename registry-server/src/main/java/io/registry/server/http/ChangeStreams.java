@@ -53,7 +53,11 @@ public final class ChangeStreams {
     private final Gate gate;
     private final ScheduledExecutorService threads;
     private final LongSupplier nanos;
-    private final WatchScheduler scheduler;
+    private final WatchScheduler local;
+
+    /** Separate, so that a slow member cannot occupy the workers of local calls. */
+    private final WatchScheduler acrossMembers;
+
     private final Set<Watcher> watchers = ConcurrentHashMap.newKeySet();
     private final Semaphore room = new Semaphore(STREAMS_MAX);
     private final AtomicLong blockedBytes = new AtomicLong();
@@ -61,7 +65,7 @@ public final class ChangeStreams {
     private long checkedAt;
     private volatile boolean stopping;
 
-    /** {@code threads} needs five threads, and must discard tasks after its shutdown. */
+    /** {@code threads} needs seven threads, and must discard tasks after its shutdown. */
     public ChangeStreams(
             AuthFilter auth,
             Gate gate,
@@ -72,20 +76,26 @@ public final class ChangeStreams {
         this.gate = gate;
         this.threads = threads;
         this.nanos = nanos;
-        this.scheduler = new WatchScheduler(threads, nanos, threadCpuNanos);
+        this.local = new WatchScheduler(threads, nanos, threadCpuNanos);
+        this.acrossMembers = new WatchScheduler(threads, nanos, threadCpuNanos);
         this.checkedAt = nanos.getAsLong();
     }
 
     /**
      * Adds the route.
      *
-     * @param paths the GET routes that may be followed; they must change nothing
+     * @param localPaths GET routes that may be followed; they must change nothing
+     * @param clusterPaths likewise, those that ask other members
      * @param versions gives a call a number that is cheap to read and changes with its data
      */
-    public void addTo(Routes routes, List<String> paths, Function<HttpCall, LongSupplier> versions) {
-        Map<String, Route> watchable = new TreeMap<>();
-        paths.forEach(path ->
-                watchable.put(path, Objects.requireNonNull(routes.at(path).get("GET"), path)));
+    public void addTo(
+            Routes routes,
+            List<String> localPaths,
+            List<String> clusterPaths,
+            Function<HttpCall, LongSupplier> versions) {
+        Map<String, Watchable> watchable = new TreeMap<>();
+        localPaths.forEach(path -> watchable.put(path, Watchable.of(routes, path, local)));
+        clusterPaths.forEach(path -> watchable.put(path, Watchable.of(routes, path, acrossMembers)));
         routes.stream("GET", "/v3/admin/core/watch", Access.ANY_USER, Dialect.ENVELOPE, (request, response) -> {
             open(request, response, watchable, versions);
             return null;
@@ -105,7 +115,7 @@ public final class ChangeStreams {
     private void open(
             HttpServletRequest request,
             HttpServletResponse response,
-            Map<String, Route> watchable,
+            Map<String, Watchable> watchable,
             Function<HttpCall, LongSupplier> versions)
             throws IOException {
         HttpParams params = HttpParams.parse(request.getQueryString(), NO_BODY);
@@ -121,16 +131,21 @@ public final class ChangeStreams {
         List<Target> targets = new ArrayList<>();
         for (String text : texts) {
             String[] parts = text.split("\\?", 2);
-            Route route = watchable.get(parts[0]);
-            if (route == null) {
+            Watchable found = watchable.get(parts[0]);
+            if (found == null) {
                 throw Values.refusal("call", parts[0], "one of " + String.join(", ", watchable.keySet()));
             }
             byte[] query = parts.length == 1 ? NO_BODY : parts[1].getBytes(StandardCharsets.UTF_8);
             HttpCall call =
                     new HttpCall("GET", parts[0], HttpParams.parse(null, query), headers::get, request.getRemoteAddr());
-            AccessPolicy.Decision decision = auth.decide(route.access(), call);
-            targets.add(
-                    new Target(text, route, call.by(decision.principal()), versions.apply(call), decision.refusal()));
+            AccessPolicy.Decision decision = auth.decide(found.route().access(), call);
+            targets.add(new Target(
+                    text,
+                    found.route(),
+                    found.scheduler(),
+                    call.by(decision.principal()),
+                    versions.apply(call),
+                    decision.refusal()));
         }
         if (!room.tryAcquire()) {
             throw new RegistryException(
@@ -182,7 +197,8 @@ public final class ChangeStreams {
 
     private void tick() {
         try {
-            scheduler.tick();
+            local.tick();
+            acrossMembers.tick();
             long now = nanos.getAsLong();
             if (now - checkedAt >= CHECK_INTERVAL.toNanos()) {
                 checkedAt = now;
@@ -221,9 +237,16 @@ public final class ChangeStreams {
         }
     }
 
+    private record Watchable(Route route, WatchScheduler scheduler) {
+        static Watchable of(Routes routes, String path, WatchScheduler scheduler) {
+            return new Watchable(Objects.requireNonNull(routes.at(path).get("GET"), path), scheduler);
+        }
+    }
+
     private record Target(
             String text,
             Route route,
+            WatchScheduler scheduler,
             HttpCall call,
             LongSupplier version,
             @Nullable String refusal) {
@@ -264,14 +287,15 @@ public final class ChangeStreams {
 
         void start() {
             if (refusal == null) {
-                scheduler.follow(target.key(), () -> evaluate(target.route(), target.call()), target.version(), this);
+                target.scheduler()
+                        .follow(target.key(), () -> evaluate(target.route(), target.call()), target.version(), this);
             } else {
                 refuse();
             }
         }
 
         void stop() {
-            scheduler.unfollow(target.key(), this);
+            target.scheduler().unfollow(target.key(), this);
         }
 
         void reauthorize() {
@@ -281,7 +305,9 @@ public final class ChangeStreams {
                     refusal =
                             auth.decide(target.route().access(), target.call()).refusal();
                 } catch (RegistryException e) {
-                    refusal = e.getMessage();
+                    // Neither allowed nor denied: the caller may open a new stream.
+                    LOG.debug("stream closed, its password cannot be checked now", e);
+                    stream.close();
                 }
             }
             if (refusal != null) {

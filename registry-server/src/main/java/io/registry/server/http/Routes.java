@@ -19,6 +19,7 @@ public final class Routes {
     private static final Duration MAX_WAIT = Duration.ofSeconds(3);
 
     private final ConcurrencyLimit scans = new ConcurrencyLimit(MAX_WAIT);
+    private final ConcurrencyLimit clusterScans = new ConcurrencyLimit(MAX_WAIT);
     private final Map<String, Map<String, Route>> byPath = new HashMap<>();
     private final List<Route> patterns = new ArrayList<>();
     private final List<Route> all = new ArrayList<>();
@@ -55,6 +56,11 @@ public final class Routes {
     /** Wraps a handler that scans all services, clients or subscriptions in the shared {@link ConcurrencyLimit}. */
     public Handler limited(Handler handler) {
         return call -> scans.answer(handler, call);
+    }
+
+    /** Like {@link #limited}, for scans that wait for other members. A slow member must not hold up local scans. */
+    public Handler limitedAcrossMembers(Handler handler) {
+        return call -> clusterScans.answer(handler, call);
     }
 
     /** Returns all routes, in the order in which they were added. */

@@ -29,7 +29,7 @@ final class WatchScheduler {
     static final Duration TICK = Duration.ofMillis(200);
 
     /** Each of the two budgets is one part in this many of a core. */
-    private static final int SHARE = 50;
+    private static final int SHARE = 60;
 
     /** The CPU time that can be saved up.  */
     private static final long CREDIT_MAX = Duration.ofSeconds(1).toNanos();
@@ -43,7 +43,7 @@ final class WatchScheduler {
     private static final int CHANGED_WEIGHT = 50;
 
     /** Several, because a call may wait for another member. */
-    private static final int WORKERS_MAX = 4;
+    private static final int WORKERS_MAX = 3;
 
     private final Executor executor;
     private final LongSupplier nanos;

@@ -16,6 +16,15 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class ConsoleClientsIT {
     private static final String GROUP = "DEFAULT_GROUP";
 
+    /** The next heartbeat would register a removed instance again. */
+    private static final Map<String, String> RARE_HEARTBEATS = Map.of(
+            "preserved.heart.beat.interval",
+            "60000",
+            "preserved.heart.beat.timeout",
+            "120000",
+            "preserved.ip.delete.timeout",
+            "120000");
+
     @Test
     void instancesAppearAndLeaveWithTheirCause(TestServer server) {
         String service = Unique.name("console");
@@ -34,7 +43,7 @@ class ConsoleClientsIT {
             connected.kill();
             await(tab, "127.0.0.12", "Connection closed");
 
-            beating.register(GROUP, service, Host.of("127.0.0.13", 80));
+            beating.register(GROUP, service, Host.of("127.0.0.13", 80).with(RARE_HEARTBEATS));
             tab.click("Remove").sees("registers again").confirm();
             await(tab, "127.0.0.13", "Removed by an operator");
 

@@ -3,6 +3,8 @@ package io.registry.server.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.compat.driver.Host;
+import io.registry.server.console.Chromium;
+import io.registry.server.console.Tab;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestServer;
@@ -23,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
-/** A host with 300 services is drained while real clients subscribe to all of them. Prints how long each one took. */
+/** A host with 300 services is drained in the console while real clients subscribe to all of them. Prints how long each one took. */
 @Tag("long")
 class DrainIT {
 
@@ -43,7 +45,9 @@ class DrainIT {
 
     @Test
     void allSubscribersLoseTheHostAndGetItBack() throws IOException, InterruptedException {
-        try (TestServer server = TestServer.start();
+        try (Chromium chromium = Chromium.launch();
+                TestServer server = TestServer.start();
+                Tab tab = chromium.open(server, "en", "address");
                 NacosClient provider = NacosClient.start(ClientVersion.V2_5, server.address());
                 NacosClient guarded =
                         NacosClient.start(ClientVersion.V2_5, server.address(), "namingPushEmptyProtection=true")) {
@@ -64,8 +68,10 @@ class DrainIT {
             assertThat(preview.get("services").asInt()).isEqualTo(ALL.size());
             assertThat(preview.get("emptied").findValuesAsString("serviceName")).isEqualTo(ONLY_THERE);
 
+            tab.go("address?ip=127.0.0.7").click("Drain").sees("Services: 300");
+            assertThat(tab.page().locator("dialog li a").allInnerTexts()).isEqualTo(ONLY_THERE);
             long start = System.currentTimeMillis();
-            call(server, "PUT", "?ip=127.0.0.7");
+            tab.confirm();
             awaitAll("drain", start, false);
             assertThat(ALL.stream()
                             .filter(service ->

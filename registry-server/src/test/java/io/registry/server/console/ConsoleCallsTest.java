@@ -114,6 +114,7 @@ class ConsoleCallsTest {
             here.await(explain + "7&consumer=stuck", "reason", "stale");
             here.await(explain + "7&consumer=quick", "reason", "gone");
             here.await(explain + "9&consumer=stuck", "reason", "behind");
+            here.await(explain + "8&consumer=stuck", "reason", "outdated");
             here.await(explain + "9&consumer=quick", "reason", "serving");
             here.await(explain + "9&consumer=east", "reason", "other-cluster");
             here.await(explain + "9&consumer=absent", "reason", "not-subscribed");
@@ -124,6 +125,13 @@ class ConsoleCallsTest {
 
             stuck.subscribe("stock", "");
             here.await(holders, "application");
+
+            // A client may ignore the empty list that takes the last instance away.
+            here.register("single", "127.3.0.7", "");
+            quick.subscribe("single", "");
+            here.remove("single", "127.3.0.7");
+            here.await(holders, "holds");
+            here.await(holders, "application", "quick");
         }
     }
 
@@ -144,6 +152,7 @@ class ConsoleCallsTest {
         here.await(explain, "reason", "overridden");
         here.call("PUT", "admin/ns/drain?ip=127.4.0.1");
         here.await(explain, "text", "127.4.0.1:80 is not shown, because an operator has drained its address.");
+        here.await("admin/ns/history?serviceName=why&kind=drained", "ip", "127.4.0.1");
     }
 
     @Test
@@ -190,6 +199,20 @@ class ConsoleCallsTest {
             here.call("POST", "admin/cs/config" + entry + "&content=two");
             here.await("admin/cs/config/listeners" + entry, "current", "false");
         }
+    }
+
+    @Test
+    void extendingTheDrainOfAClientKeepsItsAddresses() {
+        here.register("kept", "127.7.0.1", "");
+        String drain = "admin/ns/drain?clientId=" + AdminApi.encode("127.7.0.1:80#true");
+        here.call("PUT", drain + "&expiresAfterSeconds=600");
+        here.remove("kept", "127.7.0.1");
+        here.call("PUT", drain);
+        here.call("PUT", "admin/ns/drain?ip=127.7.0.2&expiresAfterSeconds=600");
+
+        assertThat(here.get("admin/ns/drain/list?search=127.7.&sort=expiry").findValues("addresses"))
+                .map(each -> each.get(0).asString())
+                .containsExactly("127.7.0.2", "127.7.0.1:80");
     }
 
     @ParameterizedTest
@@ -243,6 +266,8 @@ class ConsoleCallsTest {
             assertThat(here.call("GET", "admin/" + path).path("unreachable").toString())
                     .contains(there.server().address());
         }
+
+        here.await("admin/ns/explain?serviceName=past&ip=a&port=1&consumer=any", "reason", "unknown");
 
         there.server().restart();
         assertThat(there.values(past + both, "ip")).containsExactly("127.6.0.1", "127.6.0.2");

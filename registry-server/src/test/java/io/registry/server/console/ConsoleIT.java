@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -74,6 +75,12 @@ class ConsoleIT {
         return application;
     }
 
+    /** The undo of an earlier test must not be mistaken for this one's. */
+    @BeforeEach
+    void dismissOutcome() {
+        tab.page().locator(".toast button:last-child").all().forEach(button -> button.click());
+    }
+
     @AfterAll
     void stop() {
         try {
@@ -110,10 +117,16 @@ class ConsoleIT {
                     "history?serviceName=orders&atMillis=" + System.currentTimeMillis(),
                     "cluster?serviceName=orders",
                     "access",
+                    "access?tab=users",
+                    "access?tab=roles",
+                    "access?tab=permissions",
+                    "access?tab=keys",
                     "configuration",
                     "entry?" + ENTRY,
                     "address?ip=127.0.1.1")) {
-                fresh.go(screen).checkAccessibility(language + "-" + screen.split("\\?", 2)[0]);
+                fresh.go(screen)
+                        .checkAccessibility(
+                                language + "-" + screen.replace("?tab=", "-").split("\\?", 2)[0]);
                 assertThat(page.locator("[role=alert]")).hasCount(0);
                 assertThat(page.locator("tbody tr").first()).isVisible();
             }
@@ -128,6 +141,7 @@ class ConsoleIT {
     @Test
     void twoClicksShowWhoStillHasAnAddressAndWhoTookItAway() throws IOException {
         api.register("stock", "127.0.0.7", "");
+        api.register("stock", "127.0.0.8", "");
         application("quick-app", "127.0.0.1").subscribe("stock", "");
         application("stuck-app", "127.0.0.1").subscribe("stock", "").hang();
         api.remove("stock", "127.0.0.7");
@@ -188,6 +202,21 @@ class ConsoleIT {
         tab.click("Cancel");
         assertThat(new ProcessBuilder("sh", "-c", command).start().waitFor()).isZero();
         tab.seesRow("127.0.3.1", "Disabled").click("Enable").confirm().seesRow("127.0.3.1", "Serving");
+    }
+
+    @Test
+    void undoLeavesALaterChangeAloneAndAPauseHoldsTheScreen() {
+        api.register("contested", "127.0.8.1", "");
+        tab.go("service?serviceName=contested")
+                .click("Edit")
+                .page()
+                .locator("dialog input:focus")
+                .fill("2");
+        tab.confirm().sees("Done: Save contested").click("Live").sees("Paused");
+        api.call("PUT", "admin/ns/override?serviceName=contested&scope=incarnation&ip=127.0.8.1&port=80&enabled=false");
+
+        tab.seesRow("127.0.8.1", "Serving").click("Paused").seesRow("127.0.8.1", "Disabled");
+        tab.click("Undo").sees("changed meanwhile").seesRow("127.0.8.1", "Disabled");
     }
 
     @Test
@@ -257,7 +286,7 @@ class ConsoleIT {
                 .click("Token keys")
                 .sees("never")
                 .click("Users")
-                .sees("billing")
+                .seesRow("billing", "Change password")
                 .click("Create");
         tab.page().locator("dialog input:focus").fill("newcomer");
         tab.page().locator("dialog [type=password]").fill("not-shown");

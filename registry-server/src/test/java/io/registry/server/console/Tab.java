@@ -48,7 +48,8 @@ public final class Tab implements AutoCloseable {
     /** Follows a link without reloading. */
     public Tab go(String screen) {
         page.evaluate(
-                "hash => new Promise(done => { location.hash = hash; requestAnimationFrame(done); })", "#/" + screen);
+                "hash => new Promise(done => { onhashchange = () => done(); if (location.hash === hash) done(); location.hash = hash; })",
+                "#/" + screen);
         return this;
     }
 

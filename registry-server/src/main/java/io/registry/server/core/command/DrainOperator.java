@@ -15,8 +15,10 @@ import io.registry.server.core.service.Drains;
 import io.registry.server.core.service.ServiceManager;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -146,12 +148,21 @@ public final class DrainOperator {
      * @throws RegistryException {@code INSTANCE_NOT_FOUND} if a client publishes nothing; {@code OVER_LIMIT}
      */
     public CompletionStage<Drain> start(Target target, long expiresAtMillis) {
-        Drain drain = new Drain(target.id(), target.resolve(clients), expiresAtMillis);
+        // Extending a client's drain must not release the addresses that it has stopped publishing.
+        Set<Drain.Address> addresses = new LinkedHashSet<>(target.resolve(clients));
+        find(target.id()).ifPresent(earlier -> addresses.addAll(earlier.addresses()));
+        Drain drain = new Drain(target.id(), List.copyOf(addresses), expiresAtMillis);
         int added = drain.addresses().size();
         if (added == 0) {
             throw new RegistryException(
                     ErrorCode.INSTANCE_NOT_FOUND,
                     drain.id() + " publishes nothing (expected: the clientId of a publisher, or an ip)");
+        }
+        if (added > CLIENT_ADDRESSES_MAX) {
+            throw new RegistryException(
+                    ErrorCode.OVER_LIMIT,
+                    "addresses of " + drain.id() + " with those drained before: " + added + " (expected: at most "
+                            + CLIENT_ADDRESSES_MAX + ")");
         }
         int others = list().stream()
                 .filter(each -> !each.id().equals(drain.id()))

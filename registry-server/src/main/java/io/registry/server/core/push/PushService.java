@@ -216,14 +216,15 @@ public final class PushService implements Consumer<RegistryEvent> {
             slots = slots() + 1;
         }
         ServiceView view = services.viewOrAbsent(service);
-        slot.answered(view.past());
+        ServiceAnswer answer = view.answer(clusters, false, time);
+        slot.answered(view.past(), answer);
         waits.acknowledged(slot);
         failedPushes.gone(slot);
         slot.settleUntilMillis = clock.monotonicMillis() + config.settle().toMillis();
         if (begins && enabled.getAsBoolean()) {
             repeat(slot, view);
         }
-        return view.answer(clusters, false, time);
+        return answer;
     }
 
     public void unsubscribe(ClientId client, ServiceKey service, String clusters) {
@@ -504,8 +505,9 @@ public final class PushService implements Consumer<RegistryEvent> {
         long dirtySince = slot.dirtySinceNanos == 0 ? nanos.getAsLong() : slot.dirtySinceNanos;
         Push push = push(slot, id, answer, delta);
         slot.subscriber.pusher.send(push);
-        slot.pushed(view.revision());
+        slot.dirtySinceNanos = 0;
         PastView sent = view.past();
+        slot.sent(sent, answer);
         observer.sent(nanos.getAsLong() - dirtySince, answer.payload().count() == 0);
         if (!slot.subscriber.pusher.acknowledges()) {
             slot.acknowledged(sent);

@@ -3,6 +3,7 @@ package io.registry.server.core.push;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.service.InstanceSnapshot;
 import io.registry.server.core.service.PastView;
+import io.registry.server.core.service.ServiceAnswer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,9 @@ final class PushSlot {
     /** The list that the subscriber is known to have; null until the subscribe response is built. */
     volatile @Nullable PastView acknowledgedView;
 
+    /** The last list sent that had instances. Some clients keep it when they are sent an empty one. */
+    volatile @Nullable PastView lastNonEmpty;
+
     /** The revision of the last push. Unlike {@link #sentRevision}, a retry does not lower it. */
     volatile long pushedRevision;
 
@@ -61,10 +65,9 @@ final class PushSlot {
     }
 
     /** Records the view that a subscribe response carries. */
-    void answered(PastView view) {
-        sentRevision = view.revision();
+    void answered(PastView view, ServiceAnswer answer) {
+        sent(view, answer);
         acknowledgedRevision = view.revision();
-        pushedRevision = view.revision();
         acknowledgedView = view;
         behindSinceNanos = 0;
     }
@@ -78,10 +81,12 @@ final class PushSlot {
         }
     }
 
-    void pushed(long revision) {
-        dirtySinceNanos = 0;
-        sentRevision = revision;
-        pushedRevision = revision;
+    void sent(PastView view, ServiceAnswer answer) {
+        sentRevision = view.revision();
+        pushedRevision = view.revision();
+        if (answer.payload().count() > 0) {
+            lastNonEmpty = view;
+        }
     }
 
     void acknowledged(PastView view) {

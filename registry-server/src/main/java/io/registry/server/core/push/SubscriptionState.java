@@ -19,6 +19,7 @@ public record SubscriptionState(
         String clusters,
         long sentRevision,
         PastView acknowledged,
+        @Nullable PastView lastNonEmpty,
         long behindSinceNanos) {
     /** Visits the subscriptions of one service, or of all if it is null. From any thread. */
     public static void forEach(PushService pushes, @Nullable ServiceKey service, Consumer<SubscriptionState> each) {
@@ -42,6 +43,7 @@ public record SubscriptionState(
                         slot.clusters,
                         sent,
                         acknowledged,
+                        slot.lastNonEmpty,
                         slot.behindSinceNanos));
             }
         }

@@ -21,9 +21,11 @@ import io.registry.server.http.PageBody;
 import io.registry.server.http.RejectedRequest;
 import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
+import io.registry.server.http.SortOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -202,6 +204,7 @@ public final class AccountRoutes {
         return page(
                 call,
                 fitting(call, "username", usersInOrder(), Account::name),
+                Map.of("user", Comparator.comparing(Account::name)),
                 (body, user) -> body.beginObject()
                         .field("username", user.name())
                         .field("password", (String) null)
@@ -219,6 +222,7 @@ public final class AccountRoutes {
         return page(
                 call,
                 fitting(call, "role", ofUser, Binding::role),
+                Map.of("user", Comparator.comparing(Binding::user), "role", Comparator.comparing(Binding::role)),
                 (body, binding) -> body.beginObject()
                         .field("role", binding.role())
                         .field("username", binding.user())
@@ -230,6 +234,11 @@ public final class AccountRoutes {
         return page(
                 call,
                 fitting(call, "role", all, Permission::role),
+                Map.of(
+                        "role",
+                        Comparator.comparing(Permission::role),
+                        "resource",
+                        Comparator.comparing(Permission::resource)),
                 (body, permission) -> body.beginObject()
                         .field("role", permission.role())
                         .field("resource", permission.resource())
@@ -271,12 +280,16 @@ public final class AccountRoutes {
                 .toList();
     }
 
-    private static <T> Utf8Json page(HttpCall call, List<T> all, BiConsumer<Utf8Json, T> item) {
+    private static <T> Utf8Json page(
+            HttpCall call, List<T> all, Map<String, Comparator<T>> columns, BiConsumer<Utf8Json, T> item) {
         FormParams params = new FormParams(call);
         int page = PageBody.positive(params, "pageNo", 1);
         int size = Math.min(PAGE_MAX, PageBody.positive(params, "pageSize", 100));
         Utf8Json body = PageBody.begin(all.size(), page, size);
-        all.stream().skip((page - 1L) * size).limit(size).forEach(each -> item.accept(body, each));
+        SortOrder.apply(call, all, columns).stream()
+                .skip((page - 1L) * size)
+                .limit(size)
+                .forEach(each -> item.accept(body, each));
         return PageBody.end(body);
     }
 

@@ -17,11 +17,13 @@ import io.registry.server.http.HttpCall;
 import io.registry.server.http.PageBody;
 import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
+import io.registry.server.http.SortOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -50,6 +52,14 @@ public final class ConfigRoutes {
     private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern(
                     "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ENGLISH)
             .withZone(ZoneOffset.UTC);
+
+    private static final Map<String, Comparator<Map.Entry<ConfigKey, ConfigEntry>>> COLUMNS = Map.of(
+            "dataId",
+            Comparator.comparing(each -> each.getKey().dataId()),
+            "group",
+            Comparator.comparing(each -> each.getKey().group()),
+            "time",
+            Comparator.comparingLong(each -> each.getValue().changedMillis()));
 
     private static final Access READ = Access.discover(ConfigCalls.ENTRY);
     private static final Access WRITE = Access.configure(ConfigCalls.ENTRY);
@@ -233,7 +243,7 @@ public final class ConfigRoutes {
         FormParams params = new FormParams(call);
         int page = PageBody.positive(params, "pageNo", 1);
         int size = Math.min(PAGE_SIZE_MAX, PageBody.positive(params, "pageSize", 100));
-        List<Map.Entry<ConfigKey, ConfigEntry>> found = find(call, group);
+        List<Map.Entry<ConfigKey, ConfigEntry>> found = SortOrder.apply(call, find(call, group), COLUMNS);
         Utf8Json body = PageBody.begin(found.size(), page, size);
         found.stream().skip((page - 1L) * size).limit(size).forEach(each -> {
             PageBody.checkRoom(body);

@@ -13,6 +13,7 @@ import io.registry.server.http.Dialect;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Routes;
+import io.registry.server.http.SearchTerms;
 import io.registry.server.http.Subject;
 import io.registry.server.http.Values;
 import java.util.ArrayList;
@@ -82,14 +83,19 @@ public final class BrowseRoutes {
                         "/v3/admin/ns/address",
                         Access.inspect(Subject.ALL),
                         Dialect.ENVELOPE,
-                        routes.limited(this::address))
+                        routes.limitedAcrossMembers(this::address))
                 .add(
                         "GET",
                         "/v3/admin/ns/consumers",
                         Access.inspect(Subject.SERVICE_OR_ALL),
                         Dialect.ENVELOPE,
-                        routes.limited(this::consumers))
-                .add("GET", "/v3/admin/ns/search", Access.ANY_USER, Dialect.ENVELOPE, routes.limited(this::search));
+                        routes.limitedAcrossMembers(this::consumers))
+                .add(
+                        "GET",
+                        "/v3/admin/ns/search",
+                        Access.ANY_USER,
+                        Dialect.ENVELOPE,
+                        routes.limitedAcrossMembers(this::search));
     }
 
     private Predicate<ServiceKey> visibleTo(Principal caller) {

@@ -11,6 +11,7 @@ import io.registry.server.cluster.PeerCommand;
 import io.registry.server.cluster.PeerCommandCodec;
 import io.registry.server.cluster.PeerReply;
 import io.registry.server.http.HttpCall;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Runs a function on every member and collects the results. Arguments and results are records that travel as JSON, so
@@ -37,6 +39,11 @@ import tools.jackson.core.JacksonException;
  */
 public final class ClusterCalls {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterCalls.class);
+
+    /** What the current thread's calls have cost the busiest other member, beyond their cost here. */
+    private static final ThreadLocal<Long> REMOTE_CPU_NANOS = ThreadLocal.withInitial(() -> 0L);
+
+    private record Timed(JsonNode result, long cpuNanos) {}
 
     private final Membership membership;
     private final PeerCalls peers;
@@ -58,6 +65,15 @@ public final class ClusterCalls {
         this.threads = threads;
     }
 
+    /** Returns the CPU time that the current thread has caused, counting each call where it cost most. */
+    public long causedCpuNanos() {
+        return cpuNanos() + REMOTE_CPU_NANOS.get();
+    }
+
+    private static long cpuNanos() {
+        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+    }
+
     /** Returns this member's HTTP address. */
     String self() {
         String listed = membership.httpOf(membership.self());
@@ -67,19 +83,25 @@ public final class ClusterCalls {
     /** Makes {@code local} callable by other members. Returns the blocking function that calls it everywhere. */
     <A, R> Function<A, Results<R>> define(
             String name, Class<A> argumentType, Class<R> resultType, Function<A, R> local) {
-        functions.put(
-                name,
-                json -> RecordJson.MAPPER.writeValueAsString(
-                        local.apply(RecordJson.MAPPER.readValue(json, argumentType))));
+        functions.put(name, json -> {
+            long before = cpuNanos();
+            JsonNode result =
+                    RecordJson.MAPPER.valueToTree(local.apply(RecordJson.MAPPER.readValue(json, argumentType)));
+            return RecordJson.MAPPER.writeValueAsString(new Timed(result, cpuNanos() - before));
+        });
         return argument -> {
             Map<String, CompletableFuture<byte[]>> asked = new TreeMap<>();
             membership.others().forEach(member -> asked.put(member.http(), ask(member, name, argument)));
             Results<R> results = new Results<>(new LinkedHashMap<>(), new ArrayList<>());
+            long before = cpuNanos();
             results.byMember().put(self(), local.apply(argument));
+            long base = REMOTE_CPU_NANOS.get() - (cpuNanos() - before);
             asked.forEach((member, reply) -> {
                 try {
                     String json = PeerCommandCodec.successfulReply(reply.join()).message();
-                    results.byMember().put(member, RecordJson.MAPPER.readValue(json, resultType));
+                    Timed timed = RecordJson.MAPPER.readValue(json, Timed.class);
+                    REMOTE_CPU_NANOS.set(Math.max(REMOTE_CPU_NANOS.get(), base + timed.cpuNanos()));
+                    results.byMember().put(member, RecordJson.MAPPER.treeToValue(timed.result(), resultType));
                 } catch (CompletionException | RegistryException | JacksonException e) {
                     LOG.debug("member did not answer: member={} call={}", member, name, e);
                     results.unreachable().add(member);

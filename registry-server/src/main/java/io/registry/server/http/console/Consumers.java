@@ -5,7 +5,9 @@ import io.registry.server.core.Core;
 import io.registry.server.core.client.ConnectionDetails;
 import io.registry.server.core.push.HttpSubscriptions;
 import io.registry.server.core.push.SubscriptionState;
+import io.registry.server.core.service.PastView;
 import io.registry.server.core.service.ServiceView;
+import io.registry.server.http.SearchTerms;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -49,7 +51,7 @@ public final class Consumers {
             boolean behindOnly,
             Listing listing) {}
 
-    /** Revisions are those of {@code member}. {@code holds} is null if it was not asked for or is no longer known. */
+    /** Revisions are those of {@code member}. {@code holds} is null if it was not asked for or is uncertain. */
     record Row(
             ServiceName service,
             String clusters,
@@ -239,20 +241,25 @@ public final class Consumers {
         }
 
         private @Nullable Boolean holds(SubscriptionState state, Address address) {
-            List<String> clusters =
-                    listedIn.computeIfAbsent(state.acknowledged().revision(), revision -> {
-                        ServiceView latest = core.local().services().viewOrAbsent(state.service());
-                        ServiceView view = latest.revision() == revision
-                                ? latest
-                                : state.acknowledged().view(state.service());
-                        return view == null
-                                ? null
-                                : view.instances().stream()
-                                        .filter(each -> each.enabled() && address.matches(each))
-                                        .map(Instance::cluster)
-                                        .distinct()
-                                        .toList();
-                    });
+            Boolean acknowledged = lists(state.acknowledged(), state, address);
+            // The subscriber may have applied an unacknowledged list, or ignored an empty one.
+            boolean possible =
+                    state.lastNonEmpty() != null && !Boolean.FALSE.equals(lists(state.lastNonEmpty(), state, address));
+            return Boolean.FALSE.equals(acknowledged) && possible ? null : acknowledged;
+        }
+
+        private @Nullable Boolean lists(PastView past, SubscriptionState state, Address address) {
+            List<String> clusters = listedIn.computeIfAbsent(past.revision(), revision -> {
+                ServiceView latest = core.local().services().viewOrAbsent(state.service());
+                ServiceView view = latest.revision() == revision ? latest : past.view(state.service());
+                return view == null
+                        ? null
+                        : view.instances().stream()
+                                .filter(each -> each.enabled() && address.matches(each))
+                                .map(Instance::cluster)
+                                .distinct()
+                                .toList();
+            });
             return clusters == null ? null : clusters.stream().anyMatch(each -> admits(state.clusters(), each));
         }
     }

@@ -29,6 +29,10 @@ public final class ExplainRoutes {
         STALE(
                 true,
                 "%s is out of the list, but this consumer still has it, because it has not acknowledged the latest push."),
+        OUTDATED(
+                true,
+                "%s is shown, but perhaps with an old health or weight, because this consumer has not acknowledged the latest push."),
+        UNKNOWN(false, "%s may or may not be shown, because the members did not all answer or do not agree."),
         NOT_REGISTERED(false, "%s is not shown, because it is not registered in this service, group and namespace."),
         GONE(false, "%s is not shown, because it was removed in the last minutes."),
         HIDDEN(false, "%s is not shown, because it is ephemeral and the service is persistent."),
@@ -36,7 +40,7 @@ public final class ExplainRoutes {
         OVERRIDDEN(false, "%s is not shown, because an operator's override disables it."),
         DISABLED(false, "%s is not shown, because it registered as disabled."),
         OTHER_CLUSTER(false, "%s is not shown, because the consumer asks only for other clusters."),
-        BEHIND(false, "%s is listed, but this consumer lacks it, because it has not acknowledged the latest push."),
+        BEHIND(false, "%s is listed, but this consumer may lack it, because it has not acknowledged the latest push."),
         PROTECTED(
                 true,
                 "%s is unhealthy but shown as healthy, because the service has reached its protection threshold."),
@@ -77,7 +81,7 @@ public final class ExplainRoutes {
         // Only the administrator may learn the permissions of others.
         Access access =
                 Access.inspect(Subject.SERVICE).except(call -> call.params().text("user") != null, Rule.ADMINISTER);
-        routes.add("GET", "/v3/admin/ns/explain", access, Dialect.ENVELOPE, routes.limited(this::explain));
+        routes.add("GET", "/v3/admin/ns/explain", access, Dialect.ENVELOPE, routes.limitedAcrossMembers(this::explain));
     }
 
     private Answer explain(HttpCall call) {
@@ -107,10 +111,11 @@ public final class ExplainRoutes {
         String user = params.text("user");
         if (user != null
                 && policy.clientsMustLogIn()
-                && !policy.allows(Principal.user(user), Rule.DISCOVER, Resource.of(service))) {
+                && (policy.accounts().user(user) == null
+                        || !policy.allows(Principal.user(user), Rule.DISCOVER, Resource.of(service)))) {
             reason = Reason.NO_PERMISSION;
         } else if (consumer != null) {
-            reason = delivered(reason, subscription);
+            reason = subscription == null && !unreachable.isEmpty() ? Reason.UNKNOWN : delivered(reason, subscription);
         }
         String name = reason.name().toLowerCase(Locale.ROOT).replace('_', '-');
         return RecordJson.success(
@@ -155,9 +160,12 @@ public final class ExplainRoutes {
             return listed.shown ? Reason.NOT_SUBSCRIBED : listed;
         }
         Boolean holds = subscription.holds();
-        if (holds == null || holds == listed.shown) {
-            return listed;
+        if (subscription.behindSeconds() == null) {
+            return holds == null || holds == listed.shown ? listed : Reason.UNKNOWN;
         }
-        return holds ? Reason.STALE : Reason.BEHIND;
+        if (Boolean.TRUE.equals(holds)) {
+            return listed.shown ? Reason.OUTDATED : Reason.STALE;
+        }
+        return listed.shown ? Reason.BEHIND : listed;
     }
 }

@@ -5,6 +5,7 @@ import io.registry.server.audit.AuditEntry;
 import io.registry.server.audit.AuditLog;
 import io.registry.server.auth.Rule;
 import io.registry.server.core.command.ClientCatalog;
+import io.registry.server.core.service.ServiceManager;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
@@ -12,6 +13,7 @@ import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.PageBody;
 import io.registry.server.http.Routes;
+import io.registry.server.http.SearchTerms;
 import io.registry.server.http.Subject;
 import io.registry.server.http.Values;
 import io.registry.server.http.admin.AuditRoutes;
@@ -49,10 +51,10 @@ public final class HistoryRoutes {
     private final ClientCatalog clients;
     private final Function<Query, ClusterCalls.Results<MemberHistory.Part>> parts;
 
-    public HistoryRoutes(AuditLog log, ClientCatalog clients, ClusterCalls cluster) {
+    public HistoryRoutes(AuditLog log, ServiceManager services, ClientCatalog clients, ClusterCalls cluster) {
         this.log = log;
         this.clients = clients;
-        MemberHistory local = new MemberHistory(log);
+        MemberHistory local = new MemberHistory(log, services);
         parts = cluster.define(
                 "history",
                 Query.class,
@@ -62,7 +64,7 @@ public final class HistoryRoutes {
 
     public void addTo(Routes routes) {
         Access access = Access.inspect(Subject.SERVICE_OR_ALL).except(HistoryRoutes::isAudit, Rule.ADMINISTER);
-        routes.add("GET", "/v3/admin/ns/history", access, Dialect.ENVELOPE, routes.limited(this::history))
+        routes.add("GET", "/v3/admin/ns/history", access, Dialect.ENVELOPE, routes.limitedAcrossMembers(this::history))
                 .add(
                         "GET",
                         "/v3/admin/ns/history/service",

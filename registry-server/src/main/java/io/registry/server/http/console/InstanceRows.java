@@ -11,6 +11,7 @@ import io.registry.server.core.persistent.InstanceOverride;
 import io.registry.server.core.persistent.OverrideTarget;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.diagnostics.RecentChanges;
+import io.registry.server.http.SearchTerms;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

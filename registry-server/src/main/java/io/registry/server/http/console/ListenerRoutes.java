@@ -28,8 +28,8 @@ public final class ListenerRoutes {
 
     private record Part(int total, int behind, List<Row> first) {}
 
-    /** {@code md5} is empty if the entry does not exist. */
-    private record Listeners(String md5, int behind, Listing.Page<Row> listeners) {}
+    /** {@code entryId} changes with each write. It and {@code md5} are empty if the entry does not exist. */
+    private record Listeners(String md5, String entryId, int behind, Listing.Page<Row> listeners) {}
 
     private static final Comparator<Row> BEHIND_FIRST = Comparator.comparing(Row::current)
             .thenComparing(Row::application)
@@ -58,7 +58,12 @@ public final class ListenerRoutes {
                 call.params().text("namespaceId", ""),
                 call.params().text("groupName", Resource.ALL),
                 call.params().text("dataId", Resource.ALL))));
-        routes.add("GET", "/v3/admin/cs/config/listeners", access, Dialect.ENVELOPE, routes.limited(this::listeners));
+        routes.add(
+                "GET",
+                "/v3/admin/cs/config/listeners",
+                access,
+                Dialect.ENVELOPE,
+                routes.limitedAcrossMembers(this::listeners));
     }
 
     private Part local(Query query, ConfigListeners.Polls polls, String member) {
@@ -98,6 +103,11 @@ public final class ListenerRoutes {
                 order,
                 all.stream().mapToInt(Part::total).sum());
         return RecordJson.success(
-                new Listeners(md5, all.stream().mapToInt(Part::behind).sum(), page), results.unreachable());
+                new Listeners(
+                        md5,
+                        entry == null ? "" : Long.toUnsignedString(entry.writeId()),
+                        all.stream().mapToInt(Part::behind).sum(),
+                        page),
+                results.unreachable());
     }
 }

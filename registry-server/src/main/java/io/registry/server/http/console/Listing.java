@@ -2,12 +2,13 @@ package io.registry.server.http.console;
 
 import io.registry.server.http.FormParams;
 import io.registry.server.http.PageBody;
+import io.registry.server.http.SearchTerms;
+import io.registry.server.http.SortOrder;
 import io.registry.server.http.Values;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -43,18 +44,7 @@ record Listing(SearchTerms search, String sort, int pageNo, int pageSize) {
 
     /** Returns the requested order; {@code own} breaks ties, so that pages are stable. */
     <T> Comparator<T> order(Map<String, Comparator<T>> columns, Comparator<T> own) {
-        if (sort.isEmpty()) {
-            return own;
-        }
-        boolean descending = sort.startsWith("-");
-        Comparator<T> column = columns.get(descending ? sort.substring(1) : sort);
-        if (column == null) {
-            throw Values.refusal(
-                    "sort",
-                    sort,
-                    "one of " + String.join(", ", new TreeSet<>(columns.keySet())) + ", optionally after a minus");
-        }
-        return (descending ? column.reversed() : column).thenComparing(own);
+        return sort.isEmpty() ? own : SortOrder.of(sort, columns).thenComparing(own);
     }
 
     /** Returns how many rows each member must send, or rejects a page that is too far back. */

@@ -3,8 +3,10 @@ package io.registry.server.http.console;
 import io.registry.distro.model.ClientId;
 import io.registry.server.audit.AuditEntry;
 import io.registry.server.audit.AuditLog;
+import io.registry.server.core.service.ServiceManager;
 import io.registry.server.diagnostics.RecentChanges;
 import io.registry.server.http.HttpCall;
+import io.registry.server.http.SearchTerms;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -72,9 +74,11 @@ final class MemberHistory {
     private record Cached(long recorded, long newest, Part part) {}
 
     private final AuditLog log;
+    private final ServiceManager services;
     private final Map<Key, Cached> cache = new ConcurrentHashMap<>();
 
-    MemberHistory(AuditLog log) {
+    MemberHistory(AuditLog log, ServiceManager services) {
+        this.services = services;
         this.log = log;
     }
 
@@ -115,7 +119,7 @@ final class MemberHistory {
         return part;
     }
 
-    private static final class Scan implements Predicate<AuditEntry> {
+    private final class Scan implements Predicate<AuditEntry> {
         final List<Event> found = new ArrayList<>();
         final Filter filter;
         final long known;
@@ -143,13 +147,25 @@ final class MemberHistory {
         private boolean selects(AuditEntry entry) {
             return entry.atMillis() >= filter.fromMillis()
                     && entry.atMillis() < filter.toMillis()
-                    && (filter.namespace() == null || filter.namespace().equals(entry.namespace()))
-                    && (filter.service() == null || filter.service().equals(serviceOf(entry)))
+                    && isInScope(entry)
                     && (filter.ip() == null || filter.ip().equals(entry.ip()))
                     && (filter.port() == 0 || entry.spansPorts() || filter.port() == entry.port())
                     && (filter.kind() == null
                             || filter.kind().equals(entry.kind().externalName()))
                     && (filter.audit() || isPublic(entry));
+        }
+
+        private boolean isInScope(AuditEntry entry) {
+            ServiceName service = filter.service();
+            if (service == null) {
+                return filter.namespace() == null || filter.namespace().equals(entry.namespace());
+            }
+            if (entry.kind() == AuditEntry.Kind.DRAINED || entry.kind() == AuditEntry.Kind.DRAIN_ENDED) {
+                // A drain names no service, so go by the service's present addresses.
+                return services.viewOrAbsent(service.key()).instances().stream()
+                        .anyMatch(new Consumers.Address(entry.ip(), entry.port())::matches);
+            }
+            return service.equals(serviceOf(entry));
         }
 
         private static boolean isPublic(AuditEntry entry) {

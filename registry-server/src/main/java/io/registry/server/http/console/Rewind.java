@@ -34,6 +34,10 @@ final class Rewind implements Predicate<AuditEntry> {
 
     private boolean unbroken = true;
     private boolean complete;
+
+    /** Whether the time lies just before a start or a gap. A crash leaves no entry of its own. */
+    private boolean uncovered;
+
     private boolean done;
     private long reachedMillis;
 
@@ -52,6 +56,7 @@ final class Rewind implements Predicate<AuditEntry> {
         AuditEntry.Kind kind = entry.kind();
         boolean boundary = kind == AuditEntry.Kind.STARTED || kind == AuditEntry.Kind.DROPPED;
         if (entry.atMillis() > atMillis) {
+            uncovered = boundary;
             if (boundary) {
                 state.clear();
                 unbroken = false;
@@ -68,7 +73,7 @@ final class Rewind implements Predicate<AuditEntry> {
                                 : present(key, changedTo == null ? later : Boolean.valueOf(!changedTo)));
             }
         } else if (unbroken || boundary || kind == AuditEntry.Kind.STOPPED) {
-            complete = unbroken || kind == AuditEntry.Kind.STARTED;
+            complete = unbroken || (kind == AuditEntry.Kind.STARTED && !uncovered);
             done = true;
         } else if (concerns(entry)) {
             state.putIfAbsent(

@@ -19,8 +19,12 @@ import io.registry.server.http.HttpCall;
 import io.registry.server.http.PageBody;
 import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
+import io.registry.server.http.SearchTerms;
+import io.registry.server.http.SortOrder;
 import io.registry.server.http.Subject;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +37,12 @@ public final class DrainRoutes {
 
     /** Longer than any id of a client or drain. */
     private static final int ID_MAX = 256;
+
+    private static final Map<String, Comparator<Drain>> COLUMNS = Map.of(
+            "address",
+            Comparator.comparing(drain -> drain.addresses().get(0).toString()),
+            "expiry",
+            Comparator.comparingLong(Drain::endMillis));
 
     private final DrainOperator drains;
     private final Consumer<? super RegistryEvent> audit;
@@ -97,11 +107,13 @@ public final class DrainRoutes {
         int page = PageBody.positive(params, "pageNo", 1);
         int size = Math.min(PAGE_SIZE_MAX, PageBody.positive(params, "pageSize", 100));
         String ip = params.text("ip");
+        SearchTerms search = SearchTerms.of(params);
         List<Drain> found = drains.list().stream()
                 .filter(drain -> ip == null || drain.ips().contains(ip))
+                .filter(drain -> search.match(drain.id(), drain.addresses().toString()))
                 .toList();
         Utf8Json body = PageBody.begin(found.size(), page, size);
-        CatalogBodies.page(found, page, size).forEach(drain -> write(drain, body));
+        CatalogBodies.page(SortOrder.apply(call, found, COLUMNS), page, size).forEach(drain -> write(drain, body));
         return ResultBody.success(PageBody.end(body));
     }
 

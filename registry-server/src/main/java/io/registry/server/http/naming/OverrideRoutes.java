@@ -20,9 +20,13 @@ import io.registry.server.http.MetadataText;
 import io.registry.server.http.PageBody;
 import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
+import io.registry.server.http.SearchTerms;
+import io.registry.server.http.SortOrder;
 import io.registry.server.http.Subject;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** {@code /v3/admin/ns/override}: operator settings for instances, with a scope and an expiry. Not in Nacos. */
 public final class OverrideRoutes {
@@ -30,6 +34,12 @@ public final class OverrideRoutes {
     private static final String PATH = "/v3/admin/ns/override";
     private static final int PAGE_SIZE_MAX = 500;
     private static final String SCOPES = "incarnation, address or service";
+
+    private static final Map<String, Comparator<OverrideOperator.Entry>> COLUMNS = Map.of(
+            "scope",
+            Comparator.comparing(OverrideOperator.Entry::target),
+            "address",
+            Comparator.comparing(each -> each.target().toString()));
 
     private final OverrideOperator overrides;
 
@@ -68,10 +78,15 @@ public final class OverrideRoutes {
         FormParams params = new FormParams(call);
         int page = PageBody.positive(params, "pageNo", 1);
         int size = Math.min(PAGE_SIZE_MAX, PageBody.positive(params, "pageSize", 100));
-        List<OverrideOperator.Entry> found =
+        List<OverrideOperator.Entry> all =
                 params.text("serviceName") == null ? overrides.of(params.namespace()) : overrides.of(params.service());
+        SearchTerms search = SearchTerms.of(params);
+        List<OverrideOperator.Entry> found = all.stream()
+                .filter(each ->
+                        search.match(each.service().name(), each.target().toString()))
+                .toList();
         Utf8Json body = PageBody.begin(found.size(), page, size);
-        CatalogBodies.page(found, page, size).forEach(entry -> write(entry, body));
+        CatalogBodies.page(SortOrder.apply(call, found, COLUMNS), page, size).forEach(entry -> write(entry, body));
         return ResultBody.success(PageBody.end(body));
     }
 

@@ -1,17 +1,15 @@
-package io.registry.server.http.console;
+package io.registry.server.http;
 
-import io.registry.server.http.FormParams;
-import io.registry.server.http.Values;
 import java.util.List;
 import java.util.Locale;
 
 /** The {@code search} parameter: lower-case terms, each of which must occur in some field of a row. */
-record SearchTerms(List<String> terms) {
-    static final SearchTerms NONE = new SearchTerms(List.of());
+public record SearchTerms(List<String> terms) {
+    public static final SearchTerms NONE = new SearchTerms(List.of());
     private static final int LENGTH_MAX = 1_024;
     private static final int TERMS_MAX = 8;
 
-    static SearchTerms of(FormParams params) {
+    public static SearchTerms of(FormParams params) {
         String text = params.text("search", "");
         List<String> terms = text.isEmpty()
                 ? List.of()
@@ -22,7 +20,7 @@ record SearchTerms(List<String> terms) {
         return new SearchTerms(terms);
     }
 
-    boolean match(String... fields) {
+    public boolean match(String... fields) {
         for (String term : terms) {
             if (!occurs(term, fields)) {
                 return false;
