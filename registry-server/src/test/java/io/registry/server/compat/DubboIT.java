@@ -14,27 +14,32 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Applications on Dubbo find each other through the server, by interface and by application. */
 @Tag("long")
+@ParameterizedClass
+@CsvSource({"3.3.5, 2.5.1", "3.2.16, 2.2.4"})
 class DubboIT {
 
     private static final Duration SOON = Duration.ofSeconds(30);
 
-    /** The newest release, with the client that its registry module asks for. */
+    /** A release, with the client that its registry module asks for. */
+    @SuppressWarnings("InlineFormatString")
     private static final String DEPENDENCIES = """
               <dependencies>
                 <dependency>
                   <groupId>org.apache.dubbo</groupId>
                   <artifactId>dubbo</artifactId>
-                  <version>3.3.5</version>
+                  <version>%s</version>
                 </dependency>
                 <dependency>
                   <groupId>com.alibaba.nacos</groupId>
                   <artifactId>nacos-client</artifactId>
-                  <version>2.5.1</version>
+                  <version>%s</version>
                 </dependency>
                 <dependency>
                   <!-- On JDK 25 Dubbo does not start without each JSON library that it could use. -->
@@ -64,7 +69,11 @@ class DubboIT {
     @SuppressWarnings("NullAway.Init")
     private static TestServer server;
 
-    private final ForeignApplication application = ForeignApplication.compile("dubbo", DEPENDENCIES);
+    private final ForeignApplication application;
+
+    DubboIT(String dubbo, String client) {
+        application = ForeignApplication.compile("dubbo", dubbo, DEPENDENCIES.formatted(dubbo, client));
+    }
 
     @BeforeAll
     static void startServer() {

@@ -36,9 +36,9 @@ final class ForeignApplication {
      *
      * @param dependencies what they use, as {@link MavenArtifacts#classPath} takes it
      */
-    static ForeignApplication compile(String name, String dependencies) {
-        String jars = MavenArtifacts.classPath(name, dependencies);
-        Path classes = CLASSES.resolve(name).resolve("classes").toAbsolutePath();
+    static ForeignApplication compile(String name, String release, String dependencies) {
+        String jars = MavenArtifacts.classPath(name + "-" + release, dependencies);
+        Path classes = CLASSES.resolve(name + "-" + release).resolve("classes").toAbsolutePath();
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null);
                 Stream<Path> all = Files.walk(SOURCES.resolve(name))) {

@@ -15,35 +15,40 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Applications on Spring Cloud Alibaba find each other through the server. */
 @Tag("long")
+@ParameterizedClass
+@CsvSource({"4.0.0, 2025.1.0, 2025.1.0.0", "3.2.9, 2023.0.3, 2023.0.3.3"})
 class SpringCloudIT {
 
     private static final Duration SOON = Duration.ofSeconds(15);
 
-    /** The newest release, with the Spring Boot and Spring Cloud it was built for. */
+    /** A release, with the Spring Boot and Spring Cloud it was built for. */
+    @SuppressWarnings("InlineFormatString")
     private static final String DEPENDENCIES = """
               <dependencyManagement>
                 <dependencies>
                   <dependency>
                     <groupId>org.springframework.boot</groupId>
                     <artifactId>spring-boot-dependencies</artifactId>
-                    <version>4.0.0</version>
+                    <version>%s</version>
                     <type>pom</type>
                     <scope>import</scope>
                   </dependency>
                   <dependency>
                     <groupId>org.springframework.cloud</groupId>
                     <artifactId>spring-cloud-dependencies</artifactId>
-                    <version>2025.1.0</version>
+                    <version>%s</version>
                     <type>pom</type>
                     <scope>import</scope>
                   </dependency>
                   <dependency>
                     <groupId>com.alibaba.cloud</groupId>
                     <artifactId>spring-cloud-alibaba-dependencies</artifactId>
-                    <version>2025.1.0.0</version>
+                    <version>%s</version>
                     <type>pom</type>
                     <scope>import</scope>
                   </dependency>
@@ -52,7 +57,7 @@ class SpringCloudIT {
               <dependencies>
                 <dependency>
                   <groupId>org.springframework.boot</groupId>
-                  <artifactId>spring-boot-starter-webmvc</artifactId>
+                  <artifactId>spring-boot-starter-web</artifactId>
                 </dependency>
                 <dependency>
                   <groupId>org.springframework.cloud</groupId>
@@ -69,7 +74,11 @@ class SpringCloudIT {
               </dependencies>
             """;
 
-    private final ForeignApplication application = ForeignApplication.compile("spring", DEPENDENCIES);
+    private final ForeignApplication application;
+
+    SpringCloudIT(String boot, String cloud, String alibaba) {
+        application = ForeignApplication.compile("spring", alibaba, DEPENDENCIES.formatted(boot, cloud, alibaba));
+    }
 
     @Test
     void consumerCallsItsProviderByNameAndFollowsWhoComesAndGoes() {
