@@ -88,7 +88,7 @@ final class Forwarding {
                     return null;
                 }
                 RegistryException refusal = Refusal.of(reply == null ? failure : reply.getException());
-                if (refusal.code() == ErrorCode.NO_LEADER) {
+                if (Refusal.isNotTaken(refusal)) {
                     send(proposal);
                 } else {
                     proposal.answer.completeExceptionally(refusal);
