@@ -99,6 +99,8 @@ public final class ConfigOperator {
         ConfigEntry entry = store.state().configuration().get(key);
         if (entry == null) {
             checkComplete(key.toString());
+            // The member may have caught up since the first read.
+            return store.state().configuration().get(key);
         }
         return entry;
     }
@@ -123,8 +125,9 @@ public final class ConfigOperator {
      * @throws RegistryException {@code NO_LEADER} if there are none and this member has not caught up
      */
     public Map<ConfigKey, ConfigEntry> all() {
+        boolean caughtUp = isComplete();
         Map<ConfigKey, ConfigEntry> all = store.state().configuration();
-        if (all.isEmpty() && !complete.getAsBoolean()) {
+        if (all.isEmpty() && !caughtUp) {
             throw new RegistryException(
                     ErrorCode.NO_LEADER, "not known whether there is any configuration: it is not complete here");
         }

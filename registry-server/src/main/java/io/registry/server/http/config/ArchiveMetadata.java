@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
@@ -99,9 +100,7 @@ enum ArchiveMetadata {
         Map<String, Map<String, String>> items = new LinkedHashMap<>();
         try {
             int depth = 0;
-            for (Iterator<Event> events =
-                            new Yaml().parse(new StringReader(text)).iterator();
-                    events.hasNext(); ) {
+            for (Iterator<Event> events = parser().parse(new StringReader(text)).iterator(); events.hasNext(); ) {
                 Event event = events.next();
                 depth += event instanceof CollectionStartEvent ? 1 : event instanceof CollectionEndEvent ? -1 : 0;
                 if (depth == ITEM_DEPTH) {
@@ -145,5 +144,12 @@ enum ArchiveMetadata {
                 V2.file,
                 "line " + (event.getStartMark().getLine() + 1),
                 "one item of plain fields for each entry, with group and dataId");
+    }
+
+    /** The library's default limit is below the size of our own largest export. */
+    private static Yaml parser() {
+        LoaderOptions options = new LoaderOptions();
+        options.setCodePointLimit(ConfigArchive.BYTES_MAX);
+        return new Yaml(options);
     }
 }

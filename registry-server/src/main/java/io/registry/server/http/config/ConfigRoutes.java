@@ -144,6 +144,7 @@ public final class ConfigRoutes {
     }
 
     private Answer export(HttpCall call) {
+        calls.configuration().checkComplete("more to export");
         Set<String> ids = Arrays.stream(call.params().text("ids", "").split(",", ConfigArchive.ENTRIES_MAX + 1))
                 .map(String::strip)
                 .filter(id -> !id.isEmpty())
