@@ -51,6 +51,15 @@ final class OutboundResponses {
         }
     }
 
+    private boolean hasInFlight() {
+        lock.lock();
+        try {
+            return inFlightBytes > 0;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     Response begin() {
         return new Response();
     }
@@ -94,7 +103,12 @@ final class OutboundResponses {
         void send(int size, Runnable writing) {
             // Small responses skip the queue, so a health check does not wait behind a large list.
             if (size <= OutboundBudget.SHORT_MAX) {
-                writing.run();
+                if (hasInFlight()) {
+                    // Must not overtake an older list that has been handed to the transport.
+                    transport.execute(writing);
+                } else {
+                    writing.run();
+                }
                 return;
             }
             lock.lock();
