@@ -7,6 +7,8 @@ import io.registry.distro.model.ClientId;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.port.Standstill;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * Rules for departing clients: the grace period of a client that moves to another node, and the time for which late
@@ -15,6 +17,8 @@ import java.time.Duration;
  * <p><b>Threading:</b> runs on the loop.
  */
 final class Departures<K, D> {
+
+    private static final Duration PAUSE_GRACE = Duration.ofSeconds(15);
 
     /** A disconnect this soon after a process pause is attributed to it: SDKs try up to three calls of 3 s each. */
     private static final Duration LEAVES_WITHIN = Duration.ofSeconds(10);
@@ -44,8 +48,8 @@ final class Departures<K, D> {
     }
 
     /**
-     * Starts the grace period of a client that left during a process pause. It is half the drain grace, 15 s by
-     * default: long enough for an SDK's backoff (5 s), server check (3 s) and redo (3 s), and short enough that consumers
+     * Starts the grace period of a client that left during a process pause. It is at most 15 s:
+     * long enough for an SDK's backoff (5 s), server check (3 s) and redo (3 s), and short enough that consumers
      * polling every 10 s drop a terminated client within 30 s. While this node reloads, the period is capped at the lease
      * that remains on its peers. Returns false if there is no record to retain.
      */
@@ -53,7 +57,7 @@ final class Departures<K, D> {
         peers.checkForPause();
         Standstill last = node.ports().clock().standstill();
         Duration left = node.config().ownerLease().minusMillis(last.millis());
-        Duration grace = node.config().drainGrace().dividedBy(2);
+        Duration grace = Collections.min(List.of(node.config().drainGrace(), PAUSE_GRACE));
         return keep(client, peers.isReady() || left.compareTo(grace) > 0 ? grace : left);
     }
 
