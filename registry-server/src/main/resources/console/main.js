@@ -133,6 +133,8 @@ addEventListener('redraw', () => {
   scheduled = true;
 });
 addEventListener('hashchange', redraw);
+// The chart is a canvas, so it does not follow the theme by itself.
+matchMedia('(prefers-color-scheme: dark)').addEventListener('change', redraw);
 addEventListener('keydown', event => {
   const inField = event.target instanceof Element && event.target.matches('input, textarea, select');
   if (event.key === '/' && !inField && !event.ctrlKey && !event.metaKey && hasShortcut()) {

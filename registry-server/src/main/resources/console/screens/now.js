@@ -46,7 +46,7 @@ function problem({severity, kind, subject, text, advice, sinceMillis}) {
     html`<div>
         <strong>${term('problem', kind)}</strong> ·
         ${term('severity', severity)}${sinceMillis ? ` · ${t('since', time(sinceMillis))}` : ''}
-        <p lang="en">${text} ${advice}</p>
+        <p lang="en">${text}<br />${advice}</p>
       </div>
       ${linkButton(t('show'), target)}`,
   );

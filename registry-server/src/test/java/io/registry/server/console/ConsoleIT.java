@@ -46,6 +46,7 @@ class ConsoleIT {
         closers.push(chromium::close);
         cluster = TestCluster.start(3, "--registry.access.mode=report");
         closers.push(cluster::close);
+        cluster.nodes().forEach(AdminApi::of);
         api = AdminApi.of(cluster.node(1));
         api.call("POST", "admin/cs/config?type=yaml&appName=orders&" + ENTRY + "&content=" + AdminApi.encode(TEXT));
         for (int i = 1; i <= 5; i++) {

@@ -60,7 +60,7 @@ class BrowserTest {
                 .endsWith("The registry is at /nacos/\n");
         assertThat(send("GET /nacos/", "Host: " + server.address()))
                 .startsWith("HTTP/1.1 200")
-                .contains("<h1>registry</h1>");
+                .contains("<title>Registry</title>");
         assertThat(send("POST /", "Host: " + server.address())).startsWith("HTTP/1.1 404");
     }
 
