@@ -32,9 +32,9 @@ class LoadGeneratorIT extends WithServer {
 
     @Test
     void noLoadIsPutOnOtherMachines() {
-        try (Child program = start("LoadGenerator", "--server", "192.0.2.1:8848")) {
+        try (Child program = start("LoadGenerator", "--server", "0.0.0.0:1")) {
             assertThat(program.awaitEnd()).as(program.output()).isEqualTo(2);
-            assertThat(program.output()).contains("--server: 192.0.2.1:8848", "--allow-remote");
+            assertThat(program.output()).contains("--server: 0.0.0.0:1", "--allow-remote");
         }
     }
 
