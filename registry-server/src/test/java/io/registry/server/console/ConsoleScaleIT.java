@@ -83,8 +83,8 @@ class ConsoleScaleIT {
         List<AdminApi.Lines> streams =
                 IntStream.range(0, BROWSERS).mapToObj(i -> api.watch(screen(i))).toList();
         streams.forEach(lines -> lines.await(0, "\"status\":200"));
-        System.out.println(
-                "figure: with streams, CPU ms/s: " + List.of(churn(api), churn(api), churn(api), churn(api)));
+        System.out.println("figure: with streams, CPU ms/s: "
+                + List.of(churn(api), churn(api), churn(api), churn(api), churn(api), churn(api)));
         System.out.println("figure: change to line, ms: "
                 + IntStream.range(0, 10)
                         .mapToObj(i -> millis(() -> {
@@ -95,6 +95,7 @@ class ConsoleScaleIT {
         assertThat(streams).noneMatch(lines -> lines.ended.isDone());
         streams.forEach(AdminApi.Lines::close);
         awaitStreams(api.server(), 0);
+        System.out.println("figure: without streams again, CPU ms/s: " + churn(api));
     }
 
     /** Half of the browsers show a service of their own; the others are spread over five screens. */
