@@ -3,6 +3,7 @@ package io.registry.server.boot;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Resource;
+import io.registry.server.cluster.OlderMemberBackoff;
 import io.registry.server.core.command.ClientCatalog;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.diagnostics.RecentChanges;
@@ -60,7 +61,11 @@ final class NodeConsole {
         this.node = node;
         this.recent = recent;
         cluster = new ClusterCalls(
-                node.membership, node.peers, node.sampler, node.info.address(), node.threads.clusterCalls());
+                node.membership,
+                new OlderMemberBackoff(node.peers, node.local.clock()::monotonicMillis),
+                node.sampler,
+                node.info.address(),
+                node.threads.clusterCalls());
         Gate gate = new ReadinessFilter(node.local.readiness(), node.local.switches());
         streams = new ChangeStreams(
                 node.httpAuth, gate, node.threads.streams(), node.systemClock::nanos, cluster::causedCpuNanos);

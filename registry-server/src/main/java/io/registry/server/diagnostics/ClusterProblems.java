@@ -3,7 +3,7 @@ package io.registry.server.diagnostics;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.cluster.ClusterMember;
 import io.registry.server.cluster.Membership;
-import io.registry.server.cluster.PeerCallException;
+import io.registry.server.cluster.OlderMemberBackoff;
 import io.registry.server.cluster.PeerCalls;
 import io.registry.server.cluster.PeerCommand;
 import io.registry.server.cluster.PeerCommandCodec;
@@ -52,7 +52,7 @@ public final class ClusterProblems {
     public ClusterProblems(
             Membership membership, PeerCalls peers, ProblemWatch here, String address, DistroClock clock) {
         this.membership = membership;
-        this.peers = peers;
+        this.peers = new OlderMemberBackoff(peers, clock::monotonicMillis);
         this.here = here;
         this.address = address;
         this.clock = clock;
@@ -75,8 +75,7 @@ public final class ClusterProblems {
     }
 
     private Problem noReply(ClusterMember member, Throwable why) {
-        boolean older = why instanceof PeerCallException call
-                && String.valueOf(call.getMessage()).contains("kind of command");
+        boolean older = OlderMemberBackoff.isUnknownCommand(why);
         return new Problem(
                 older ? Problem.Kind.MEMBER_OLDER : Problem.Kind.MEMBER_DOWN,
                 older ? Problem.Severity.NOTICE : Problem.Severity.WARNING,
