@@ -3,6 +3,7 @@ package io.registry.server.compat;
 import io.registry.server.compat.driver.Host;
 import io.registry.server.console.Chromium;
 import io.registry.server.console.Tab;
+import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
@@ -40,6 +41,11 @@ class ConsoleClientsIT {
 
             connected.register(GROUP, service, Host.of("127.0.0.12", 80));
             await(tab, "127.0.0.12", "Serving");
+            connected.subscribe(GROUP, service, "", "listener");
+            search(tab, "127.0.0.12").click("Consumers that still have").seesRow(service, "Nacos-Java-Client");
+            tab.go("service?login=true&serviceName=" + service)
+                    .logIn("nacos", Administrator.PASSWORD)
+                    .seesRow("127.0.0.12", "Serving");
             connected.kill();
             await(tab, "127.0.0.12", "Connection closed");
 
@@ -61,7 +67,15 @@ class ConsoleClientsIT {
             await(tab, "127.0.0.14", "Serving");
             beating.kill();
             await(tab, "127.0.0.14", "Heartbeat timed out");
+
+            search(tab, "127.0.0.13").click("What happened").sees("Newest first");
+            tab.seesRow("DELETE /v3/admin/ns/instance", service).seesRow("DELETE /v3/admin/ns/instance", "nacos");
         }
+    }
+
+    private static Tab search(Tab tab, String text) {
+        tab.go("now").click("Search services").page().locator("dialog input").fill(text);
+        return tab;
     }
 
     /** Prints the delay, which only a quiet machine makes meaningful. */
