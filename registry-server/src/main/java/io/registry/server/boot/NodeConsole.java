@@ -72,10 +72,10 @@ final class NodeConsole {
     }
 
     /** Call last, since streams follow other routes too. */
-    void addTo(Routes routes) {
+    void addTo(Routes routes, ClientCatalog clients) {
         ServiceManager services = node.local.services();
         AccessPolicy policy = node.auth.policy();
-        ClientCatalog clients = new ClientCatalog(node.core.clients(), services, node.local.store());
+
         InstanceRows instances = new InstanceRows(node.local, clients, recent);
         Consumers consumers = new Consumers(node.core, node.httpSubscriptions, cluster, node.systemClock::nanos);
         new ConsoleFiles().addTo(routes);

@@ -66,12 +66,14 @@ final class NodeRoutes {
     private final LocalState local;
     private final Core core;
     private final ServiceManager services;
+    private final ClientCatalog clients;
 
     private NodeRoutes(RegistryNode node) {
         this.node = node;
         this.local = node.local;
         this.core = node.core;
         this.services = local.services();
+        this.clients = new ClientCatalog(core.clients(), services, local.store());
     }
 
     static Routes of(RegistryNode node, BiConsumer<String, Level> setLogLevel) {
@@ -81,7 +83,7 @@ final class NodeRoutes {
         table.addCluster();
         table.addAdministration(setLogLevel);
         new ConfigRoutes(node.configuration, node.configPolls, node.audit).addTo(table.routes);
-        node.console.addTo(table.routes);
+        node.console.addTo(table.routes, table.clients);
         return table.routes;
     }
 
@@ -106,14 +108,14 @@ final class NodeRoutes {
         new AdminInstanceRoutes(instanceForms, instances, services).addTo(routes);
         new AdminServiceRoutes(serviceForms, catalog, subscribers).addTo(routes);
         new OverrideRoutes(core.operators().overrides()).addTo(routes);
-        ClientCatalog clients = new ClientCatalog(core.clients(), services, local.store());
+
         DrainOperator drains = new DrainOperator(services, clients, node.log, local.clock(), node.drainSupport);
         new DrainRoutes(drains, node.audit).addTo(routes);
         new MassLossRoutes(new MassLossOperator(local.loop(), local.protection())).addTo(routes);
     }
 
     private void addMonitoring() {
-        ClientCatalog clients = new ClientCatalog(core.clients(), services, local.store());
+
         ClusterProblems problems =
                 new ClusterProblems(node.membership, node.peers, node.problems, node.info.address(), local.clock());
         boolean loginRequired = node.properties.access().config().clients() == AccessConfig.Login.REQUIRED;

@@ -94,9 +94,14 @@ public final class ClientCatalog {
         return found;
     }
 
+    /** Returns the id by which operators know a client. */
+    public static String publicId(ClientId client) {
+        return HeartbeatIds.isBeat(client) ? HeartbeatIds.publicName(client) : client.value();
+    }
+
     private void publications(ServiceKey service, BiConsumer<String, Instance> each) {
         services.publishers(service).forEach((client, publication) -> {
-            String id = HeartbeatIds.isBeat(client) ? HeartbeatIds.publicName(client) : client.value();
+            String id = publicId(client);
             for (InstanceBytes instance : publication.instances()) {
                 each.accept(id, instance.instance());
             }

@@ -3,9 +3,7 @@ package io.registry.server.http.console;
 import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
-import io.registry.distro.model.ClientId;
 import io.registry.server.core.LocalState;
-import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.command.ClientCatalog;
 import io.registry.server.core.persistent.InstanceOverride;
 import io.registry.server.core.persistent.OverrideTarget;
@@ -135,15 +133,11 @@ public final class InstanceRows {
     /** Scans all services. */
     List<Row> publishedBy(String client) {
         Map<ServiceKey, List<RecentChanges.Departure>> concerned =
-                departures(each -> publicId(each.client()).equals(client));
+                departures(each -> ClientCatalog.publicId(each.client()).equals(client));
         clients.publishedBy(client).forEach(each -> concerned.putIfAbsent(each.service(), List.of()));
         return rows(concerned, any -> true)
                 .filter(row -> client.equals(row.clientId()))
                 .toList();
-    }
-
-    static String publicId(ClientId client) {
-        return HeartbeatIds.isBeat(client) ? HeartbeatIds.publicName(client) : client.value();
     }
 
     private Map<ServiceKey, List<RecentChanges.Departure>> departures(Predicate<RecentChanges.Departure> wanted) {
@@ -208,7 +202,7 @@ public final class InstanceRows {
             ClientCatalog.@Nullable Published source,
             @Nullable Instance shown,
             RecentChanges.@Nullable Departure departure) {
-        String client = departure == null ? null : publicId(departure.client());
+        String client = departure == null ? null : ClientCatalog.publicId(departure.client());
         return new Row(
                 service,
                 key.ip(),

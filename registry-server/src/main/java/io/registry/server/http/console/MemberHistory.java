@@ -3,6 +3,7 @@ package io.registry.server.http.console;
 import io.registry.distro.model.ClientId;
 import io.registry.server.audit.AuditEntry;
 import io.registry.server.audit.AuditLog;
+import io.registry.server.core.command.ClientCatalog;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.diagnostics.RecentChanges;
 import io.registry.server.http.HttpCall;
@@ -217,7 +218,7 @@ final class MemberHistory {
     }
 
     static String clientOf(AuditEntry entry) {
-        return entry.client().isEmpty() ? "" : InstanceRows.publicId(new ClientId(entry.client()));
+        return entry.client().isEmpty() ? "" : ClientCatalog.publicId(new ClientId(entry.client()));
     }
 
     private static @Nullable String present(String text) {

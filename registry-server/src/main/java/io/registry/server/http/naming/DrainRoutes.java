@@ -22,6 +22,7 @@ import io.registry.server.http.Routes;
 import io.registry.server.http.SearchTerms;
 import io.registry.server.http.SortOrder;
 import io.registry.server.http.Subject;
+import io.registry.server.http.Values;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -160,7 +161,7 @@ public final class DrainRoutes {
         for (String name : names) {
             String value = params.text(name);
             if (value != null) {
-                throw OverrideRoutes.invalid(name, value, expected);
+                throw Values.refusal(name, value, expected);
             }
         }
     }

@@ -1,8 +1,6 @@
 package io.registry.server.http.naming;
 
 import io.registry.api.check.Names;
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
@@ -16,13 +14,13 @@ import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
-import io.registry.server.http.MetadataText;
 import io.registry.server.http.PageBody;
 import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import io.registry.server.http.SearchTerms;
 import io.registry.server.http.SortOrder;
 import io.registry.server.http.Subject;
+import io.registry.server.http.Values;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -138,7 +136,7 @@ public final class OverrideRoutes {
                 refuse(params, scope, "clusterName");
                 yield OverrideTarget.WHOLE_SERVICE;
             }
-            default -> throw invalid("scope", scope, SCOPES);
+            default -> throw Values.refusal("scope", scope, SCOPES);
         };
     }
 
@@ -146,7 +144,7 @@ public final class OverrideRoutes {
     private static void refuse(FormParams params, String scope, String name) {
         String value = params.text(name);
         if (value != null) {
-            throw invalid(name, value, "none with scope=" + scope);
+            throw Values.refusal(name, value, "none with scope=" + scope);
         }
     }
 
@@ -155,7 +153,7 @@ public final class OverrideRoutes {
         String at = params.text("expiresAtMillis");
         String after = params.text("expiresAfterSeconds");
         if (at != null && after != null) {
-            throw invalid("expiresAfterSeconds", after, "not beside expiresAtMillis");
+            throw Values.refusal("expiresAfterSeconds", after, "not beside expiresAtMillis");
         }
         if (at != null) {
             return longInRange("expiresAtMillis", at, now + 1, now + OverrideOperator.TERM_MAX.toMillis());
@@ -174,12 +172,6 @@ public final class OverrideRoutes {
         } catch (NumberFormatException e) {
             // Rejected below, like a number out of range.
         }
-        throw invalid(name, text, "a whole number from " + least + " to " + most);
-    }
-
-    static RegistryException invalid(String name, String value, String expected) {
-        return new RegistryException(
-                ErrorCode.INVALID_PARAMETER,
-                "Parameter '" + name + "': " + MetadataText.shown(value) + " (expected: " + expected + ")");
+        throw Values.refusal(name, text, "a whole number from " + least + " to " + most);
     }
 }
