@@ -2,6 +2,7 @@ package io.registry.server.http.config;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.codec.ConfigAnswers;
+import io.registry.proto.json.TruthWords;
 import io.registry.proto.json.Utf8Json;
 import io.registry.server.auth.Glob;
 import io.registry.server.core.config.ConfigOperator;
@@ -135,8 +136,9 @@ public final class ConfigRoutes {
         }
     }
 
+    /** Returns whether a flag selects its operation. A value that is no boolean selects nothing. */
     private static boolean is(HttpCall call, String flag) {
-        return "true".equalsIgnoreCase(call.params().text(flag));
+        return Boolean.TRUE.equals(TruthWords.read(call.params().text(flag, "")));
     }
 
     private static boolean exports(HttpCall call) {

@@ -12,7 +12,12 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The file and the fields of a call that sends either a multipart form (RFC 7578) or a bare file. */
+/**
+ * The file and the fields of a call that sends either a multipart form (RFC 7578) or a bare file.
+ *
+ * <p>The permission check needs a field of the form, so this runs for any caller, on the body that is already buffered.
+ * Tomcat's {@code getParts} needs an unread body, and its internal parser skips unnamed parts without counting them.
+ */
 final class Upload {
     private static final Pattern BOUNDARY = Pattern.compile("(?i)boundary=(?:\"([^\"]{1,70})\"|([^\\s;\"]{1,70}))");
     private static final Pattern NAME = Pattern.compile("(?i);\\s?name=\"?([^\";\\r]{1,64})");

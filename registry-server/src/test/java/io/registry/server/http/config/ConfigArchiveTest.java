@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.yaml.snakeyaml.LoaderOptions;
 
 /** Export and import, with archives as Nacos, people and file managers make them. */
 @ExtendWith(SharedServer.class)
@@ -214,5 +216,42 @@ class ConfigArchiveTest {
                         .values())
                 .extracting(ConfigOperator.Draft::type)
                 .containsExactly(type);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TRUE, false", "1, 0", "yes, undefined", "on, ''"})
+    void flagsTakeEverySpellingOfABoolean(String set, String unset) throws Exception {
+        assertThat(post("/v1/cs/configs?tenant=" + namespace + "&import=" + set, "application/zip", zip("G/a", "text")))
+                .contains("\"succCount\":1");
+
+        assertThat(read(get("/v1/cs/configs?export=" + set)).entries()).hasSize(1);
+        assertThat(get("/v1/cs/configs?dataId=a&group=G&export=" + unset))
+                .asString(StandardCharsets.UTF_8)
+                .isEqualTo("text");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 32, 'file: missing'", "'', 33, at most 32 parts", "; name=policy, 2, 'policy: given twice'"})
+    void partsOfAFormAreBoundedAndUnique(String name, int parts, String error) throws Exception {
+        String form = ("--x\r\nContent-Disposition: form-data" + name + "\r\n\r\nSKIP\r\n").repeat(parts) + "--x--";
+
+        assertThat(post(
+                        "/v1/cs/configs?import=true",
+                        "multipart/form-data; boundary=\"x\"",
+                        form.getBytes(StandardCharsets.UTF_8)))
+                .startsWith("400 ")
+                .contains(error);
+    }
+
+    @Test
+    void exportWithMoreMetadataThanTheYamlDefaultLimitIsRead() {
+        ConfigEntry entry = new ConfigEntry("x", "", "text", "k".repeat(1_024), "", 0, 0, 1);
+        List<Map.Entry<ConfigKey, ConfigEntry>> entries = IntStream.range(
+                        0, new LoaderOptions().getCodePointLimit() / 1_024)
+                .mapToObj(i -> Map.entry(new ConfigKey("", "G", "e" + i), entry))
+                .toList();
+
+        assertThat(read(ConfigArchive.write(entries, ArchiveMetadata.V2)).entries())
+                .hasSameSizeAs(entries);
     }
 }
