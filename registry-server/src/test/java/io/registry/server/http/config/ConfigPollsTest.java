@@ -4,23 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.api.error.RegistryException;
-import io.registry.distro.model.NodeId;
-import io.registry.server.auth.AccessConfig;
-import io.registry.server.auth.AccessPolicy;
-import io.registry.server.auth.Authenticator;
-import io.registry.server.auth.DenialReport;
-import io.registry.server.cluster.MemberSupport;
-import io.registry.server.cluster.PeerCommand;
-import io.registry.server.core.CoreFixture;
 import io.registry.server.core.ManualTime;
-import io.registry.server.core.UnkeptLog;
-import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.config.ConfigWrites;
-import io.registry.server.core.event.EventBus;
 import io.registry.server.core.event.Origin;
-import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.ConfigKey;
-import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.push.ConfigListenerView;
 import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.http.Answer;
@@ -40,45 +26,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Who polls is answered when there is something to say, and all together take no more than there is room for. */
 class ConfigPollsTest {
 
-    private static final long ROOM = 3_000;
-
-    private final ManualTime time = new ManualTime();
-    private final RegistryLoop loop = new RegistryLoop(time, 1_000);
-    private final PersistentStore store = new PersistentStore();
-    private final EventBus events = new EventBus();
-    private final ConfigWrites writes = new ConfigWrites(events);
-    private long lastId;
-    private boolean complete = true;
-    private final ConfigOperator configuration = new ConfigOperator(
-            store,
-            new UnkeptLog(loop, store, writes, () -> true),
-            writes,
-            new MemberSupport(
-                    "configuration",
-                    new PeerCommand.ReadsConfig(),
-                    () -> false,
-                    new CoreFixture.Lone(new NodeId("n1")),
-                    (peer, command, deadline) -> {
-                        throw new AssertionError("there is no other node");
-                    }),
-            time::wallMillis,
-            () -> ++lastId,
-            () -> complete,
-            new ConfigOperator.Limits(1_000, 3));
-    private ConfigPolls polls = new ConfigPolls(configuration, policy(), loop, ROOM, 1 << 20);
-
-    ConfigPollsTest() {
-        events.subscribers(List.of(polls));
-        loop.afterEachTurn(events::deliver);
-    }
-
-    private AccessPolicy policy() {
-        return new AccessPolicy(
-                store,
-                credentials -> Authenticator.Identity.unknown("nobody is known"),
-                new AccessConfig(AccessConfig.Login.OPEN, AccessConfig.Login.OPEN, AccessConfig.Login.OPEN),
-                new DenialReport(() -> 0));
-    }
+    private final ConfigFixture member = new ConfigFixture();
+    private final ManualTime time = member.time;
+    private ConfigPolls polls = member.polls;
 
     private CompletableFuture<Answer> poll(String entries) {
         return poll(entries, "30000");
@@ -100,14 +50,6 @@ class ConfigPollsTest {
         return dataId + "\u0002G\u0002\u0001";
     }
 
-    private void publish(String dataId) {
-        configuration
-                .publish(new ConfigKey("", "G", dataId), new ConfigOperator.Draft("text", "", "", ""), "")
-                .toCompletableFuture()
-                .join();
-        time.advance(Duration.ZERO);
-    }
-
     private static String body(CompletableFuture<Answer> answer) {
         return new String(answer.join().head(), StandardCharsets.UTF_8);
     }
@@ -119,7 +61,7 @@ class ConfigPollsTest {
 
         time.advance(Duration.ofSeconds(5));
         assertThat(first).isNotDone();
-        publish("b");
+        member.publish("b");
         assertThat(body(first)).isEqualTo("b%02G%01\n");
 
         time.advance(Duration.ofSeconds(24));
@@ -130,7 +72,7 @@ class ConfigPollsTest {
 
     @Test
     void whatIsKnownOtherwiseIsToldAtOnce() {
-        publish("a");
+        member.publish("a");
 
         assertThat(body(poll(absent("a") + absent("b")))).isEqualTo("a%02G%01\n");
     }
@@ -143,8 +85,8 @@ class ConfigPollsTest {
         assertThatThrownBy(() -> poll(absent("d") + absent("e")))
                 .isInstanceOf(RegistryException.class)
                 .hasMessageContaining("polls for configuration: ");
-        publish("a");
-        publish("b");
+        member.publish("a");
+        member.publish("b");
 
         assertThat(poll(absent("d") + absent("e"))).isNotDone();
     }
@@ -153,7 +95,7 @@ class ConfigPollsTest {
     void aRefusalIsToldAfterAPauseAndAStopWaitsForNobody() {
         CompletableFuture<Answer> refused = polls.refused(Answer.OK).toCompletableFuture();
         CompletableFuture<Answer> held = poll(absent("a"));
-        assertThat(refused).isNotDone();
+        assertThat(refused).as("CR-12, CR-15").isNotDone();
 
         time.advance(Duration.ofSeconds(2));
         assertThat(refused).isDone();
@@ -166,7 +108,7 @@ class ConfigPollsTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource({"CFG-53 CFH-78, 30, 10000, ''", "CFG-55, 30000, 29500, ''", "CFG-51, 30000, 29500, public"})
     void pollOfAnUnchangedEntryIsHeld(String item, String timeout, long heldMillis, String tenant) {
-        publish("a");
+        member.publish("a");
         CompletableFuture<Answer> poll =
                 poll("a\u0002G\u00021cb251ec0d568de6a929b520c4aed8d1\u0002" + tenant + "\u0001", timeout);
 
@@ -179,8 +121,8 @@ class ConfigPollsTest {
 
     @Test
     void memberThatLagsLetsADifferingClientAskAgainSoon() {
-        publish("a");
-        complete = false;
+        member.publish("a");
+        member.complete = () -> false;
         CompletableFuture<Answer> poll = poll("a\u0002G\u0002other\u0001");
         assertThat(poll).isNotDone();
 
@@ -201,15 +143,16 @@ class ConfigPollsTest {
 
     @Test
     void fullStoreTakesChangesButNoNewEntry() {
-        List.of("a", "b", "c", "a").forEach(this::publish);
+        List.of("a", "b", "c", "a").forEach(member::publish);
 
-        assertThatThrownBy(() -> publish("d")).hasMessage("configuration entries: 3 and 1 more (expected: at most 3)");
+        assertThatThrownBy(() -> member.publish("d"))
+                .hasMessage("configuration entries: 3 and 1 more (expected: at most 3)");
     }
 
     @Test
     void openRequestsAreBoundedButAStaleClientIsStillAnswered() {
-        publish("changed");
-        polls = new ConfigPolls(configuration, policy(), loop, 1 << 20, 1 << 20);
+        member.publish("changed");
+        polls = member.pollsWithRoom(1 << 20);
         for (int round = 0; round < 2; round++) {
             IntStream.range(0, 8).forEach(i -> assertThat(poll(absent("a"))).isNotDone());
 

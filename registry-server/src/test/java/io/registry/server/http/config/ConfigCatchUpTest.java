@@ -1,0 +1,65 @@
+package io.registry.server.http.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.http.Handler;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.HttpParams;
+import io.registry.server.http.Routes;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Reads on a member that has not caught up with the Raft log, or does so during the read. */
+class ConfigCatchUpTest {
+    private static final ConfigKey KEY = new ConfigKey("", "G", "a");
+
+    private final ConfigFixture member = new ConfigFixture();
+
+    @ParameterizedTest
+    @CsvSource({"/v1/cs/configs, export=true", "/v1/cs/configs, exportV2=true", "/v3/admin/cs/config/export, ''"})
+    void exportIsRefusedUntilTheMemberHasCaughtUp(String path, String query) {
+        Routes routes = new Routes();
+        new ConfigRoutes(member.configuration, member.polls, event -> {}).addTo(routes);
+        Handler export = routes.all().stream()
+                .filter(route -> route.method().equals("GET") && route.path().equals(path))
+                .findFirst()
+                .orElseThrow()
+                .handler();
+        HttpCall call = new HttpCall("GET", path, HttpParams.parse(query, new byte[0]), name -> null, "127.0.0.1");
+        member.publish("a");
+
+        member.complete = () -> false;
+        assertThatThrownBy(() -> export.handle(call))
+                .isInstanceOfSatisfying(
+                        RegistryException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_LEADER));
+
+        member.complete = () -> true;
+        assertThat(ConfigArchive.read(export.handle(call).head(), "", draft -> {})
+                        .entries())
+                .containsOnlyKeys(KEY);
+    }
+
+    @Test
+    void entryThatArrivesDuringAReadIsFound() {
+        member.complete = this::catchUp;
+
+        assertThat(member.configuration.get(KEY)).isNotNull();
+    }
+
+    @Test
+    void entryThatArrivesDuringAListingIsListed() {
+        member.complete = this::catchUp;
+
+        assertThat(member.configuration.all()).containsOnlyKeys(KEY);
+    }
+
+    private boolean catchUp() {
+        member.publish(KEY.dataId());
+        return true;
+    }
+}

@@ -1,0 +1,76 @@
+package io.registry.server.http.config;
+
+import io.registry.distro.model.NodeId;
+import io.registry.server.auth.AccessConfig;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Authenticator;
+import io.registry.server.auth.DenialReport;
+import io.registry.server.cluster.MemberSupport;
+import io.registry.server.cluster.PeerCommand;
+import io.registry.server.core.CoreFixture;
+import io.registry.server.core.ManualTime;
+import io.registry.server.core.UnkeptLog;
+import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.ConfigWrites;
+import io.registry.server.core.event.EventBus;
+import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.PersistentStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** A store of at most three entries with its long polls, on a virtual clock. */
+final class ConfigFixture {
+    private static final long ROOM = 3_000;
+
+    final ManualTime time = new ManualTime();
+    private final RegistryLoop loop = new RegistryLoop(time, 1_000);
+    private final PersistentStore store = new PersistentStore();
+    private final EventBus events = new EventBus();
+    private final ConfigWrites writes = new ConfigWrites(events);
+    private long lastId;
+    BooleanSupplier complete = () -> true;
+    final ConfigOperator configuration = new ConfigOperator(
+            store,
+            new UnkeptLog(loop, store, writes, () -> true),
+            writes,
+            new MemberSupport(
+                    "configuration",
+                    new PeerCommand.ReadsConfig(),
+                    () -> false,
+                    new CoreFixture.Lone(new NodeId("n1")),
+                    (peer, command, deadline) -> {
+                        throw new AssertionError("there is no other node");
+                    }),
+            time::wallMillis,
+            () -> ++lastId,
+            () -> complete.getAsBoolean(),
+            new ConfigOperator.Limits(1_000, 3));
+    final ConfigPolls polls = pollsWithRoom(ROOM);
+
+    ConfigFixture() {
+        events.subscribers(List.of(polls));
+        loop.afterEachTurn(events::deliver);
+    }
+
+    ConfigPolls pollsWithRoom(long bytes) {
+        return new ConfigPolls(configuration, policy(), loop, bytes, 1 << 20);
+    }
+
+    private AccessPolicy policy() {
+        return new AccessPolicy(
+                store,
+                credentials -> Authenticator.Identity.unknown("nobody is known"),
+                new AccessConfig(AccessConfig.Login.OPEN, AccessConfig.Login.OPEN, AccessConfig.Login.OPEN),
+                new DenialReport(() -> 0));
+    }
+
+    void publish(String dataId) {
+        configuration
+                .publish(new ConfigKey("", "G", dataId), new ConfigOperator.Draft("text", "", "", ""), "")
+                .toCompletableFuture()
+                .join();
+        time.advance(Duration.ZERO);
+    }
+}
