@@ -11,6 +11,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -25,6 +26,7 @@ class ConfigClientsIT {
     private static final Duration SOON = Duration.ofSeconds(40);
     private static final String TEXT = "名=ü 😀\r\nend";
 
+    private final HttpClient http = HttpClient.newHttpClient();
     private final TestServer server = TestServer.start();
 
     @AfterEach
@@ -52,11 +54,22 @@ class ConfigClientsIT {
         assertThat(client.events("a")).hasSize(3);
     }
 
-    @ParameterizedTest(name = "CFG-63 {0}")
+    @ParameterizedTest(name = "CFG-63 CR-21 CR-22 CR-23 CR-25 CR-26 {0}")
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SDK")
-    void javaClientReadsWritesAndListens(ClientVersion version) throws Exception {
+    void javaClientReadsWritesAndListens(ClientVersion version) {
+        readWriteAndListen(version, "");
+    }
+
+    @Test
+    @DisplayName("CR-24 a 2.x client that names the default namespace")
+    void namespacePublic() {
+        readWriteAndListen(ClientVersion.V2_5, "public");
+    }
+
+    private void readWriteAndListen(ClientVersion version, String namespace) {
         // On two cores, two endless loops of 3.0 take its whole pool, and it never sends a fuzzy watch.
-        try (DrivenProcess client = NacosClient.startConfig(version, server.address(), "clientWorkerThreadCount=4")) {
+        try (DrivenProcess client = NacosClient.startConfig(
+                version, server.address(), "clientWorkerThreadCount=4", "namespace=" + namespace)) {
             lifeOfAnEntry(client);
             if (!version.beats()) {
                 assertThat(client.call("cas", "b", "G", "k=v", "0")).containsExactly("true");
@@ -67,8 +80,9 @@ class ConfigClientsIT {
                         .as("at most two for each of three changes")
                         .isBetween(1.0, 6.0);
             }
+            createAgainAndStopListening(client, version);
             if (version.fuzzyWatches()) {
-                assertThat(client.call("watch", "b*", "G")).containsExactly("[b+G+public]");
+                assertThat(client.call("watch", "b*", "G")).as("CR-19").containsExactly("[b+G+public]");
                 awaitLast(client, "b*", "ADD_CONFIG b");
                 client.call("publish", "b2", "G", "x");
                 awaitLast(client, "b*", "ADD_CONFIG b2");
@@ -78,14 +92,33 @@ class ConfigClientsIT {
         }
     }
 
-    private double listenRequests() throws Exception {
+    private void createAgainAndStopListening(DrivenProcess client, ClientVersion version) {
+        assertThat(client.call("typed", "a", "G", "{}", "json")).containsExactly("true");
+        awaitLast(client, "a", "{}");
+        assertThat(get("/v3/admin/cs/config?dataId=a&groupName=G")).contains("\"type\":\"json\"");
+
+        BooleanSupplier listed =
+                () -> get("/v3/admin/cs/config/listeners?dataId=a&groupName=G").contains("127.0.0.1");
+        Await.until("the listener is listed", SOON, listed);
+        client.call("unlisten", "a", "G");
+        if (version.beats()) {
+            // Ends the open poll.
+            client.call("remove", "a", "G");
+        }
+        Await.until("the listener is gone", SOON, () -> !listed.getAsBoolean());
+        assertThat(client.events("a")).hasSize(4);
+    }
+
+    private String get(String path) {
+        return http.sendAsync(Administrator.request(server.url(path)).build(), HttpResponse.BodyHandlers.ofString())
+                .join()
+                .body();
+    }
+
+    private double listenRequests() {
         String series = "registry_grpc_requests_total{type=\"ConfigBatchListenRequest\"}";
-        return HttpClient.newHttpClient()
-                .send(
-                        Administrator.request(server.url("/actuator/prometheus"))
-                                .build(),
-                        HttpResponse.BodyHandlers.ofLines())
-                .body()
+        return get("/actuator/prometheus")
+                .lines()
                 .filter(line -> line.startsWith(series))
                 .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
                 .sum();

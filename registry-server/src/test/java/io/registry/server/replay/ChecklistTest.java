@@ -63,7 +63,7 @@ class ChecklistTest {
 
     private static final List<String> GRPC = List.of("C 1-29,32-34", "R 1-30", "Q 1-9", "S 1-19", "F 1-10", "A 7-8");
 
-    private static final Pattern NUMBER = Pattern.compile("\\b[A-Z][A-Z0-9]{1,2}-\\d{2}\\b");
+    private static final Pattern NUMBER = Pattern.compile("\\b[A-Z][A-Z0-9]{1,2}-\\d{2,3}\\b");
     private static final Pattern TEST = Pattern.compile("void ([a-z]\\d{2})[A-Z]");
 
     @Test
@@ -119,12 +119,28 @@ class ChecklistTest {
     @Test
     void everyItemOfTheConfigurationListIsARecordingOrNamedByATest() throws IOException {
         Set<String> shown = named(NUMBER);
-        for (String file : List.of("replay/8-config.jsonl", "config/grpc.jsonl")) {
-            NUMBER.matcher(Files.readString(Path.of("src/test/resources", file)))
-                    .results()
-                    .forEach(hit -> shown.add(hit.group()));
-        }
+        shown.addAll(configurationRows());
 
         assertThat(items("CFG 1-69", "-")).allMatch(shown::contains);
+        assertThat(items("CR 1-26", "-")).as("recorded reactions of clients").allMatch(shown::contains);
+    }
+
+    /** CC-52 is a request for a client's metrics, which this server never sends. */
+    @Test
+    void everyRecordedConfigurationMessageIsReplayed() throws IOException {
+        assertThat(Stream.of("CFH 1-106", "CG 1-45", "CC 1-51,53-60", "CD 1-53", "CN 1-9")
+                        .flatMap(line -> items(line, "-")))
+                .hasSize(272)
+                .isSubsetOf(configurationRows());
+    }
+
+    private static Set<String> configurationRows() throws IOException {
+        Set<String> ids = new TreeSet<>();
+        for (String file : List.of("replay/8-config.jsonl", "replay/9-config-timeout.jsonl", "config/grpc.jsonl")) {
+            NUMBER.matcher(Files.readString(Path.of("src/test/resources", file)))
+                    .results()
+                    .forEach(hit -> ids.add(hit.group()));
+        }
+        return ids;
     }
 }

@@ -2,6 +2,7 @@ package io.registry.server.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.Await;
 import io.registry.server.testkit.ConfigClient;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.SdkConnection;
@@ -11,6 +12,7 @@ import io.registry.server.testkit.Unique;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Replays configuration traffic over gRPC as recorded with Nacos 2.5.1: by itself (CG), of nacos-client (CC) and of Dubbo
@@ -31,26 +34,41 @@ import tools.jackson.databind.json.JsonMapper;
 class RecordedConfigTest {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
-    @TestFactory
-    Stream<DynamicTest> answersAndPushesAreAsRecorded(TestServer server) throws IOException {
-        List<String> rows = Files.readAllLines(Path.of("src/test/resources/config/grpc.jsonl"));
+    private final TestServer server;
+    private final WireClient http;
+    private ConfigClient client;
+    private String lastPushId = "";
+
+    RecordedConfigTest(TestServer server) {
+        this.server = server;
+        http = new WireClient(server.port());
         // With the label of a naming connection, which must make no difference.
-        ConfigClient client = new ConfigClient(SdkConnection.register(server.port()), Unique.name("marker"), "");
+        client = new ConfigClient(SdkConnection.register(server.port()), Unique.name("marker"), "");
+    }
+
+    @TestFactory
+    Stream<DynamicTest> answersAndPushesAreAsRecorded() throws IOException {
+        List<String> rows = Files.readAllLines(Path.of("src/test/resources/config/grpc.jsonl"));
         client.listen("", "marker");
         return rows.stream()
                 .map(JSON::readTree)
-                .map(row -> DynamicTest.dynamicTest(row.path("id").asString(), () -> verify(client, row)))
-                .onClose(client::close);
+                .map(row -> DynamicTest.dynamicTest(row.path("id").asString(), () -> verify(row)))
+                .onClose(() -> client.close());
     }
 
-    private static void verify(ConfigClient client, JsonNode row) {
-        if (row.path("push").isNull()) {
+    private void verify(JsonNode row) {
+        if (row.has("setup")) {
+            reconnect(row);
+        } else if (row.has("ack")) {
+            acknowledge(row.path("ack"));
+        } else if (row.path("push").isNull()) {
             // Pushes keep their order, so there was none if the next is that of a later change.
             client.publish("marker", row.path("id").asString());
             assertThat(client.awaitChange().text("dataId")).isEqualTo("marker");
         } else if (row.has("push")) {
-            assertThat(JsonDifference.between(
-                            row.path("push"), client.awaitChange().body(), Map.of("/requestId", "free")))
+            Message push = client.awaitChange();
+            lastPushId = push.text("requestId");
+            assertThat(JsonDifference.between(row.path("push"), push.body(), Map.of("/requestId", "free")))
                     .isNull();
         } else {
             Map<String, String> headers = new HashMap<>();
@@ -69,5 +87,39 @@ class RecordedConfigTest {
             assertThat(answer.body()).as("CFG-36").noneMatch(JsonNode::isNull);
             assertThat(answer.body().path("success").booleanValue()).isEqualTo(answer.resultCode() == 200);
         }
+    }
+
+    /** Continues on a new connection, which sends only the recorded acknowledgements. */
+    private void reconnect(JsonNode row) {
+        client.close();
+        SdkConnection connection = SdkConnection.open(server.port()).acks(SdkConnection.Acks.NONE);
+        client = new ConfigClient(connection, client.group(), "");
+        connection.check();
+        connection.setup(row.path("setup").toString());
+
+        assertThat(connection.awaitPush("SetupAckRequest").body()).isEqualTo(row.path("expected"));
+    }
+
+    private void acknowledge(JsonNode ack) {
+        double before = acceptedAcks();
+        client.connection()
+                .send(
+                        ack.path("type").asString(),
+                        ((ObjectNode) ack.path("body"))
+                                .put("requestId", lastPushId)
+                                .toString());
+
+        Await.until("the acknowledgement is accepted", Duration.ofSeconds(20), () -> acceptedAcks() > before);
+        assertThat(client.connection().healthCheck().resultCode()).isEqualTo(200);
+    }
+
+    private double acceptedAcks() {
+        String series = "registry_grpc_events_total{event=\"ack\"}";
+        return http.send("GET", "/actuator/prometheus", "")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(series))
+                .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
+                .sum();
     }
 }

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.server.testkit.TestServer;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -27,6 +30,7 @@ class RecordedHttpTest {
     private static final List<String> REAL_CLIENTS = List.of("7-clients.jsonl");
     private static final List<String> STACK_TRACES =
             List.of("\tat ", "Exception", "io.registry", "org.springframework");
+    private static final String HTTP_DATE = "\\w{3}, \\d\\d \\w{3} \\d{4} \\d\\d:\\d\\d:\\d\\d GMT";
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     @TestFactory
@@ -48,6 +52,12 @@ class RecordedHttpTest {
     @TestFactory
     Stream<DynamicTest> configurationIsAsRecorded() {
         return replay(List.of("8-config.jsonl"));
+    }
+
+    @TestFactory
+    @Tag("long")
+    Stream<DynamicTest> longPollTimesOutAsRecorded() {
+        return replay(List.of("9-config-timeout.jsonl"));
     }
 
     private static Stream<DynamicTest> replay(List<String> files) {
@@ -92,6 +102,13 @@ class RecordedHttpTest {
         if (!Objects.equals(contentType, "any") && !Objects.equals(normal(contentType), normal(answer.contentType()))) {
             return "content type " + answer.contentType() + " (expected " + contentType + ")";
         }
+        for (Map.Entry<String, String> header : expected.headers().entrySet()) {
+            List<String> values = answer.headers().getOrDefault(header.getKey(), List.of());
+            String pattern = header.getKey().equals("Last-Modified") ? HTTP_DATE : Pattern.quote(header.getValue());
+            if (values.size() != 1 || !values.get(0).matches(pattern)) {
+                return "header " + values + " (expected " + header + ")";
+            }
+        }
         JsonNode json = expected.json();
         if (json != null) {
             return jsonDifference(json, answer.body(), expected);
@@ -124,7 +141,7 @@ class RecordedHttpTest {
 
     private static @Nullable String jsonDifference(JsonNode json, String body, Recording.Expected expected) {
         try {
-            JsonNode actual = new WireClient.Answer(expected.status(), null, null, body).json();
+            JsonNode actual = new WireClient.Answer(expected.status(), null, null, Map.of(), body).json();
             return JsonDifference.between(json, actual, expected.rules());
         } catch (JacksonException e) {
             return "not JSON: " + body;

@@ -41,6 +41,7 @@ record Recording(
      * What an answer has to be.
      *
      * @param contentType the header exactly, null for its absence, {@code any} for whatever comes
+     * @param headers further headers; of {@code Last-Modified} only the format counts
      * @param text the body as text; null when it is JSON or free
      * @param json the body as JSON; null when it is text or free
      * @param rules by place in the JSON (a pointer with {@code *} for any index), how loosely it is compared
@@ -50,6 +51,7 @@ record Recording(
     record Expected(
             int status,
             @Nullable String contentType,
+            Map<String, String> headers,
             @Nullable String text,
             @Nullable JsonNode json,
             Map<String, String> rules,
@@ -102,6 +104,7 @@ record Recording(
         return new Expected(
                 node.path("status").asInt(),
                 textOrNull(node, "contentType"),
+                textMap(node.path("headers")),
                 textOrNull(node, "text"),
                 node.has("json") ? node.get("json") : null,
                 textMap(node.path("rules")),

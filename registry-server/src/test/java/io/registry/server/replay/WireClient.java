@@ -9,6 +9,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -35,6 +36,7 @@ final class WireClient {
             int status,
             @Nullable String contentType,
             @Nullable String location,
+            Map<String, List<String>> headers,
             String body) {
 
         JsonNode json() {
@@ -61,7 +63,12 @@ final class WireClient {
                     http.send(request.build(), HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
             String contentType = response.headers().firstValue("Content-Type").orElse(null);
             String location = response.headers().firstValue("Location").orElse(null);
-            return new Answer(response.statusCode(), contentType, location, response.body());
+            return new Answer(
+                    response.statusCode(),
+                    contentType,
+                    location,
+                    response.headers().map(),
+                    response.body());
         } catch (IOException e) {
             throw new UncheckedIOException(method + " " + uri, e);
         } catch (InterruptedException e) {

@@ -19,9 +19,10 @@ class ConfigAccessIT {
                 ConfigClient nobody = ConfigClient.on(server, "SPEC")) {
             Http http = new Http(server);
             assertThat(List.of(nobody.query("a"), nobody.publish("a", "x"), nobody.listen("", "a")))
-                    .as("CFG-61")
-                    .allMatch(
-                            answer -> answer.errorCode() == 403 && answer.type().startsWith("Config"));
+                    .as("CFG-61, CR-05, CR-06, CR-07")
+                    .allMatch(answer -> answer.errorCode() == 403)
+                    .extracting(Message::type)
+                    .containsExactly("ConfigQueryResponse", "ConfigPublishResponse", "ConfigChangeBatchListenResponse");
             assertThat(status(server, "GET", "?dataId=a&group=SPEC")).isEqualTo(403);
             long begun = System.nanoTime();
             assertThat(status(server, "POST", "/listener?Listening-Configs=a%02SPEC%02%01"))

@@ -2,15 +2,20 @@ package io.registry.server.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.Await;
 import io.registry.server.testkit.ConfigClient;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
+import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -141,8 +146,95 @@ class ConfigWireTest {
         IntStream.range(0, 20).forEach(i -> client.watch("public>>" + group + ">>" + i));
 
         assertThat(List.of(client.watch("malformed"), client.watch("public>>G>>*")))
-                .as("CFG-38")
+                .as("CFG-38, CR-17")
                 .extracting(answer -> answer.type() + " " + answer.errorCode())
                 .containsExactly("ConfigFuzzyWatchResponse 400", "ConfigFuzzyWatchResponse 50310");
+    }
+
+    /** After an {@code ErrorResponse} a client fails its other calls too. */
+    @ParameterizedTest
+    @CsvSource({
+        "ConfigQueryRequest, ConfigQueryResponse",
+        "ConfigPublishRequest, ConfigPublishResponse",
+        "ConfigRemoveRequest, ConfigRemoveResponse",
+        "ConfigBatchListenRequest, ConfigChangeBatchListenResponse",
+        "ConfigFuzzyWatchRequest, ConfigFuzzyWatchResponse"
+    })
+    void malformedOrInvalidRequestIsRefusedInItsOwnType(String request, String response) {
+        for (String body :
+                List.of("{", client.body("bad/id", "configListenContexts", List.of(Map.of("dataId", "bad/id"))))) {
+            assertThat(client.connection().request(request, body))
+                    .as("CR-01, CR-20")
+                    .extracting(Message::type, Message::errorCode)
+                    .containsExactly(response, 400);
+        }
+    }
+
+    /** A client repeats without end the query for a changed entry that gets 400, which in Nacos means "being modified". */
+    @Test
+    void entryReportedAsChangedCanBeReadEvenWhileItIsWritten() {
+        client.publish("a", "first");
+        assertThat(client.listen("old", "a", "bad/id").body().path("changedConfigs"))
+                .extracting(entry -> entry.path("dataId").asString())
+                .containsExactly("a");
+
+        for (int i = 0; i < 10; i++) {
+            CompletableFuture<Message> write =
+                    client.connection().requestAsync("ConfigPublishRequest", client.body("a", "content", "text " + i));
+            assertThat(client.query("a").resultCode()).as("CR-04").isEqualTo(200);
+            assertThat(write.join().resultCode()).isEqualTo(200);
+        }
+    }
+
+    /** A client ignores a change under another spelling, and asks again for as long as one is reported. */
+    @ParameterizedTest
+    @CsvSource({"'', public", "public, ''", "other, other"})
+    void changeIsReportedUnderTheListenersTenantUntilItHasTheText(String listened, String written) {
+        assertThat(changedTenants(listened, "")).isEmpty();
+
+        client.publish("a", "k=v", "tenant", written);
+
+        assertThat(client.awaitChange().text("tenant")).as("CR-09").isEqualTo(listened);
+        assertThat(changedTenants(listened, "")).as("CR-08").containsExactly(listened);
+        assertThat(changedTenants(
+                        listened, client.query("a", "tenant", listened).text("md5")))
+                .as("CR-10")
+                .isEmpty();
+    }
+
+    private List<String> changedTenants(String tenant, String md5) {
+        Message answer = client.ask(
+                "ConfigBatchListenRequest",
+                "",
+                "configListenContexts",
+                List.of(Map.of("dataId", "a", "group", group, "tenant", tenant, "md5", md5)));
+        assertThat(answer.resultCode()).isEqualTo(200);
+        return answer.body().path("changedConfigs").findValuesAsString("tenant");
+    }
+
+    /** Clients poll again without a pause after an immediate 404, 501 or empty 200. */
+    @Test
+    @DisplayName("CR-11 CR-13 CR-14 CR-16 a long poll is held until its entry is created or removed")
+    void longPollIsHeld() {
+        assertPollIsHeldUntil("POST", "");
+        assertPollIsHeldUntil("DELETE", "5a8a83c40ada249c61f6b20210c9448c");
+    }
+
+    private void assertPollIsHeldUntil(String method, String md5) {
+        String entry = "a%02" + group;
+        CompletableFuture<HttpResponse<String>> poll = CompletableFuture.supplyAsync(
+                () -> http.post("/v1/cs/configs/listener", "Listening-Configs=" + entry + "%02" + md5 + "%01"));
+        Await.until(
+                "the poll is held",
+                Duration.ofSeconds(20),
+                () -> http.send("GET", "/v3/admin/cs/config/listeners", "dataId", "a", "groupName", group)
+                        .contains("127.0.0.1"));
+        assertThat(poll).isNotDone();
+
+        http.send(method, "/v1/cs/configs", "dataId", "a", "group", group, "content", "k=v");
+
+        assertThat(poll.join())
+                .extracting(HttpResponse::statusCode, HttpResponse::body)
+                .containsExactly(200, entry + "%01\n");
     }
 }

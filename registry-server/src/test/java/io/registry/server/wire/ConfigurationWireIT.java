@@ -268,11 +268,16 @@ class ConfigurationWireIT {
                         () -> client.query("absent").errorCode() != 300);
 
                 assertThat(client.query("absent"))
-                        .as("[CFG-39]")
+                        .as("[CFG-39, CR-03]")
                         .extracting(Message::type, Message::errorCode)
                         .containsExactly("ConfigQueryResponse", 500);
                 assertThat(client.listen("old", "a").body().path("changedConfigs"))
                         .isEmpty();
+                try (ConfigClient other = ConfigClient.on(cluster.node(0), "minority")) {
+                    assertThat(other.listen("old", "absent").body().path("changedConfigs"))
+                            .as("a client would repeat the failing query without end [CR-02]")
+                            .isEmpty();
+                }
             } finally {
                 cluster.heal();
             }

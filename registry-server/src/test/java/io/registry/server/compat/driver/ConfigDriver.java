@@ -5,8 +5,11 @@ import com.alibaba.nacos.api.config.ConfigService;
 import com.alibaba.nacos.api.config.listener.AbstractFuzzyWatchEventWatcher;
 import com.alibaba.nacos.api.config.listener.AbstractListener;
 import com.alibaba.nacos.api.config.listener.ConfigFuzzyWatchChangeEvent;
+import com.alibaba.nacos.api.config.listener.Listener;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** Runs the configuration client of any nacos-client in a {@link Conversation}. Commands take a data id and a group first. */
@@ -16,22 +19,29 @@ public final class ConfigDriver {
     public static void main(String[] args) throws Exception {
         Conversation conversation = Conversation.begin();
         ConfigService service = NacosFactory.createConfigService(Conversation.properties(args));
+        Map<String, Listener> listeners = new ConcurrentHashMap<>();
         conversation.answerAll((command, words) -> {
             String id = words.get(0);
             String group = words.get(1);
             Object result = switch (command) {
                 case "get" -> service.getConfig(id, group, 10_000);
                 case "publish" -> service.publishConfig(id, group, words.get(2));
+                case "typed" -> service.publishConfig(id, group, words.get(2), words.get(3));
                 case "cas" -> service.publishConfigCas(id, group, words.get(2), words.get(3));
                 case "remove" -> service.removeConfig(id, group);
                 case "watch" -> Fuzzy.watch(service, id, group, conversation);
                 case "listen" -> {
-                    service.addListener(id, group, new AbstractListener() {
+                    listeners.put(id, new AbstractListener() {
                         @Override
                         public void receiveConfigInfo(String text) {
                             conversation.event(id, List.of(String.valueOf(text)));
                         }
                     });
+                    service.addListener(id, group, listeners.get(id));
+                    yield true;
+                }
+                case "unlisten" -> {
+                    service.removeListener(id, group, listeners.remove(id));
                     yield true;
                 }
                 default -> throw new IllegalArgumentException(command);
