@@ -19,12 +19,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.protocol.RaftClientReply;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,6 +48,7 @@ class SubmissionTest {
     private final RegistryLoop loop = new RegistryLoop(loopThread, 1_000);
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private final Map<RaftMember, Group> groups = new HashMap<>();
     private volatile boolean repliesAreLost;
 
     @AfterEach
@@ -74,6 +80,41 @@ class SubmissionTest {
         assertThat(reply).succeedsWithin(SOON).matches(RaftClientReply::isSuccess, "committed, so not to be retried");
     }
 
+    @Test
+    void entryOfALeaderThatClosesIsNotSentAgain() throws Exception {
+        List<ClusterMember> all = List.of(member("a"), member("b"));
+        RaftMember a = open(all.get(0), all);
+        RaftMember b = open(all.get(1), all);
+        Await.until("a leader", SOON, () -> leads(a) || leads(b));
+        RaftMember leader = leads(a) ? a : b;
+        AtomicInteger attempts = new AtomicInteger();
+        Forwarding.Log local = new Forwarding.Log() {
+            @Override
+            public RaftMember member() {
+                attempts.incrementAndGet();
+                return leader;
+            }
+
+            @Override
+            public CompletableFuture<@Nullable Void> visible(long index) {
+                return new CompletableFuture<>();
+            }
+        };
+        Forwarding forwarding = new Forwarding(Objects.requireNonNull(groups.get(leader)), local, loop, threads);
+        var log = leader.server()
+                .getDivision(leader.server().getGroupIds().iterator().next())
+                .getRaftLog();
+        long index = log.getNextIndex();
+
+        repliesAreLost = true;
+        CompletableFuture<@Nullable Void> write = forwarding.propose(CommandCodec.encode(LogFixture.put(80)));
+        Await.until("the entry is stored", SOON, () -> log.getFlushIndex() >= index);
+        leader.close();
+
+        assertThat(write).failsWithin(SOON).withThrowableThat().withMessageContaining("may still be committed");
+        assertThat(attempts).hasValue(1);
+    }
+
     private static boolean leads(RaftMember member) {
         try {
             return member.leadsReady();
@@ -102,6 +143,7 @@ class SubmissionTest {
                 new DiskReserve(config.directory(), 0));
         RaftMember member = RaftMember.open(config, machine, all, transport);
         opened.push(member);
+        groups.put(member, group);
         GroupRequestHandler handler =
                 new GroupRequestHandler(self, group, membership, new GroupChanges(group), () -> member);
         PeerServer server = new PeerServer(
