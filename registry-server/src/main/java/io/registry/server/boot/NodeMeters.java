@@ -80,6 +80,7 @@ final class NodeMeters {
         gauge("registry.services", local.services(), ServiceManager::serviceCount);
         gauge("registry.instances", local.services(), ServiceManager::instanceCount);
         gauge("registry.instances.unhealthy", node.unhealthy, HealthWatch::size);
+        gauge("registry.drains", local.services(), s -> s.drains().all().size());
         gauge("registry.persistent.bytes", local.store(), PersistentStore::bytes);
         gauge(
                 "registry.configuration.entries",

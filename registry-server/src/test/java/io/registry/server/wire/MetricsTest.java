@@ -30,7 +30,7 @@ class MetricsTest {
     }
 
     @Test
-    void configurationEntriesAreCountedUntilRemoved() {
+    void configurationEntriesAndDrainsAreCountedUntilRemoved() {
         try (TestServer server = TestServer.start()) {
             Http http = new Http(server);
 
@@ -39,6 +39,12 @@ class MetricsTest {
 
             http.send("DELETE", "/v1/cs/configs", "group", "G", "dataId", "orders");
             assertThat(http.send("GET", "/actuator/prometheus").lines()).contains("registry_configuration_entries 0.0");
+
+            http.send("PUT", "/v3/admin/ns/drain", "ip", "127.0.0.7");
+            assertThat(http.send("GET", "/actuator/prometheus").lines()).contains("registry_drains 1.0");
+
+            http.send("DELETE", "/v3/admin/ns/drain", "ip", "127.0.0.7");
+            assertThat(http.send("GET", "/actuator/prometheus").lines()).contains("registry_drains 0.0");
         }
     }
 }
