@@ -239,6 +239,14 @@ class ConsoleCallsTest {
         assertThat(response.body()).contains("'" + parameter + "'");
     }
 
+    @ParameterizedTest
+    @CsvSource({"auth/user", "auth/role", "auth/permission", "admin/ns/override", "admin/ns/drain", "admin/cs/config"})
+    void listsThatPredateSortingIgnoreAnUnknownColumn(String path) {
+        String list = path + "/list?pageNo=1&pageSize=10";
+
+        assertThat(here.get(list + "&sort=id,desc")).isEqualTo(here.get(list));
+    }
+
     @Test
     @Order(Integer.MAX_VALUE)
     void aStoppedMemberIsNamedAndKnowsThePastAfterItsRestart() {
