@@ -53,11 +53,20 @@ final class LineStream implements WriteListener, AsyncListener {
 
     /** Runs {@code onOpen} when lines can be written, and {@code onEnd} once, even if the stream never opened. */
     void start(Runnable onOpen, Runnable onEnd) {
-        var unusedOpen = opened.thenRun(onOpen);
-        var unusedEnd = ended.thenRun(onEnd);
+        var unusedOpen = opened.thenRun(() -> runOrClose(onOpen));
+        var unusedEnd = ended.thenRun(() -> runOrClose(onEnd));
         async.setTimeout(0);
         async.addListener(this);
         out.setWriteListener(this);
+    }
+
+    private void runOrClose(Runnable callback) {
+        try {
+            callback.run();
+        } catch (RuntimeException e) {
+            LOG.error("stream callback failed, closing the stream", e);
+            close();
+        }
     }
 
     /** Writes a line, which includes its line feed. Returns false if the stream is blocked or closed. */

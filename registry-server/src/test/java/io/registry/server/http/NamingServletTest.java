@@ -7,6 +7,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Principal;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.LogCapture;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.catalina.Context;
@@ -35,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The servlet in a real container, over a table of a few routes. */
@@ -85,8 +88,15 @@ class NamingServletTest {
     private static Routes routes() {
         Handler echo =
                 call -> Answer.text(200, call.method() + " " + call.params().text("a", "-"));
-        return new Routes()
-                .add(
+        Runnable broken = () -> {
+            throw new IllegalStateException("broken callback");
+        };
+        Routes routes = new Routes();
+        routes.stream("GET", "/v2/ns/lines", Access.OPEN, Dialect.ENVELOPE, (request, response) -> {
+            new LineStream(request, response, new AtomicLong()).start(broken, broken);
+            return null;
+        });
+        return routes.add(
                         "GET",
                         "/v1/ns/numbers",
                         Access.OPEN,
@@ -184,6 +194,15 @@ class NamingServletTest {
         assertThat(wrongMethod.statusCode()).isEqualTo(405);
         assertThat(wrongMethod.headers().firstValue("Allow")).contains("GET, DELETE");
         assertThat(wrongMethod.body()).contains("\"message\":\"Method 'PUT' is not supported.\"");
+    }
+
+    @Test
+    @Timeout(30)
+    void aStreamWhoseCallbacksFailIsClosedAndBothFailuresAreLogged() throws Exception {
+        try (LogCapture log = LogCapture.of(LineStream.class)) {
+            assertThat(send("GET", "/v2/ns/lines", "", "").body()).isEmpty();
+            assertThat(log.errors()).hasSize(2);
+        }
     }
 
     @Test

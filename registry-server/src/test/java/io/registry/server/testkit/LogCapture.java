@@ -27,8 +27,16 @@ public final class LogCapture implements AutoCloseable {
 
     /** Returns the warnings so far. */
     public List<String> warnings() {
+        return at(Level.WARN);
+    }
+
+    public List<String> errors() {
+        return at(Level.ERROR);
+    }
+
+    private List<String> at(Level level) {
         return List.copyOf(lines.list).stream()
-                .filter(line -> line.getLevel() == Level.WARN)
+                .filter(line -> line.getLevel().equals(level))
                 .map(ILoggingEvent::getFormattedMessage)
                 .toList();
     }
