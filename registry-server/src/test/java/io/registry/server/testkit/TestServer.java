@@ -117,6 +117,12 @@ public final class TestServer implements AutoCloseable {
         return new TestServer(forked ? Starter.ofScript(384) : null, place, newDirectory(), List.copyOf(options));
     }
 
+    /** Prepares a process that runs a command of the test's own. */
+    static TestServer preparedBy(String... command) {
+        return new TestServer(
+                new Starter(List.of(command), ""), Place.onLoopback(Ports.free()), newDirectory(), List.of());
+    }
+
     /** Returns this server on another port and with other options, over the same directory; this one must not run. */
     TestServer moved(int newPort, List<String> newOptions) {
         Place elsewhere = new Place(place.host(), newPort, place.inside(), place.options());
@@ -160,8 +166,22 @@ public final class TestServer implements AutoCloseable {
 
     /** Starts the process again, on the same ports and data, and waits until it is ready. */
     public void restart() {
+        restart(START_MAX);
+    }
+
+    /** Ends a server that does not become ready, because a failed start returns nothing that a test could close. */
+    void restart(Duration timeout) {
         launch();
-        awaitReady();
+        try {
+            awaitReady(timeout);
+        } catch (RuntimeException | Error e) {
+            try {
+                close();
+            } catch (RuntimeException closing) {
+                e.addSuppressed(closing);
+            }
+            throw e;
+        }
     }
 
     /** Starts the process without waiting. */
@@ -213,14 +233,18 @@ public final class TestServer implements AutoCloseable {
 
     /** Waits until the server says that clients may come. */
     public void awaitReady() {
+        awaitReady(START_MAX);
+    }
+
+    private void awaitReady(Duration timeout) {
         if (embedded != null) {
             try {
-                embedded.awaitStarted(START_MAX);
+                embedded.awaitStarted(timeout);
             } catch (CompletionException e) {
                 throw new IllegalStateException("server failed to start\n" + log(), e);
             }
         }
-        Await.until("server ready at " + address() + "\n" + log(), START_MAX, () -> {
+        Await.until("server ready at " + address() + ", see " + logFile(), timeout, () -> {
             if (!isAlive()) {
                 throw new IllegalStateException(
                         "server ended with status " + running().exitValue() + "\n" + log());
