@@ -4,6 +4,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.proto.json.Utf8Json;
 import io.registry.server.auth.Rule;
+import io.registry.server.core.event.LogSanitizer;
 import io.registry.server.core.persistent.HealthCheck;
 import io.registry.server.http.Access;
 import io.registry.server.http.JsonText;
@@ -12,9 +13,12 @@ import io.registry.server.http.Values;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Parses and renders the {@code healthChecker} parameter. */
 final class Checkers {
+    private static final Logger LOG = LoggerFactory.getLogger(Checkers.class);
 
     /** Matched before authorization, so it accepts only the plain form and parses no JSON. */
     private static final Pattern DISABLED = Pattern.compile("\\{\\s*\"type\"\\s*:\\s*\"(NONE|none)\"\\s*}");
@@ -32,7 +36,7 @@ final class Checkers {
     private Checkers() {}
 
     /**
-     * Parses a checker. An unknown type disables checks.
+     * Parses a checker. As in Nacos, types are case-sensitive, and an unknown one disables checks without an error.
      *
      * @throws RegistryException if the text is not a JSON object
      */
@@ -49,6 +53,12 @@ final class Checkers {
             return new HealthCheck(HealthCheck.Type.MYSQL, "", "", 200);
         }
         if (!"HTTP".equals(type)) {
+            if (!"NONE".equalsIgnoreCase(type)) {
+                LOG.warn(
+                        "unknown healthChecker type is read as NONE, which disables checks: type={}"
+                                + " (expected: TCP, HTTP, MYSQL or NONE, in upper case)",
+                        LogSanitizer.sanitize(String.valueOf(type)));
+            }
             return HealthCheck.NONE;
         }
         String code = JsonText.scalar(json, "expectedResponseCode");

@@ -10,6 +10,7 @@ import io.registry.server.core.persistent.HealthCheck;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.Selector;
 import io.registry.server.core.persistent.Switches;
+import io.registry.server.testkit.LogCapture;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
@@ -78,6 +79,16 @@ class NamingPartsTest {
         assertThat(Patterns.containing("*").test("")).isTrue();
         assertThat(Patterns.containing("[ab]").test("a")).isFalse();
         assertThat(Patterns.containing("a".repeat(1000)).test("a".repeat(2000))).isFalse();
+    }
+
+    @Test
+    void aLowerCaseCheckerTypeDisablesChecksWithAWarning() {
+        try (LogCapture log = LogCapture.of(Checkers.class)) {
+            assertThat(Checkers.parse("{\"type\":\"none\"}")).isEqualTo(HealthCheck.NONE);
+            assertThat(Checkers.parse("{\"type\":\"tcp\"}")).isEqualTo(HealthCheck.NONE);
+
+            assertThat(log.warnings()).singleElement().asString().contains("type=tcp", "upper case");
+        }
     }
 
     @Test
