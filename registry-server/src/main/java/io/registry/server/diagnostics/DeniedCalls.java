@@ -64,10 +64,10 @@ public final class DeniedCalls implements Consumer<RegistryEvent>, ProblemSource
                     Kind.REFUSED,
                     Severity.NOTICE,
                     caller,
-                    "Calls from " + caller + " were refused, " + last.count() + " so far, at last "
-                            + LogSanitizer.sanitize(last.action()) + ": " + last.reason(),
-                    "The administrator finds the user with GET /nacos/v3/admin/core/ops/flight?kind=refused. Give the"
-                            + " application the right password, or the user the right.",
+                    "Denied " + last.count() + (last.count() == 1 ? " call" : " calls") + " from " + caller
+                            + ", most recently " + LogSanitizer.sanitize(last.action()) + ": " + last.reason(),
+                    "As an administrator, find the user with GET /nacos/v3/admin/core/ops/flight?kind=refused. Then"
+                            + " correct the application's credentials, or grant the missing permission.",
                     last.sinceMillis()));
         });
     }

@@ -55,7 +55,7 @@ class ProblemsIT {
             for (String text : List.of(
                     "The only instance of public@@DEFAULT_GROUP@@ill is unhealthy: 127.0.0.9:9.",
                     "does not acknowledge changes of public@@DEFAULT_GROUP@@ill.",
-                    "Calls from 127.0.0.1 were refused, 1 so far, at last GET /v3/auth/user/list: ")) {
+                    "Denied 1 call from 127.0.0.1, most recently GET /v3/auth/user/list: ")) {
                 Await.until(text, SOON, () -> asked.send("GET", PROBLEMS).contains(text));
             }
             assertThat(asked.send("GET", PROBLEMS))
