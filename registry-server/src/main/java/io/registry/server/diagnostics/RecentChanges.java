@@ -51,8 +51,7 @@ public final class RecentChanges implements Consumer<RegistryEvent> {
     public void accept(RegistryEvent event) {
         if (event instanceof RegistryEvent.InstanceMoved moved) {
             record(moved);
-        } else if (event instanceof RegistryEvent.Operated call
-                && call.action().equals("DELETE /v3/admin/ns/instance")) {
+        } else if (event instanceof RegistryEvent.Operated call && call.deregistration()) {
             attribute(call);
         }
         version.incrementAndGet();

@@ -5,12 +5,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The access requirement of a route. The constants and factories mirror those of {@link Rule}.
+ * The access requirement of a route, and how it is audited. The constants and factories mirror {@link Rule}.
  *
  * @param subject finds the resource that a call accesses
  * @param ruleOfCall chooses the rule for one call: {@code rule}, unless the call is exempt from it
  */
-public record Access(Rule rule, Subject subject, Function<HttpCall, Rule> ruleOfCall) {
+public record Access(Rule rule, Subject subject, Function<HttpCall, Rule> ruleOfCall, Audit audit) {
 
     public static final Access OPEN = of(Rule.OPEN, Subject.ALL);
 
@@ -51,7 +51,7 @@ public record Access(Rule rule, Subject subject, Function<HttpCall, Rule> ruleOf
     }
 
     private static Access of(Rule rule, Subject subject) {
-        return new Access(rule, subject, call -> rule);
+        return new Access(rule, subject, call -> rule, Audit.BY_METHOD);
     }
 
     /** Returns a copy that exempts the given calls. */
@@ -61,7 +61,11 @@ public record Access(Rule rule, Subject subject, Function<HttpCall, Rule> ruleOf
 
     /** Returns a copy that applies another rule to the given calls. */
     public Access except(Predicate<HttpCall> calls, Rule other) {
-        return new Access(rule, subject, call -> calls.test(call) ? other : rule(call));
+        return new Access(rule, subject, call -> calls.test(call) ? other : rule(call), audit);
+    }
+
+    public Access audited(Audit how) {
+        return new Access(rule, subject, ruleOfCall, how);
     }
 
     Rule rule(HttpCall call) {

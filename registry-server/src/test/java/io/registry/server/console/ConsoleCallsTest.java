@@ -202,6 +202,25 @@ class ConsoleCallsTest {
     }
 
     @Test
+    void routesAreAuditedAsTheyDeclare() {
+        here.register("audited", "127.8.0.1", "");
+        here.register("audited", "127.8.0.2", "");
+        here.remove("audited", "127.8.0.1");
+        here.call("PUT", "admin/ns/drain?ip=127.8.0.3");
+        here.exchange("GET", "admin/core/ops/backup");
+        here.exchange("POST", "auth/user/login?username=stranger&password=wrong");
+        String log = "admin/core/ops/flight?";
+
+        here.await("admin/ns/catalog/service?serviceName=audited", "cause", "operator");
+        here.await(log + "ip=127.8.0.3", "kind", "drained");
+        here.await(log + "user=stranger", "kind", "refused");
+        Await.until(
+                "the backup's entry",
+                AdminApi.WAIT,
+                () -> here.get(log + "kind=operated").toString().contains("GET /v3/admin/core/ops/backup"));
+    }
+
+    @Test
     void extendingTheDrainOfAClientKeepsItsAddresses() {
         here.register("kept", "127.7.0.1", "");
         String drain = "admin/ns/drain?clientId=" + AdminApi.encode("127.7.0.1:80#true");

@@ -80,9 +80,22 @@ public sealed interface RegistryEvent {
      * @param ip the instance's IP address, or empty
      * @param port the instance's port, or 0
      * @param detail the parameters, without secrets; may be truncated
+     * @param deregistration whether the request removes that instance
      */
-    record Operated(Origin origin, String action, @Nullable ServiceKey service, String ip, int port, String detail)
+    record Operated(
+            Origin origin,
+            String action,
+            @Nullable ServiceKey service,
+            String ip,
+            int port,
+            String detail,
+            boolean deregistration)
             implements RegistryEvent {
+
+        public Operated(
+                Origin origin, String action, @Nullable ServiceKey service, String ip, int port, String detail) {
+            this(origin, action, service, ip, port, detail, false);
+        }
 
         /** Drops a service name that is too long to be valid. */
         public Operated {

@@ -8,6 +8,7 @@ import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
+import io.registry.server.http.Audit;
 import io.registry.server.http.AuthFilter;
 import io.registry.server.http.CallListener;
 import io.registry.server.http.HttpCall;
@@ -27,16 +28,6 @@ import org.jspecify.annotations.Nullable;
 public final class AuditFilter implements CallListener {
 
     private static final Set<String> CHANGES = Set.of("POST", "PUT", "PATCH", "DELETE");
-
-    /** GET routes that export secrets or change state. */
-    private static final Set<String> AUDITED_GETS = Set.of(
-            "GET /v3/admin/core/ops/backup",
-            "GET /v2/core/loader/reloadCurrent",
-            "GET /v2/core/loader/reloadClient",
-            "GET /v2/core/loader/smartReloadCluster");
-
-    /** Records its own successful changes, with addresses that the parameters need not name. */
-    private static final String DRAIN_PATH = "/v3/admin/ns/drain";
 
     /** After these errors the change may have been applied, or may still be. */
     private static final Set<ErrorCode> UNKNOWN = EnumSet.of(
@@ -100,24 +91,22 @@ public final class AuditFilter implements CallListener {
 
     @Override
     public void answered(Access access, HttpCall call, Answer answer) {
-        if (answer.status() == 403 && LoginRoutes.PATHS.contains(call.path())) {
+        if (answer.status() == 403 && access.audit() == Audit.LOGIN) {
             refusedLogin(call, "login failed");
         }
-        if (answer.status() < 400
-                && isOperatorAction(access, call)
-                && !call.path().equals(DRAIN_PATH)) {
-            record.accept(operated(call, detail(call.params())));
+        if (answer.status() < 400 && isOperatorAction(access, call) && access.audit() != Audit.BY_HANDLER) {
+            record.accept(operated(access, call, detail(call.params())));
         }
     }
 
     @Override
     public void failed(Access access, HttpCall call, ErrorCode code) {
-        String undecided = LoginRoutes.PATHS.contains(call.path()) ? AuthFilter.undecided(code) : null;
+        String undecided = access.audit() == Audit.LOGIN ? AuthFilter.undecided(code) : null;
         if (undecided != null) {
             refusedLogin(call, undecided);
         }
         if (UNKNOWN.contains(code) && isOperatorAction(access, call)) {
-            record.accept(operated(call, "outcome unknown: " + code + " " + detail(call.params())));
+            record.accept(operated(access, call, "outcome unknown: " + code + " " + detail(call.params())));
         }
     }
 
@@ -125,14 +114,13 @@ public final class AuditFilter implements CallListener {
         record.accept(refusal(call.origin().as(call.params().raw("username")), call, why));
     }
 
-    /** Returns whether the call is an operator action. */
     private static boolean isOperatorAction(Access access, HttpCall call) {
         Rule.Need need = access.rule().need();
-        boolean counts = CHANGES.contains(call.method()) || AUDITED_GETS.contains(call.method() + " " + call.path());
+        boolean counts = CHANGES.contains(call.method()) || access.audit() == Audit.ALWAYS;
         return counts && need != Rule.Need.NOTHING && need != Rule.Need.CLIENT && need != Rule.Need.METRICS;
     }
 
-    private static RegistryEvent.Operated operated(HttpCall call, String detail) {
+    private static RegistryEvent.Operated operated(Access access, HttpCall call, String detail) {
         HttpParams params = call.params();
         return new RegistryEvent.Operated(
                 call.origin(),
@@ -140,7 +128,8 @@ public final class AuditFilter implements CallListener {
                 service(params),
                 params.text("ip", ""),
                 port(params),
-                detail);
+                detail,
+                access.audit() == Audit.DEREGISTRATION);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
+import io.registry.server.http.Audit;
 import io.registry.server.http.Dialect;
 import io.registry.server.http.HttpErrors;
 import io.registry.server.http.ResultBody;
@@ -97,7 +98,8 @@ public final class BackupRoutes {
     }
 
     public void addTo(Routes routes) {
-        routes.stream("GET", "/v3/admin/core/ops/backup", Access.ADMINISTER, Dialect.ENVELOPE, (request, response) -> {
+        Access export = Access.ADMINISTER.audited(Audit.ALWAYS);
+        routes.stream("GET", "/v3/admin/core/ops/backup", export, Dialect.ENVELOPE, (request, response) -> {
             return exclusively(() -> download(response));
         });
         routes.stream(

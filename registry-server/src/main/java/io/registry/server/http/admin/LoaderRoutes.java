@@ -12,6 +12,7 @@ import io.registry.server.cluster.Rebalancer;
 import io.registry.server.core.client.ClientManager;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
+import io.registry.server.http.Audit;
 import io.registry.server.http.Dialect;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
@@ -81,18 +82,19 @@ public final class LoaderRoutes {
                         Dialect.ENVELOPE,
                         call -> ResultBody.success(new Utf8Json(8).value(rebalance(call))));
         // v2 uses GET for these changes and answers in plain text.
-        routes.add("GET", V2 + "/reloadCurrent", Access.ADMINISTER, Dialect.CONSOLE_V1, call -> {
+        Access change = Access.ADMINISTER.audited(Audit.ALWAYS);
+        routes.add("GET", V2 + "/reloadCurrent", change, Dialect.CONSOLE_V1, call -> {
                     drain(call);
                     return Answer.text(200, "success");
                 })
-                .add("GET", V2 + "/reloadClient", Access.ADMINISTER, Dialect.CONSOLE_V1, call -> {
+                .add("GET", V2 + "/reloadClient", change, Dialect.CONSOLE_V1, call -> {
                     move(call);
                     return Answer.text(200, "success");
                 })
                 .add(
                         "GET",
                         V2 + "/smartReloadCluster",
-                        Access.ADMINISTER,
+                        change,
                         Dialect.CONSOLE_V1,
                         call -> Answer.text(200, rebalance(call)));
     }

@@ -9,6 +9,7 @@ import io.registry.server.core.command.Readiness;
 import io.registry.server.core.persistent.Account;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
+import io.registry.server.http.Audit;
 import io.registry.server.http.Dialect;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Routes;
@@ -17,7 +18,7 @@ import java.util.List;
 /** Exchanges a name and password for a token. An unknown user and a wrong password get the same response. */
 public final class LoginRoutes {
 
-    static final List<String> PATHS = List.of("/v1/auth/login", "/v1/auth/users/login", "/v3/auth/user/login");
+    private static final List<String> PATHS = List.of("/v1/auth/login", "/v1/auth/users/login", "/v3/auth/user/login");
 
     private final Logins logins;
     private final Tokens tokens;
@@ -30,7 +31,8 @@ public final class LoginRoutes {
     }
 
     public void addTo(Routes routes) {
-        PATHS.forEach(path -> routes.add("POST", path, Access.OPEN, Dialect.CONSOLE_V1, this::login));
+        PATHS.forEach(
+                path -> routes.add("POST", path, Access.OPEN.audited(Audit.LOGIN), Dialect.CONSOLE_V1, this::login));
     }
 
     private Answer login(HttpCall call) {

@@ -9,6 +9,7 @@ import io.registry.server.core.service.ServiceManager;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
+import io.registry.server.http.Audit;
 import io.registry.server.http.Dialect;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
@@ -40,25 +41,16 @@ public final class AdminInstanceRoutes {
     }
 
     public void addTo(Routes routes) {
-        routes.add("POST", ADMIN, Access.operate(Subject.SERVICE), Dialect.ENVELOPE, forms::register)
-                .add("DELETE", ADMIN, Access.operate(Subject.SERVICE), Dialect.ENVELOPE, forms::deregister)
-                .add("PUT", ADMIN, Access.operate(Subject.SERVICE), Dialect.ENVELOPE, forms::update)
-                .add("PUT", ADMIN + "/partial", Access.operate(Subject.SERVICE), Dialect.ENVELOPE, forms::patch)
-                .add(
-                        "PUT",
-                        ADMIN + "/metadata/batch",
-                        Access.operate(Subject.SERVICE),
-                        Dialect.ENVELOPE,
-                        this::changeMetadata)
-                .add(
-                        "DELETE",
-                        ADMIN + "/metadata/batch",
-                        Access.operate(Subject.SERVICE),
-                        Dialect.ENVELOPE,
-                        this::changeMetadata)
+        Access operate = Access.operate(Subject.SERVICE);
+        routes.add("POST", ADMIN, operate, Dialect.ENVELOPE, forms::register)
+                .add("DELETE", ADMIN, operate.audited(Audit.DEREGISTRATION), Dialect.ENVELOPE, forms::deregister)
+                .add("PUT", ADMIN, operate, Dialect.ENVELOPE, forms::update)
+                .add("PUT", ADMIN + "/partial", operate, Dialect.ENVELOPE, forms::patch)
+                .add("PUT", ADMIN + "/metadata/batch", operate, Dialect.ENVELOPE, this::changeMetadata)
+                .add("DELETE", ADMIN + "/metadata/batch", operate, Dialect.ENVELOPE, this::changeMetadata)
                 .add("GET", ADMIN, Access.inspect(Subject.SERVICE), Dialect.ENVELOPE, this::detail)
                 .add("GET", ADMIN + "/list", Access.inspect(Subject.SERVICE), Dialect.ENVELOPE, this::list)
-                .add("PUT", CONSOLE, Access.operate(Subject.SERVICE), Dialect.ENVELOPE, forms::update)
+                .add("PUT", CONSOLE, operate, Dialect.ENVELOPE, forms::update)
                 .add("GET", CONSOLE + "/list", Access.inspect(Subject.SERVICE), Dialect.ENVELOPE, this::page);
     }
 

@@ -12,6 +12,7 @@ import io.registry.server.core.persistent.Drain;
 import io.registry.server.core.persistent.InstanceOverride;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
+import io.registry.server.http.Audit;
 import io.registry.server.http.Dialect;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.Handler;
@@ -54,7 +55,7 @@ public final class DrainRoutes {
     }
 
     public void addTo(Routes routes) {
-        Access operate = Access.operate(Subject.ALL);
+        Access operate = Access.operate(Subject.ALL).audited(Audit.BY_HANDLER);
         Access inspect = Access.inspect(Subject.ALL);
         // Only a client target needs a scan. The drain of an address must not wait behind those of others.
         Handler scanning = routes.limited(this::start);
