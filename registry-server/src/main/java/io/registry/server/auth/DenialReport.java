@@ -3,6 +3,7 @@ package io.registry.server.auth;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -44,7 +45,14 @@ public final class DenialReport {
      * @param lastMillis the latest occurrence, in epoch milliseconds
      */
     public record Line(
-            String user, String address, Rule rule, Resource resource, String why, long count, long lastMillis) {}
+            String user, String address, Rule rule, Resource resource, String why, long count, long lastMillis) {
+
+        /** Returns the verb as the API names it; empty if the rule has none. */
+        public String action() {
+            Verb verb = rule.verb();
+            return verb == null ? "" : verb.name().toLowerCase(Locale.ROOT);
+        }
+    }
 
     public DenialReport(LongSupplier wallMillis) {
         this.wallMillis = wallMillis;

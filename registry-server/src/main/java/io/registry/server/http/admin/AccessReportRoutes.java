@@ -1,19 +1,23 @@
 package io.registry.server.http.admin;
 
-import io.registry.proto.json.Utf8Json;
 import io.registry.server.auth.DenialReport;
-import io.registry.server.auth.Verb;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
+import io.registry.server.http.RecordJson;
 import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
-import java.util.Locale;
+import java.util.List;
 
 /** {@code /v3/admin/core/access/report}: the calls that this node would deny if logins were required. Not in Nacos. */
 public final class AccessReportRoutes {
 
     private static final String PATH = "/v3/admin/core/access/report";
+
+    private record Report(long count, long unlisted, List<Row> refusals) {}
+
+    private record Row(
+            String user, String address, String action, String resource, String reason, long count, long lastMillis) {}
 
     private final DenialReport report;
 
@@ -22,7 +26,7 @@ public final class AccessReportRoutes {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", PATH, Access.ADMINISTER, Dialect.ENVELOPE, call -> ResultBody.success(lines()))
+        routes.add("GET", PATH, Access.ADMINISTER, Dialect.ENVELOPE, call -> RecordJson.success(lines()))
                 .add("DELETE", PATH, Access.ADMINISTER, Dialect.ENVELOPE, call -> clear());
     }
 
@@ -31,25 +35,14 @@ public final class AccessReportRoutes {
         return ResultBody.OK;
     }
 
-    private Utf8Json lines() {
-        Utf8Json body = new Utf8Json(1024)
-                .beginObject()
-                .field("count", report.count())
-                .field("unlisted", report.unlisted())
-                .name("refusals")
-                .beginArray();
-        for (DenialReport.Line line : report.lines()) {
-            Verb verb = line.rule().verb();
-            body.beginObject()
-                    .field("user", line.user())
-                    .field("address", line.address())
-                    .field("action", verb == null ? "" : verb.name().toLowerCase(Locale.ROOT))
-                    .field("resource", line.resource().toString())
-                    .field("reason", line.why())
-                    .field("count", line.count())
-                    .field("lastMillis", line.lastMillis())
-                    .endObject();
-        }
-        return body.endArray().endObject();
+    private Report lines() {
+        List<Row> rows = report.lines().stream().map(AccessReportRoutes::row).toList();
+        return new Report(report.count(), report.unlisted(), rows);
+    }
+
+    private static Row row(DenialReport.Line line) {
+        String resource = line.resource().toString();
+        return new Row(
+                line.user(), line.address(), line.action(), resource, line.why(), line.count(), line.lastMillis());
     }
 }

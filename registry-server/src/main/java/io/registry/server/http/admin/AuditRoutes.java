@@ -1,7 +1,5 @@
 package io.registry.server.http.admin;
 
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.proto.json.Utf8Json;
 import io.registry.server.audit.AuditEntry;
 import io.registry.server.audit.AuditLog;
@@ -14,6 +12,7 @@ import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
+import io.registry.server.http.Values;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -107,7 +106,7 @@ public final class AuditRoutes {
         return kinds.stream()
                 .filter(kind -> kind.externalName().equals(name))
                 .findFirst()
-                .orElseThrow(() -> refused(
+                .orElseThrow(() -> Values.refusal(
                         "kind",
                         name,
                         "one of "
@@ -121,7 +120,7 @@ public final class AuditRoutes {
     private static int limit(FormParams params) {
         int limit = params.integer("limit", LIMIT);
         if (limit < 1 || limit > LIMIT_MAX) {
-            throw refused("limit", Integer.toString(limit), "1 to " + LIMIT_MAX);
+            throw Values.refusal("limit", Integer.toString(limit), "1 to " + LIMIT_MAX);
         }
         return limit;
     }
@@ -140,11 +139,6 @@ public final class AuditRoutes {
         } catch (NumberFormatException e) {
             // refused below, like a negative one
         }
-        throw refused(name, value, "a whole number from 0");
-    }
-
-    private static RegistryException refused(String name, String value, String expected) {
-        return new RegistryException(
-                ErrorCode.INVALID_PARAMETER, "Parameter '" + name + "': " + value + " (expected: " + expected + ")");
+        throw Values.refusal(name, value, "a whole number from 0");
     }
 }

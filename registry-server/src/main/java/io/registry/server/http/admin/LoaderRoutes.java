@@ -20,6 +20,7 @@ import io.registry.server.http.PageBody;
 import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
+import io.registry.server.http.Values;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -103,7 +104,7 @@ public final class LoaderRoutes {
         FormParams params = new FormParams(call);
         int keep = params.requiredInteger("count");
         if (keep < 0) {
-            throw refused("count", Integer.toString(keep), "how many clients stay, at least 0");
+            throw Values.refusal("count", Integer.toString(keep), "how many clients stay, at least 0");
         }
         call.await(rebalancer.drainTo(keep, redirect(params)));
     }
@@ -121,7 +122,7 @@ public final class LoaderRoutes {
     private String rebalance(HttpCall call) {
         double factor = new FormParams(call).decimal("loaderFactor", FACTOR);
         if (!(factor >= 0 && factor <= 1)) {
-            throw refused("loaderFactor", Double.toString(factor), "0 to 1");
+            throw Values.refusal("loaderFactor", Double.toString(factor), "0 to 1");
         }
         int moving = call.await(rebalancer.rebalance(factor));
         return moving == 0 ? "ignore" : "ok";
@@ -136,17 +137,12 @@ public final class LoaderRoutes {
         try {
             parsed = HostPort.of(address);
         } catch (IllegalArgumentException e) {
-            throw refused("redirectAddress", address, "host:port");
+            throw Values.refusal("redirectAddress", address, "host:port");
         }
         if (parsed.port() < 1 || parsed.port() > 65_535) {
-            throw refused("redirectAddress", address, "a port of 1 to 65535");
+            throw Values.refusal("redirectAddress", address, "a port of 1 to 65535");
         }
         return parsed;
-    }
-
-    private static RegistryException refused(String name, String value, String expected) {
-        return new RegistryException(
-                ErrorCode.INVALID_PARAMETER, "Parameter '" + name + "': " + value + " (expected: " + expected + ")");
     }
 
     private Utf8Json current() {

@@ -2,24 +2,27 @@ package io.registry.server.http.admin;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.proto.json.Utf8Json;
 import io.registry.server.cluster.ClusterChanges;
-import io.registry.server.cluster.ClusterMember;
 import io.registry.server.cluster.Membership;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpErrors;
+import io.registry.server.http.RecordJson;
 import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
+import java.util.List;
 import java.util.Optional;
 
 /** Lists the members, adds a waiting node, and removes a member, even an unreachable one. */
 public final class MembershipRoutes {
 
     private static final String PATH = "/v3/admin/core/cluster/member";
+
+    private record Row(
+            String id, String address, String clusterAddress, String raftAddress, boolean leader, boolean self) {}
 
     private final Membership membership;
     private final ClusterChanges changes;
@@ -30,7 +33,7 @@ public final class MembershipRoutes {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", PATH, Access.inspect(Subject.ALL), Dialect.ENVELOPE, call -> ResultBody.success(members()))
+        routes.add("GET", PATH, Access.inspect(Subject.ALL), Dialect.ENVELOPE, call -> RecordJson.success(members()))
                 .add(
                         "POST",
                         PATH,
@@ -61,18 +64,15 @@ public final class MembershipRoutes {
         }
     }
 
-    private Utf8Json members() {
-        Utf8Json body = new Utf8Json(1024).beginArray();
-        for (ClusterMember member : membership.members()) {
-            body.beginObject()
-                    .field("id", member.id().value())
-                    .field("address", member.http())
-                    .field("clusterAddress", member.cluster())
-                    .field("raftAddress", member.raft())
-                    .field("leader", membership.leader().equals(Optional.of(member.id())))
-                    .field("self", membership.self().equals(member.id()))
-                    .endObject();
-        }
-        return body.endArray();
+    private List<Row> members() {
+        return membership.members().stream()
+                .map(member -> new Row(
+                        member.id().value(),
+                        member.http(),
+                        member.cluster(),
+                        member.raft(),
+                        membership.leader().equals(Optional.of(member.id())),
+                        membership.self().equals(member.id())))
+                .toList();
     }
 }

@@ -4,13 +4,14 @@ import io.registry.server.auth.AccessConfig;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.DenialReport;
 import io.registry.server.auth.Principal;
-import io.registry.server.auth.Verb;
 import io.registry.server.core.persistent.Account;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
+import io.registry.server.http.ClusterCalls;
 import io.registry.server.http.Dialect;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
+import io.registry.server.http.RecordJson;
 import io.registry.server.http.Routes;
 import io.registry.server.http.SearchTerms;
 import java.util.Comparator;
@@ -78,14 +79,9 @@ public final class AccessRoutes {
     }
 
     private Row row(DenialReport.Line line) {
-        Verb verb = line.rule().verb();
         Account account = policy.accounts().user(line.user());
         Denial denial = new Denial(
-                line.user(),
-                line.address(),
-                verb == null ? "" : verb.name().toLowerCase(Locale.ROOT),
-                line.resource().toString(),
-                line.why());
+                line.user(), line.address(), line.action(), line.resource().toString(), line.why());
         return new Row(
                 denial,
                 line.count(),

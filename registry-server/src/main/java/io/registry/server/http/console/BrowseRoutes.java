@@ -12,6 +12,7 @@ import io.registry.server.http.Answer;
 import io.registry.server.http.Dialect;
 import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
+import io.registry.server.http.RecordJson;
 import io.registry.server.http.Routes;
 import io.registry.server.http.SearchTerms;
 import io.registry.server.http.Subject;

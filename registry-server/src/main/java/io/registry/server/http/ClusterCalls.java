@@ -1,4 +1,4 @@
-package io.registry.server.http.console;
+package io.registry.server.http;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
@@ -10,7 +10,6 @@ import io.registry.server.cluster.PeerCalls;
 import io.registry.server.cluster.PeerCommand;
 import io.registry.server.cluster.PeerCommandCodec;
 import io.registry.server.cluster.PeerReply;
-import io.registry.server.http.HttpCall;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -53,7 +52,7 @@ public final class ClusterCalls {
     private final Map<String, UnaryOperator<String>> functions = new ConcurrentHashMap<>();
 
     /** The results by the members' HTTP addresses, this member's first, and the addresses of those without one. */
-    record Results<R>(Map<String, R> byMember, List<String> unreachable) {}
+    public record Results<R>(Map<String, R> byMember, List<String> unreachable) {}
 
     /** {@code threads} run the calls of other members, and must reject what exceeds a bounded queue. */
     public ClusterCalls(
@@ -75,13 +74,13 @@ public final class ClusterCalls {
     }
 
     /** Returns this member's HTTP address. */
-    String self() {
+    public String self() {
         String listed = membership.httpOf(membership.self());
         return listed.isEmpty() ? address : listed;
     }
 
     /** Makes {@code local} callable by other members. Returns the blocking function that calls it everywhere. */
-    <A, R> Function<A, Results<R>> define(
+    public <A, R> Function<A, Results<R>> define(
             String name, Class<A> argumentType, Class<R> resultType, Function<A, R> local) {
         functions.put(name, json -> {
             long before = cpuNanos();
