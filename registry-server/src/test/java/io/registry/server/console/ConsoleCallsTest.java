@@ -221,6 +221,15 @@ class ConsoleCallsTest {
     }
 
     @Test
+    void membersAreListedWithTheirReleasedFields() {
+        assertThat(here.get("admin/core/cluster/member"))
+                .hasSize(2)
+                .allSatisfy(member -> assertThat(member.propertyNames())
+                        .containsExactly("id", "address", "clusterAddress", "raftAddress", "leader", "self"));
+        assertThat(here.values("admin/core/cluster/member", "self")).containsExactlyInAnyOrder("true", "false");
+    }
+
+    @Test
     void extendingTheDrainOfAClientKeepsItsAddresses() {
         here.register("kept", "127.7.0.1", "");
         String drain = "admin/ns/drain?clientId=" + AdminApi.encode("127.7.0.1:80#true");
