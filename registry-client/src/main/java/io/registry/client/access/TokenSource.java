@@ -28,6 +28,10 @@ public final class TokenSource {
 
     private static final Logger log = LoggerFactory.getLogger(TokenSource.class);
     private static final String TOKEN = "accessToken";
+
+    /** What this server and Nacos respond when they reject the token itself, as opposed to its permissions. */
+    private static final List<String> TOKEN_ERRORS = List.of("token invalid", "token expired", "Invalid signature");
+
     private static final Duration RETRY = Duration.ofSeconds(5);
 
     /** A server without a login endpoint is unlikely to gain one soon. */
@@ -199,9 +203,10 @@ public final class TokenSource {
      *
      * @param subject identifies the request across retries
      * @param sent the {@link #headers} or {@link #parameters} of the request
+     * @param message the text of the response
      * @return whether to retry with a new token instead of failing the call
      */
-    public boolean denied(Object subject, Map<String, String> sent) {
+    public boolean denied(Object subject, Map<String, String> sent, @Nullable String message) {
         if (user.isEmpty() || closed) {
             return false;
         }
@@ -235,7 +240,9 @@ public final class TokenSource {
         // A first denial suggests an expired token; a denial right after a login does not. After a while the
         // permissions may have been granted and the token may have expired.
         boolean rested = loop.nowMillis() - (before == null ? lastMillis : before) >= RETRY.toMillis();
-        boolean atOnce = firstDenial ? rested || mayLogin() : rested && mayLogin();
+        // The signing key can change again right after a login, which only the message reveals.
+        boolean badToken = !failed && message != null && TOKEN_ERRORS.stream().anyMatch(message::contains);
+        boolean atOnce = firstDenial ? rested || mayLogin() : (rested || badToken) && mayLogin();
         if (!atOnce) {
             notLaterThan(firstDenial ? RETRY : stillRefused);
             return false;

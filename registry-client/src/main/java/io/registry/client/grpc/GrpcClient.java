@@ -8,6 +8,7 @@ import io.registry.client.runtime.ClientVersion;
 import io.registry.client.runtime.Outcome;
 import io.registry.client.server.ServerAddress;
 import io.registry.client.server.ServerList;
+import io.registry.client.server.Witness;
 import io.registry.proto.codec.KnownHosts;
 import io.registry.proto.codec.MalformedBodyException;
 import io.registry.proto.codec.PayloadDecoder;
@@ -81,6 +82,10 @@ public final class GrpcClient {
 
     private volatile State state = State.STARTING;
     private volatile @Nullable GrpcConnection current;
+
+    /** That of the latest connection, even if it has ended. */
+    private @Nullable Witness lastWitness;
+
     private volatile String trouble = "";
     private @Nullable GrpcConnection candidate;
 
@@ -308,6 +313,10 @@ public final class GrpcClient {
         connectedMillis = loop.nowMillis();
         healthMisses = 0;
         checking = false;
+        if (lastWitness != null) {
+            connection.witness().succeed(lastWitness);
+        }
+        lastWitness = connection.witness();
         current = connection;
         state = State.CONNECTED;
         trouble = "";

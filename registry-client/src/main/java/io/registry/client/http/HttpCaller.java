@@ -148,6 +148,7 @@ public final class HttpCaller {
         Witness known = witnesses.get(name);
         if (known == null || answer.process().isEmpty() && known.hasStarted() && known.isSilent()) {
             known = new Witness(loop, answer.process().isEmpty() ? SILENCE_MAX : NAMED_SILENCE_MAX);
+            known.succeed(witness);
             witnesses.put(name, known);
         }
         known.heard();

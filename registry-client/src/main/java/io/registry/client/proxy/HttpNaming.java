@@ -212,7 +212,7 @@ final class HttpNaming {
             }
             if (answer.status() != 403) {
                 tokens.granted(subject);
-            } else if (tokens.denied(subject, token)) {
+            } else if (tokens.denied(subject, token, answer.text())) {
                 Outcome.of(tokens.settled(), (settled, none) -> send(answered, turn, method, path, query, form));
                 return;
             }

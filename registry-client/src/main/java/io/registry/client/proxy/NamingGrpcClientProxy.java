@@ -379,7 +379,7 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
             if (!Failures.isDenied(ack)) {
                 tokens.granted(pending.request);
                 pending.answer.complete(answer);
-            } else if (tokens.denied(pending.request, headers)) {
+            } else if (tokens.denied(pending.request, headers, ack.message())) {
                 send(pending);
             } else {
                 pending.answer.complete(answer);

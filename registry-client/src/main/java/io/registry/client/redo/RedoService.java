@@ -261,7 +261,7 @@ public final class RedoService {
             client.unregistered(connection);
             return;
         }
-        if (Failures.isDenied(ack) && tokens.denied(entry.subject(), headers)) {
+        if (Failures.isDenied(ack) && tokens.denied(entry.subject(), headers, ack.message())) {
             drive(entry);
             return;
         }

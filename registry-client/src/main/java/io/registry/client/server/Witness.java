@@ -62,6 +62,11 @@ public final class Witness {
         }
     }
 
+    /** Inherits the rest of an extended probation: denied providers keep backing off when the source is replaced. */
+    public void succeed(Witness predecessor) {
+        uptimeMillis = Math.min(uptimeMillis, predecessor.uptimeMillis);
+    }
+
     /** Whether the source has accepted a naming request. */
     public boolean hasStarted() {
         return started;

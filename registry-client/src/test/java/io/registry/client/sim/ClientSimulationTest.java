@@ -33,6 +33,11 @@ class ClientSimulationTest {
         run(LongStream.of(140_648));
     }
 
+    @Test
+    void aKeyThatChangesAgainDuringTheLoginFailsNoCall() {
+        run(LongStream.of(173_745));
+    }
+
     static void run(long first, long count) {
         run(Seeds.stream(first, count));
     }

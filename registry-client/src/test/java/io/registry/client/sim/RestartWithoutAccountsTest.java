@@ -31,6 +31,16 @@ class RestartWithoutAccountsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"GRPC, GRPC", "GRPC, HTTP", "HTTP, GRPC", "HTTP, HTTP"})
+    void aNewConnectionRemembersTheDenials(Transport provider, Transport consumer) {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            Restart restart = new Restart(seed);
+            restart.restartsAgain = true;
+            restart.check(provider, consumer, 120_000, 40_000);
+        }
+    }
+
     private static final class Restart {
         private final SimLoop time = new SimLoop();
         private final long seed;
@@ -38,6 +48,7 @@ class RestartWithoutAccountsTest {
         private final SimRegistry registry;
         private final SimAccess access;
         private final SimServer server;
+        private boolean restartsAgain;
 
         Restart(long seed) {
             this.seed = seed;
@@ -71,6 +82,11 @@ class RestartWithoutAccountsTest {
             registry.wasAway();
             server.start();
             time.pass(chance.upTo(deniedMillisMax));
+            if (restartsAgain) {
+                server.kill(0, false);
+                registry.wasAway();
+                server.start();
+            }
             access.grant(true);
 
             for (long millis = 0; millis < settledMillis; millis += STEP_MILLIS) {

@@ -76,19 +76,30 @@ final class SimAccess {
         return ill > 0 && chance.odds(ill) ? null : key + "@" + (time.nowMillis() + tokenSeconds * 1000);
     }
 
-    private boolean isValid(@Nullable String token) {
-        if (!required) {
-            return granted;
+    /** Returns the message of a 403; null if the request is authorized. */
+    @Nullable
+    String denial(@Nullable String token) {
+        if (required) {
+            if (token == null) {
+                return "user not found!";
+            }
+            String[] parts = token.split("@", 2);
+            if (Integer.parseInt(parts[0]) != key) {
+                return "Invalid signature";
+            }
+            if (Long.parseLong(parts[1]) <= time.nowMillis()) {
+                return "token expired!";
+            }
         }
-        String[] parts = token == null ? new String[] {"-1", "0"} : token.split("@", 2);
-        return granted && Integer.parseInt(parts[0]) == key && Long.parseLong(parts[1]) > time.nowMillis();
+        return granted ? null : "authorization failed!";
     }
 
     /** Returns why a request is refused; null where it is not. */
     @Nullable
     OutboundEnvelope refusal(RequestPayload request, @Nullable String token) {
-        if (!isValid(token)) {
-            return Answers.refusal(request.answerType(), PayloadError.NO_RIGHT, "no right");
+        String denial = denial(token);
+        if (denial != null) {
+            return Answers.refusal(request.answerType(), PayloadError.NO_RIGHT, denial);
         }
         if (ill > 0 && chance.odds(ill)) {
             return illness.typed()
@@ -98,11 +109,8 @@ final class SimAccess {
         return null;
     }
 
-    /** Returns the status with which a call is refused; 0 where it is not. */
-    int httpRefusal(@Nullable String token) {
-        if (!isValid(token)) {
-            return 403;
-        }
+    /** Returns the status with which an authorized call is refused; 0 where it is not. */
+    int httpRefusal() {
         return ill > 0 && chance.odds(ill) ? illness.status() : 0;
     }
 }

@@ -312,7 +312,11 @@ final class SimServer {
                     ? said(500, "later")
                     : said(200, "{\"accessToken\":\"" + token + "\",\"tokenTtl\":" + access.tokenSeconds() + "}");
         }
-        int refused = access.httpRefusal(params.get("accessToken"));
+        String denial = access.denial(params.get("accessToken"));
+        if (denial != null) {
+            return said(403, denial);
+        }
+        int refused = access.httpRefusal();
         if (refused != 0) {
             return said(refused, "refused");
         }
