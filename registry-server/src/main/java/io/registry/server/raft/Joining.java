@@ -2,13 +2,11 @@ package io.registry.server.raft;
 
 import io.registry.server.cluster.ClusterMember;
 import java.io.IOException;
-import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically checks that this node is a member and has caught up. As needed, it fetches the member list, asks to join
+ * Periodically checks that this node is a member. As needed, it fetches the member list, asks to join
  * or announces changed addresses.
  *
  * <p><b>Threading</b>: one thread at a time; blocks.
@@ -48,18 +46,18 @@ final class Joining {
     /**
      * Runs one check.
      *
-     * @param behind receives the index that this member must apply to catch up; null if that is already known
+     * @param caughtUp whether this member has caught up once, after which finding a leader is not urgent
      */
-    State check(RaftMember member, @Nullable LongConsumer behind) {
+    State check(RaftMember member, boolean caughtUp) {
         try {
-            return tryCheck(member, behind);
+            return tryCheck(member, caughtUp);
         } catch (IOException | RuntimeException e) {
             LOG.debug("membership check failed, retrying", e);
             return State.BEHIND;
         }
     }
 
-    private State tryCheck(RaftMember member, @Nullable LongConsumer behind) throws IOException {
+    private State tryCheck(RaftMember member, boolean caughtUp) throws IOException {
         boolean closed = member.isClosed();
         boolean leads = !closed && member.leads();
         String leader = closed ? null : member.leader();
@@ -87,14 +85,7 @@ final class Joining {
         if (!known.equals(self)) {
             announceAddresses(member, leads);
         }
-        if (behind == null || leads) {
-            return State.MEMBER;
-        }
-        if (leader == null || !voter) {
-            return State.BEHIND;
-        }
-        behind.accept(group.hello(leader).committed());
-        return State.MEMBER;
+        return caughtUp || leads || leader != null && voter ? State.MEMBER : State.BEHIND;
     }
 
     private void join() {

@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +51,9 @@ public final class RaftLog implements PersistentLog {
     /** Without a quorum, a member starts serving its local state after this time. */
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(30);
 
+    /** How old a member's state may be and still count as caught up. Outlasts an ordinary election. */
+    private static final Duration STALENESS_MAX = Duration.ofSeconds(5);
+
     private static final String CLOSED = "the log of this node cannot be written at the moment; try again later";
 
     private final RaftConfig config;
@@ -58,6 +61,7 @@ public final class RaftLog implements PersistentLog {
     private final PersistentStore store;
     private final Consumer<PersistentChange> listener;
     private final ExecutorService blocking;
+    private final ExecutorService peers;
     private final Consumer<String> unusable;
     private final DiskReserve disk;
     private final GroupMembership membership;
@@ -91,6 +95,7 @@ public final class RaftLog implements PersistentLog {
         this.store = store;
         this.listener = listener;
         this.blocking = blocking;
+        this.peers = peers;
         this.unusable = unusable;
         this.disk = new DiskReserve(config.directory(), config.diskReserve());
         this.membership = new GroupMembership(config, loop);
@@ -170,17 +175,17 @@ public final class RaftLog implements PersistentLog {
         } else if (opening.failed) {
             opening.end(opened);
         } else if (group != null) {
+            new CatchUp(opening, opened, group.group(), membership, loop, peers).start();
             watch(group.joining(), opening, opened);
         }
     }
 
-    /** Checks membership and catch-up periodically until this log closes. */
+    /** Checks membership periodically until this log closes. */
     private void watch(Joining joining, OpenLog opened, RaftMember member) throws IOException {
         if (current != opened) {
             return;
         }
-        LongConsumer behind = opened.catchUpIndexKnown ? null : opened::publishAt;
-        switch (joining.check(member, behind)) {
+        switch (joining.check(member, opened.machine.isCaughtUp())) {
             case BEHIND -> later(RETRY_DELAY, () -> watch(joining, opened, member));
             case MEMBER -> later(WATCH_INTERVAL, () -> watch(joining, opened, member));
             case CLOSED -> opened.end(member);
@@ -212,28 +217,36 @@ public final class RaftLog implements PersistentLog {
     }
 
     /** The log from one opening until it fails or closes. */
-    private final class OpenLog implements StoreStateMachine.Events {
+    private final class OpenLog implements StoreStateMachine.Events, CatchUp.Log {
 
         private final StoreStateMachine machine = new StoreStateMachine(store, loop, listener, this, disk);
         private final AtomicBoolean ended = new AtomicBoolean();
         private volatile @Nullable RaftMember member;
         private volatile boolean failed;
-        private boolean catchUpIndexKnown;
+        private final AtomicLong caughtUpNanos = new AtomicLong(System.nanoTime());
 
-        private void publishAt(long committed) {
-            catchUpIndexKnown = true;
-            var unused = machine.applied(committed).thenAccept(seen -> publish());
+        @Override
+        public boolean isOpen() {
+            return current == this && !closed;
         }
 
-        private void publish() {
-            machine.publish(true);
-            // Queued after the published changes, so that the service index is current when startup completes.
-            loop.post(() -> ready.complete(null));
+        @Override
+        public void caughtUp(long asOfNanos) {
+            caughtUpNanos.updateAndGet(before -> asOfNanos - before > 0 ? asOfNanos : before);
+            if (!machine.isCaughtUp()) {
+                machine.publish(true);
+                // Queued after the published changes, so that the service index is current when startup completes.
+                loop.post(() -> ready.complete(null));
+            }
+        }
+
+        private boolean isCaughtUp() {
+            return machine.isCaughtUp() && System.nanoTime() - caughtUpNanos.get() < STALENESS_MAX.toNanos();
         }
 
         @Override
         public void leading() {
-            publish();
+            caughtUp(System.nanoTime());
         }
 
         @Override
@@ -366,7 +379,7 @@ public final class RaftLog implements PersistentLog {
     /** Returns whether this member has caught up, so that data absent here was recently absent in the whole cluster. */
     public boolean isCaughtUp() {
         OpenLog open = current;
-        return group == null || open != null && open.machine.isCaughtUp();
+        return group == null || open != null && open.isCaughtUp();
     }
 
     RaftMember member() {

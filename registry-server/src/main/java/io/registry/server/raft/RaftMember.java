@@ -179,6 +179,23 @@ final class RaftMember implements AutoCloseable {
         return server.getDivision(group).getInfo().isLeaderReady();
     }
 
+    /** A deposed leader does not know it yet, for example right after a pause; so a majority must have just responded. */
+    boolean leadsMajority() throws IOException {
+        if (!leadsReady()) {
+            return false;
+        }
+        long responding =
+                server.getDivision(group).getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
+                        .filter(follower -> follower.getLastRpcElapsedTimeMs() < RaftSettings.ELECTION_MILLIS_MIN)
+                        .count();
+        return 1 + responding > members().size() / 2;
+    }
+
+    /** Completes on the event loop once the index is applied. */
+    CompletableFuture<@Nullable Void> applied(long index) {
+        return machine.applied(index);
+    }
+
     boolean is(NodeId id) {
         return server.getId().toString().equals(id.value());
     }

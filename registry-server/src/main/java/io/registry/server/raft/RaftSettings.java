@@ -20,6 +20,9 @@ final class RaftSettings {
     /** A segment is deleted once a snapshot covers it. */
     private static final int SEGMENT_BYTES_MAX = 8 << 20;
 
+    /** A follower starts no election before the leader has been silent this long. */
+    static final int ELECTION_MILLIS_MIN = 1_000;
+
     private RaftSettings() {}
 
     static RaftProperties of(RaftConfig config) {
@@ -60,7 +63,7 @@ final class RaftSettings {
     }
 
     private static void times(RaftProperties properties, boolean alone) {
-        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(1_000));
+        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(ELECTION_MILLIS_MIN));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(2_000));
         // A standalone node can elect itself immediately.
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(alone ? 10 : 300));

@@ -39,6 +39,7 @@ class ConfigFaultIT {
 
     private static final Duration SETTLED = Duration.ofSeconds(60);
 
+    private static final Duration STALENESS_MAX = Duration.ofSeconds(5);
     private static final List<String> LISTS =
             IntStream.range(0, 10).mapToObj(i -> "list" + i).toList();
 
@@ -92,6 +93,39 @@ class ConfigFaultIT {
         } finally {
             writer.shutdownNow();
         }
+    }
+
+    @Test
+    void aReturningMemberNeverReportsAnEntryAsMissingThatWasCreatedMeanwhile() {
+        try (TestCluster cluster = TestCluster.forkBreakable(3)) {
+            // Each in turn, so that one of them is the leader.
+            for (int member = 0; member < 3; member++) {
+                String path = "/v1/cs/configs?group=G&dataId=meanwhile" + member;
+                URI away = cluster.node(member).url(path);
+                URI other = cluster.node((member + 1) % 3).url(path);
+                // A member writes configuration only after it has reached all others once.
+                entries(cluster.node((member + 1) % 3));
+                Await.until("missing", SETTLED, () -> status(away) == 404);
+                cluster.node(member).pause();
+                Await.until(
+                        "created", SETTLED, () -> post(other, "x", "").join().statusCode() == 200);
+                long stale = System.nanoTime() + STALENESS_MAX.toNanos();
+                Await.until("the member is stale", SETTLED, () -> System.nanoTime() - stale > 0);
+                var waiting = send(HttpRequest.newBuilder(away));
+                cluster.heal();
+
+                assertThat(waiting.join().statusCode()).isNotEqualTo(404);
+                Await.until("found", SETTLED, () -> {
+                    int status = status(away);
+                    assertThat(status).isNotEqualTo(404);
+                    return status == 200;
+                });
+            }
+        }
+    }
+
+    private int status(URI uri) {
+        return send(HttpRequest.newBuilder(uri)).join().statusCode();
     }
 
     private void awaitWrites(int more) {
