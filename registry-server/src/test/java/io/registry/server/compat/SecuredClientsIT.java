@@ -27,10 +27,9 @@ class SecuredClientsIT {
     private static final String[] LOGIN = {"username=shop", "password=shop-pass-1"};
     private static final Duration SOON = Duration.ofSeconds(20);
 
-    /** Tokens live a minute, and the clients are at work for ten. */
     private static final String SHORT_LIFE = "--registry.access.session-life=60s";
 
-    private static final Duration LONG = Duration.ofMinutes(10);
+    private static final Duration LONG = Duration.ofMinutes(Long.getLong("tests.token.minutes", 10));
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     @SuppressWarnings("NullAway.Init")
@@ -106,7 +105,7 @@ class SecuredClientsIT {
         }
     }
 
-    /** Tokens end ten times, and the key is changed twice: no call fails for it. */
+    /** Tokens expire every minute, and the key is changed twice: no call fails for it. */
     @Test
     @Tag("long")
     void noCallFailsWhenTokensEndAndKeysChange() {
