@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceInfoJson {
 
     private static final byte[] COMMA = {','};
+    private static final byte[] BEFORE_TIME =
+            new Utf8Json().endArray().name("lastRefTime").toBytes();
+    private static final byte[] AFTER_TIME = afterTime(false);
+    private static final byte[] AFTER_TIME_PROTECTED = afterTime(true);
 
     private ServiceInfoJson() {}
 
@@ -35,9 +39,16 @@ public final class ServiceInfoJson {
 
     /** Returns everything from the bracket that closes the hosts. Some clients refuse properties that they do not know. */
     public static byte[] tail(long lastRefTimeMillis, boolean reachProtectionThreshold) {
-        return new Utf8Json(160)
-                .endArray()
-                .field("lastRefTime", lastRefTimeMillis)
+        return new Utf8Json(128)
+                .raw(BEFORE_TIME)
+                .value(lastRefTimeMillis)
+                .raw(reachProtectionThreshold ? AFTER_TIME_PROTECTED : AFTER_TIME)
+                .toBytes();
+    }
+
+    private static byte[] afterTime(boolean reachProtectionThreshold) {
+        return new Utf8Json()
+                .raw(COMMA)
                 .field("checksum", "")
                 .field("allIPs", false)
                 .field("reachProtectionThreshold", reachProtectionThreshold)

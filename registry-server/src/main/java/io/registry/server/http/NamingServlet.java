@@ -369,7 +369,7 @@ public final class NamingServlet extends HttpServlet {
             return new HttpCall(
                     request.getMethod(),
                     path,
-                    FormBody.isUpload(request)
+                    body.length > 0 && FormBody.isUpload(request)
                             ? HttpParams.withUpload(request.getQueryString(), body)
                             : HttpParams.parse(request.getQueryString(), body),
                     request::getHeader,
