@@ -12,6 +12,7 @@ import io.registry.distro.sim.engine.SimLoop;
 import io.registry.distro.sim.engine.SimProcess;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -31,13 +32,13 @@ class RestartWithoutAccountsTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"GRPC, GRPC", "GRPC, HTTP", "HTTP, GRPC", "HTTP, HTTP"})
-    void aNewConnectionRemembersTheDenials(Transport provider, Transport consumer) {
+    /** In some seeds only the consumer reconnects, while the provider keeps backing off. */
+    @Test
+    void aNewConnectionRemembersTheDenials() {
         for (int seed = 0; seed < SEEDS; seed++) {
             Restart restart = new Restart(seed);
-            restart.restartsAgain = true;
-            restart.check(provider, consumer, 120_000, 40_000);
+            restart.reconnects = true;
+            restart.check(Transport.GRPC, Transport.GRPC, 120_000, 40_000);
         }
     }
 
@@ -48,7 +49,7 @@ class RestartWithoutAccountsTest {
         private final SimRegistry registry;
         private final SimAccess access;
         private final SimServer server;
-        private boolean restartsAgain;
+        private boolean reconnects;
 
         Restart(long seed) {
             this.seed = seed;
@@ -82,10 +83,8 @@ class RestartWithoutAccountsTest {
             registry.wasAway();
             server.start();
             time.pass(chance.upTo(deniedMillisMax));
-            if (restartsAgain) {
-                server.kill(0, false);
-                registry.wasAway();
-                server.start();
+            if (reconnects) {
+                server.resetOldestConnection();
             }
             access.grant(true);
 

@@ -149,6 +149,13 @@ final class SimServer {
         List.copyOf(channels).forEach(SimChannel::broken);
     }
 
+    void resetOldestConnection() {
+        sessions.stream().findFirst().ifPresent(session -> {
+            session.end(false);
+            session.channel.broken();
+        });
+    }
+
     void opened(SimChannel channel) {
         channels.removeIf(SimChannel::isForgotten);
         channels.add(channel);
