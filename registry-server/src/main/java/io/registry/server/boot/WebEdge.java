@@ -21,6 +21,8 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.boot.autoconfigure.context.LifecycleProperties;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.logging.LogLevel;
@@ -210,6 +212,8 @@ class WebEdge {
 
         @Override
         public void open() {
+            // Spring would say so only after the start, which lasts until this node is a member of its cluster.
+            AvailabilityChangeEvent.publish(context, LivenessState.CORRECT);
             Objects.requireNonNull(context.getWebServer()).start();
         }
 

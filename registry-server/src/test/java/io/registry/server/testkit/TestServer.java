@@ -255,9 +255,13 @@ public final class TestServer implements AutoCloseable {
 
     /** Returns whether the server says that clients may come. */
     public boolean isReady() {
+        return passesProbe("readiness");
+    }
+
+    public boolean passesProbe(String probe) {
         HttpClient client =
                 encrypted() ? HttpClient.newBuilder().sslContext(context()).build() : PLAIN;
-        HttpRequest request = HttpRequest.newBuilder(url("/actuator/health/readiness"))
+        HttpRequest request = HttpRequest.newBuilder(url("/actuator/health/" + probe))
                 .timeout(Duration.ofSeconds(2))
                 .build();
         try {

@@ -67,6 +67,7 @@ class MembershipIT {
                     fourth,
                     "waits, not ready, until an operator adds it: POST /nacos" + MEMBER + "?address="
                             + fourth.address());
+            Await.until("alive while it waits", SOON, () -> fourth.passesProbe("liveness"));
             assertThat(fourth.isReady()).isFalse();
             assertThat(change("POST", others.get(0), fourth.address())).isEqualTo(200);
             fourth.awaitReady();
