@@ -213,6 +213,7 @@ final class RegistryNode {
         raft = new RaftLog(
                 properties.raftConfig(identity.id(), tls.raft()),
                 loop,
+                systemClock::nanos,
                 store,
                 index.andThen(configWrites),
                 threads.log(),

@@ -26,7 +26,10 @@ final class CatchUp {
 
         boolean isOpen();
 
-        /** Everything that was committed before this {@link System#nanoTime} is applied. */
+        /** Returns the monotonic time. */
+        long nanos();
+
+        /** Everything that was committed before this time is applied. */
         void caughtUp(long asOfNanos);
     }
 
@@ -64,14 +67,14 @@ final class CatchUp {
     }
 
     private void round() {
-        long askedNanos = System.nanoTime();
+        long askedNanos = log.nanos();
         OptionalLong committed = leaderCommit();
         if (committed.isEmpty()) {
             startAfter(RETRY_DELAY);
             return;
         }
         var unused = member.applied(committed.getAsLong()).thenRun(() -> {
-            Duration rest = INTERVAL.minusNanos(System.nanoTime() - askedNanos);
+            Duration rest = INTERVAL.minusNanos(log.nanos() - askedNanos);
             startAfter(rest.isNegative() ? Duration.ZERO : rest);
             log.caughtUp(askedNanos);
         });

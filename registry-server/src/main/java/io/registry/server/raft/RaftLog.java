@@ -23,6 +23,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +59,7 @@ public final class RaftLog implements PersistentLog {
 
     private final RaftConfig config;
     private final RegistryLoop loop;
+    private final LongSupplier nanos;
     private final PersistentStore store;
     private final Consumer<PersistentChange> listener;
     private final ExecutorService blocking;
@@ -84,6 +86,7 @@ public final class RaftLog implements PersistentLog {
     public RaftLog(
             RaftConfig config,
             RegistryLoop loop,
+            LongSupplier nanos,
             PersistentStore store,
             Consumer<PersistentChange> listener,
             ExecutorService blocking,
@@ -92,6 +95,7 @@ public final class RaftLog implements PersistentLog {
             throws IOException {
         this.config = config;
         this.loop = loop;
+        this.nanos = nanos;
         this.store = store;
         this.listener = listener;
         this.blocking = blocking;
@@ -223,7 +227,12 @@ public final class RaftLog implements PersistentLog {
         private final AtomicBoolean ended = new AtomicBoolean();
         private volatile @Nullable RaftMember member;
         private volatile boolean failed;
-        private final AtomicLong caughtUpNanos = new AtomicLong(System.nanoTime());
+        private final AtomicLong caughtUpNanos = new AtomicLong(nanos());
+
+        @Override
+        public long nanos() {
+            return nanos.getAsLong();
+        }
 
         @Override
         public boolean isOpen() {
@@ -241,12 +250,12 @@ public final class RaftLog implements PersistentLog {
         }
 
         private boolean isCaughtUp() {
-            return machine.isCaughtUp() && System.nanoTime() - caughtUpNanos.get() < STALENESS_MAX.toNanos();
+            return machine.isCaughtUp() && nanos() - caughtUpNanos.get() < STALENESS_MAX.toNanos();
         }
 
         @Override
         public void leading() {
-            caughtUp(System.nanoTime());
+            caughtUp(nanos());
         }
 
         @Override

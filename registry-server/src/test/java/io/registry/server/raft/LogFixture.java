@@ -43,7 +43,8 @@ final class LogFixture implements AutoCloseable {
 
     private LogFixture(RaftConfig config, Consumer<PersistentChange> first) throws IOException {
         RegistryLoop loop = new RegistryLoop(loopThread, 100_000);
-        log = new RaftLog(config, loop, store, first.andThen(changes::add), blocking, peers, unusable::add);
+        log = new RaftLog(
+                config, loop, System::nanoTime, store, first.andThen(changes::add), blocking, peers, unusable::add);
     }
 
     static RaftConfig config(Path directory) {
