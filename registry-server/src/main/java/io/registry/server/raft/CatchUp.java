@@ -76,7 +76,8 @@ final class CatchUp {
         var unused = member.applied(committed.getAsLong()).thenRun(() -> {
             Duration rest = INTERVAL.minusNanos(log.nanos() - askedNanos);
             startAfter(rest.isNegative() ? Duration.ZERO : rest);
-            log.caughtUp(askedNanos);
+            // In a turn of its own, where a failure is logged.
+            loop.post(() -> log.caughtUp(askedNanos));
         });
     }
 
@@ -87,7 +88,7 @@ final class CatchUp {
             }
             String leader = member.leader();
             if (leader != null && member.isVoter() && membership.includesSelf()) {
-                return OptionalLong.of(group.hello(leader).committed());
+                return group.commitIndex(leader);
             }
         } catch (IOException | RuntimeException e) {
             LOG.debug("the leader's commit index is unknown, retrying", e);

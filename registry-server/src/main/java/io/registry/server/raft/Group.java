@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import org.slf4j.Logger;
@@ -180,6 +181,19 @@ final class Group implements Closeable {
     Hello hello(String address) throws IOException {
         byte[] request = PeerMessages.encode(self);
         return PeerMessages.hello(clients.to(address).call(PeerMessages.HELLO, request, HELLO_MILLIS));
+    }
+
+    /** Returns the leader's commit index; empty if it may have been deposed. */
+    OptionalLong commitIndex(String leader) throws IOException {
+        try {
+            Outcome outcome = PeerMessages.outcomes(
+                            clients.to(leader).call(PeerMessages.COMMIT_INDEX, new byte[0], HELLO_MILLIS))
+                    .get(0);
+            return outcome.code().isEmpty() ? OptionalLong.of(outcome.index()) : OptionalLong.empty();
+        } catch (PeerClient.Refused e) {
+            // An older member lacks the request, and reports its index in any role.
+            return OptionalLong.of(hello(leader).committed());
+        }
     }
 
     List<Outcome> propose(String leader, List<byte[]> entries) throws IOException {

@@ -1,5 +1,6 @@
 package io.registry.server.raft;
 
+import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.cluster.ClusterMember;
 import io.registry.server.raft.PeerMessages.Hello;
@@ -55,6 +56,13 @@ final class GroupRequestHandler implements PeerServer.Handler {
         RaftMember open = member.get();
         if (kind == PeerMessages.HELLO) {
             return PeerMessages.encode(hello(open, PeerMessages.member(request)));
+        }
+        if (kind == PeerMessages.COMMIT_INDEX) {
+            return PeerMessages.encodeOutcomes(List.of(
+                    open != null && !open.isClosed() && open.leadsMajority()
+                            ? Outcome.done(open.committed())
+                            : Outcome.refused(new RegistryException(
+                                    ErrorCode.NO_LEADER, "this member does not lead a majority"))));
         }
         if (open == null) {
             throw new IOException("the log of this member is not open");

@@ -38,6 +38,9 @@ final class PeerMessages {
     /** Removes a member by address or id. */
     static final int REMOVE = 9;
 
+    /** Requests the commit index as an {@link Outcome}, which only a leader in contact with a majority gives. */
+    static final int COMMIT_INDEX = 10;
+
     /**
      * The response to {@link #HELLO}.
      *

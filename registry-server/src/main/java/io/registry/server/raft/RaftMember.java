@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -184,11 +185,16 @@ final class RaftMember implements AutoCloseable {
         if (!leadsReady()) {
             return false;
         }
-        long responding =
-                server.getDivision(group).getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
-                        .filter(follower -> follower.getLastRpcElapsedTimeMs() < RaftSettings.ELECTION_MILLIS_MIN)
-                        .count();
-        return 1 + responding > members().size() / 2;
+        RaftServer.Division division = server.getDivision(group);
+        Set<RaftPeerId> responding = new HashSet<>(Set.of(server.getId()));
+        for (var follower :
+                division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList()) {
+            if (follower.getLastRpcElapsedTimeMs() < RaftSettings.ELECTION_MILLIS_MIN) {
+                responding.add(RaftPeerId.valueOf(follower.getId().getId()));
+            }
+        }
+        Collection<RaftPeer> voters = division.getRaftConf().getCurrentPeers();
+        return voters.stream().map(RaftPeer::getId).filter(responding::contains).count() > voters.size() / 2;
     }
 
     /** Completes on the event loop once the index is applied. */

@@ -162,7 +162,7 @@ class SubmissionTest {
         return member;
     }
 
-    private static ClusterMember member(String id) {
+    static ClusterMember member(String id) {
         int port = Ports.free();
         return new ClusterMember(
                 new NodeId(id), "127.0.0.1:" + port, "127.0.0.1:" + (port + 1_001), "127.0.0.1:" + (port - 1_000));

@@ -1,0 +1,57 @@
+package io.registry.server.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.cluster.ClusterMember;
+import io.registry.server.cluster.ListedMembers;
+import io.registry.server.net.PeerSecret;
+import io.registry.server.testkit.Await;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two real logs; without one of them there is no majority. */
+class CatchUpTest {
+
+    private static final PeerSecret SECRET = new PeerSecret("test", "a secret of the tests");
+    private static final Duration SOON = Duration.ofSeconds(60);
+
+    @TempDir
+    Path directory;
+
+    private final List<ClusterMember> all = List.of(SubmissionTest.member("a"), SubmissionTest.member("b"));
+
+    @Test
+    void aMemberIsCaughtUpOnlyWhileALeaderConfirmsIt() throws IOException {
+        var opening = CompletableFuture.supplyAsync(() -> open(all.get(1)));
+        try (LogFixture stays = open(all.get(0));
+                PeerClients clients = new PeerClients(SECRET, null)) {
+            try (LogFixture leaves = opening.join()) {
+                Await.until("both have caught up", SOON, () -> stays.log.isCaughtUp() && leaves.log.isCaughtUp());
+            }
+            Await.until("stale", SOON, () -> !stays.log.isCaughtUp());
+            byte[] response =
+                    clients.to(all.get(0).raft()).call(PeerMessages.COMMIT_INDEX, new byte[0], (int) SOON.toMillis());
+            assertThat(PeerMessages.outcomes(response).get(0).code()).isEqualTo("NO_LEADER");
+
+            try (LogFixture back = open(all.get(1))) {
+                Await.until("both have caught up again", SOON, () -> stays.log.isCaughtUp() && back.log.isCaughtUp());
+            }
+        }
+    }
+
+    private LogFixture open(ClusterMember self) {
+        var listen = new InetSocketAddress(
+                InetAddress.getLoopbackAddress(),
+                PeerClients.socketAddress(self.raft()).getPort());
+        var group = new GroupConfig(
+                new ListedMembers(all.stream().map(ClusterMember::http).toList()), -1_000, listen, SECRET, null);
+        return LogFixture.open(new RaftConfig(directory.resolve(self.id().value()), "test", self, 0, 20_000, group));
+    }
+}
