@@ -138,6 +138,16 @@ public final class GrpcConnection {
      */
     CompletableFuture<Envelope> call(OutboundEnvelope request, Duration max) {
         loop.assertInLoop();
+        try {
+            return startCall(request, max);
+        } catch (RuntimeException | Error e) {
+            // Health and probation checks continue only from the result of the previous one.
+            String cause = e instanceof LinkageError ? GrpcParts.shown(e) : e.toString();
+            return CompletableFuture.failedFuture(unreachable(request.type() + " to " + server + ": " + cause));
+        }
+    }
+
+    private CompletableFuture<Envelope> startCall(OutboundEnvelope request, Duration max) {
         CompletableFuture<Envelope> result = new CompletableFuture<>();
         long startNanos = loop.nowNanos();
         ClientCall<OutboundEnvelope, Envelope> call = channel.newCall(Methods.CLIENT_UNARY, CallOptions.DEFAULT);
