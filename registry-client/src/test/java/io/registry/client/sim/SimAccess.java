@@ -32,10 +32,14 @@ final class SimAccess {
     private Illness illness = ILLNESSES.get(0);
 
     SimAccess(SimLoop time, Chance chance) {
+        this(time, chance, chance.odds(0.6), chance.odds(0.5) ? 18_000 : 20);
+    }
+
+    SimAccess(SimLoop time, Chance chance, boolean required, long tokenSeconds) {
         this.time = time;
         this.chance = chance;
-        this.required = chance.odds(0.6);
-        this.tokenSeconds = chance.odds(0.5) ? 18_000 : 20;
+        this.required = required;
+        this.tokenSeconds = tokenSeconds;
     }
 
     /** Returns whether clients have to log in. */

@@ -5,6 +5,7 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.registry.client.runtime.ClientLoop;
 import io.registry.distro.sim.engine.Chance;
@@ -37,6 +38,7 @@ final class SimChannel extends ManagedChannel {
     private SimServer.@Nullable Session session;
     private boolean over;
     private boolean lost;
+    private @Nullable MethodType failing;
 
     SimChannel(SimLoop time, Chance chance, ClientLoop client, SimServer server) {
         this.time = time;
@@ -58,6 +60,11 @@ final class SimChannel extends ManagedChannel {
     /** Says that the other end has gone, or is not reached. */
     void broken() {
         toClient(() -> calls().forEach(call -> call.end(Status.UNAVAILABLE)));
+    }
+
+    /** Makes the next call of a type throw in the client. */
+    void failNextCall(MethodType type) {
+        failing = type;
     }
 
     /** Sends something on the stream. */
@@ -102,6 +109,10 @@ final class SimChannel extends ManagedChannel {
     @Override
     @SuppressWarnings("unchecked") // the one kind of message that clients send and read
     public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
+        if (method.getType() == failing) {
+            failing = null;
+            throw new OutOfMemoryError("injected");
+        }
         return (ClientCall<Q, A>) new Call(method.getType() == Methods.CLIENT_UNARY.getType());
     }
 

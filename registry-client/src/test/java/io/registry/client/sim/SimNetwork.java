@@ -1,6 +1,5 @@
 package io.registry.client.sim;
 
-import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.registry.client.runtime.ClientLoop;
 import io.registry.client.runtime.Network;
@@ -50,7 +49,7 @@ final class SimNetwork implements Network {
     }
 
     @Override
-    public ManagedChannel channel(InetSocketAddress address, @Nullable SslContext tls, String authority) {
+    public SimChannel channel(InetSocketAddress address, @Nullable SslContext tls, String authority) {
         SimServer server = server(address.getHostString());
         SimChannel channel = new SimChannel(time, chance, client, server);
         server.opened(channel);

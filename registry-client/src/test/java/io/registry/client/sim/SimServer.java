@@ -19,6 +19,7 @@ import io.registry.proto.json.InstanceJson;
 import io.registry.proto.json.ServiceInfoJson;
 import io.registry.proto.payload.BatchInstanceRequest;
 import io.registry.proto.payload.InstanceRequest;
+import io.registry.proto.payload.NamingFuzzyWatchRequest;
 import io.registry.proto.payload.RequestPayload;
 import io.registry.proto.payload.ServiceQueryRequest;
 import io.registry.proto.payload.SubscribeServiceRequest;
@@ -192,6 +193,9 @@ final class SimServer {
         private boolean over;
         private int pushed;
 
+        /** The services that the client's watch knows; null without a watch. Every pattern matches all services. */
+        private @Nullable Set<String> watched;
+
         private Session(SimChannel channel, String id) {
             this.channel = channel;
             this.id = id;
@@ -215,6 +219,7 @@ final class SimServer {
 
         /** Pushes a service to whoever has subscribed. */
         void show(ServiceKey service) {
+            syncWatch();
             if (!over && subscribed.contains(service)) {
                 byte[][] parts = parts(service, service.name());
                 turn(
@@ -285,7 +290,40 @@ final class SimServer {
                 byte[][] parts = parts(service, service.name());
                 return Answers.queryService(parts[0], parts[1], parts[2]);
             }
+            if (payload instanceof NamingFuzzyWatchRequest request) {
+                boolean watching = request.watchType().equals(NamingFuzzyWatchRequest.WATCH);
+                watched = watching ? new TreeSet<>(request.receivedGroupKeys()) : null;
+                syncWatch();
+                if (watching && request.initializing()) {
+                    channel.push(pushes().fuzzyWatchSync(
+                                    Integer.toString(++pushed),
+                                    Pushes.SyncType.FINISH_FUZZY_WATCH_INIT_NOTIFY,
+                                    request.groupKeyPattern(),
+                                    List.of(),
+                                    1,
+                                    1));
+                }
+                return Answers.fuzzyWatch();
+            }
             return Answers.noHandler();
+        }
+
+        private void syncWatch() {
+            Set<String> known = watched;
+            if (known != null && !over) {
+                Set<String> present = new TreeSet<>(registry.names());
+                watched = present;
+                pushDifference(present, known, Pushes.ServiceChange.ADD_SERVICE);
+                pushDifference(known, present, Pushes.ServiceChange.DELETE_SERVICE);
+            }
+        }
+
+        private void pushDifference(Set<String> names, Set<String> except, Pushes.ServiceChange change) {
+            for (String name : names) {
+                if (!except.contains(name)) {
+                    channel.push(pushes().fuzzyWatchChange(Integer.toString(++pushed), name, change));
+                }
+            }
         }
     }
 

@@ -1,0 +1,77 @@
+package io.registry.client.sim;
+
+import static io.registry.client.sim.SimFixture.assertFails;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.MethodDescriptor.MethodType;
+import io.registry.api.NamingService;
+import io.registry.api.error.ErrorCode;
+import io.registry.client.Transport;
+import io.registry.client.runtime.Patience;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What consumers read during and after an outage. */
+class OutageReadTest {
+
+    private final SimFixture sim = new SimFixture();
+
+    @ParameterizedTest
+    @EnumSource
+    void everyReadFailsUntilAServerHasAnswered(Transport transport) {
+        sim.crash();
+        NamingService naming = sim.client(transport);
+
+        assertFails(ErrorCode.UNREACHABLE, () -> naming.getAllInstances("s"));
+        assertFails(ErrorCode.UNREACHABLE, () -> naming.getAllInstances("s"));
+
+        sim.server.start();
+        sim.client(transport).registerInstance("s", "10.1.0.1", 80);
+        sim.time.pass(15_000);
+        assertThat(naming.getAllInstances("s")).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theNextServerProcessInheritsAProbationExtendedByDenials(Transport transport) {
+        NamingService consumer = consumerAfterCrash(transport);
+        sim.access.grant(false);
+        sim.server.start();
+        sim.time.pass(60_000);
+
+        sim.crash();
+        sim.access.grant(true);
+        sim.server.start();
+        sim.await(() -> consumer.status().healthy());
+
+        // A denied provider may back off for this long.
+        sim.time.pass(Patience.ORDINARY.refusedLast().toMillis());
+        assertThat(consumer.getAllInstances("s")).hasSize(1);
+        sim.time.pass(5_000);
+        assertThat(consumer.getAllInstances("s")).isEmpty();
+    }
+
+    @Test
+    void aProbationEndsAfterOneOfItsChecksHasThrown() {
+        NamingService consumer = consumerAfterCrash(Transport.GRPC);
+        sim.onChannel = channel -> sim.time.after(1_000, () -> channel.failNextCall(MethodType.UNARY));
+
+        sim.server.start();
+        sim.time.pass(30_000);
+
+        assertThat(consumer.getAllInstances("s")).isEmpty();
+    }
+
+    /** Returns a consumer that still lists a provider which terminated while the server was down. */
+    private NamingService consumerAfterCrash(Transport transport) {
+        NamingService provider = sim.client(Transport.GRPC);
+        provider.registerInstance("s", "10.1.0.1", 80);
+        NamingService consumer = sim.client(transport);
+        assertThat(consumer.getAllInstances("s")).hasSize(1);
+        sim.time.pass(30_000);
+        sim.crash();
+        provider.close();
+        return consumer;
+    }
+}
