@@ -80,7 +80,7 @@ class ConfigClientsIT {
                         .as("at most two for each of three changes")
                         .isBetween(1.0, 6.0);
             }
-            createAgainAndStopListening(client, version);
+            createAgainAndStopListening(client);
             if (version.fuzzyWatches()) {
                 assertThat(client.call("watch", "b*", "G")).as("CR-19").containsExactly("[b+G+public]");
                 awaitLast(client, "b*", "ADD_CONFIG b");
@@ -92,7 +92,7 @@ class ConfigClientsIT {
         }
     }
 
-    private void createAgainAndStopListening(DrivenProcess client, ClientVersion version) {
+    private void createAgainAndStopListening(DrivenProcess client) {
         assertThat(client.call("typed", "a", "G", "{}", "json")).containsExactly("true");
         awaitLast(client, "a", "{}");
         assertThat(get("/v3/admin/cs/config?dataId=a&groupName=G")).contains("\"type\":\"json\"");
@@ -101,10 +101,8 @@ class ConfigClientsIT {
                 () -> get("/v3/admin/cs/config/listeners?dataId=a&groupName=G").contains("127.0.0.1");
         Await.until("the listener is listed", SOON, listed);
         client.call("unlisten", "a", "G");
-        if (version.beats()) {
-            // Ends the open poll.
-            client.call("remove", "a", "G");
-        }
+        // Ends an open poll. It also wakes a gRPC client, which may otherwise cancel only at its next full check.
+        client.call("remove", "a", "G");
         Await.until("the listener is gone", SOON, () -> !listed.getAsBoolean());
         assertThat(client.events("a")).hasSize(4);
     }

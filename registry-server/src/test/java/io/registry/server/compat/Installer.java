@@ -2,9 +2,12 @@ package io.registry.server.compat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.Closeable;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -12,6 +15,16 @@ import java.util.concurrent.TimeUnit;
 final class Installer {
 
     private Installer() {}
+
+    /** Excludes the other test JVMs from the directory until the result is closed. */
+    static Closeable lock(Path directory) throws IOException {
+        FileChannel file = FileChannel.open(
+                Files.createDirectories(directory).resolve("lock"),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.WRITE);
+        var unused = file.lock();
+        return file;
+    }
 
     /**
      * Runs the command to its end.

@@ -25,14 +25,15 @@ final class MavenArtifacts {
      * @param name a name for the set, different for each
      * @param dependencies pairs of {@code <dependency>} and {@code <dependencyManagement>} content, as a pom has them
      */
+    @SuppressWarnings("try")
     static synchronized String classPath(String name, String dependencies) {
         Path directory = DIRECTORY.resolve(name).toAbsolutePath();
         Path result = directory.resolve("classpath");
-        try {
+        try (var unused = Installer.lock(directory)) {
             Path wanted = directory.resolve("pom.xml");
             String pom = pom(name, dependencies);
             if (!Files.exists(result) || !Files.readString(wanted).equals(pom)) {
-                Files.createDirectories(directory);
+
                 Files.deleteIfExists(result);
                 Files.writeString(wanted, pom);
                 resolve(directory);

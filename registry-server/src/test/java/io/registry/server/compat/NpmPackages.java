@@ -21,19 +21,24 @@ public final class NpmPackages {
      *
      * @param version the exact version
      */
+    @SuppressWarnings("try")
     public static synchronized Path install(String name, String version) {
         Path directory = DIRECTORY.resolve("npm-" + name + "-" + version).toAbsolutePath();
         Path done = directory.resolve("installed");
-        try {
+        try (var unused = Installer.lock(directory)) {
             if (!Files.exists(done)) {
-                Files.createDirectories(directory);
+
                 Files.writeString(directory.resolve("package.json"), "{\"private\": true}");
                 Installer.run(directory, command(name + "@" + version));
                 Files.createFile(done);
             }
             try (Stream<Path> programs = Files.list(PROGRAMS)) {
                 for (Path program : programs.toList()) {
-                    Files.copy(program, directory.resolve(program.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+                    Path copy = directory.resolve(program.getFileName());
+                    // Another test may be starting it.
+                    if (!Files.exists(copy) || Files.mismatch(program, copy) >= 0) {
+                        Files.copy(program, copy, StandardCopyOption.REPLACE_EXISTING);
+                    }
                 }
             }
             return directory;

@@ -39,6 +39,9 @@ abstract class RestartContract {
 
     private static final Duration LEASE_IS_OVER = Duration.ofSeconds(90);
 
+    /** The first call of a new JVM beside twenty others can outlast the default. */
+    private static final String PATIENT = "namingRequestTimeout=15000";
+
     private static final String GROUP = "shop";
     private static final Host HOST = Host.of("10.1.1.1", 8080).with(Map.of("k", "v"));
     private static final Host OTHER = Host.of("10.1.1.2", 8080);
@@ -84,13 +87,13 @@ abstract class RestartContract {
     }
 
     private void startClients(ClientVersion version) {
-        NacosClient provider = NacosClient.start(version, server.address());
+        NacosClient provider = NacosClient.start(version, server.address(), PATIENT);
         providers.put(version, provider);
         provider.register(GROUP, single(version), HOST);
         if (version.batches()) {
             provider.registerAll(GROUP, batch(version), List.of(HOST, OTHER));
         }
-        NacosClient consumer = NacosClient.start(version, server.address());
+        NacosClient consumer = NacosClient.start(version, server.address(), PATIENT);
         consumers.put(version, consumer);
         consumer.subscribe(GROUP, single(version), "", single(version));
         consumer.awaitList(single(version), SOON, HOST.of(GROUP, single(version)));
