@@ -137,6 +137,8 @@ class ConfigLoadIT {
         List<ConfigClient> listeners = new ArrayList<>();
         try (TestServer server = TestServer.forkWithHeap(
                         1_024,
+                        // All listeners pause together when this JVM collects garbage, and none of them reconnects.
+                        "--registry.connection.probe-wait=1m",
                         "--registry.limits.connections=11000",
                         "--registry.limits.connections-per-address=11000",
                         "--registry.limits.connections-per-application=11000");
