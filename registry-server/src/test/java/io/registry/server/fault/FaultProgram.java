@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  * looks at what has to hold:
  *
  * <ul>
- *   <li>after at most 10 s all nodes have the same digest of every service;
+ *   <li>after at most 10 s all nodes have the same digest of every service, or 10 s later if one was in a minority;
  *   <li>every node shows, and every client knows, all instances that live, and none that is gone for longer than its lease;
  *   <li>every node has all persistent instances that were acknowledged, and takes new ones.
  * </ul>
@@ -34,6 +34,10 @@ import java.util.function.Supplier;
 public final class FaultProgram implements AutoCloseable {
 
     private static final Duration EQUAL_MAX = Duration.ofSeconds(10);
+
+    /** A member that regains its majority keeps orphans this long, which the others may have expired. */
+    private static final Duration MINORITY_GRACE = Duration.ofSeconds(10);
+
     private static final Duration BACK_MAX = Duration.ofSeconds(30);
     private static final Duration CALL_MAX = Duration.ofSeconds(10);
 
@@ -126,7 +130,7 @@ public final class FaultProgram implements AutoCloseable {
     /** Lets faults strike for a time, each of them one of these kinds, and at last waits until every lease is over. */
     public void run(Duration length) {
         long begin = System.nanoTime();
-        check("at the beginning");
+        check("at the beginning", EQUAL_MAX);
         List<Fault> possible = Fault.possibleIn(cluster);
         for (int round = 1; System.nanoTime() - begin < length.toNanos(); round++) {
             int faults = random.nextInt(4) == 0 ? 2 : 1;
@@ -162,12 +166,13 @@ public final class FaultProgram implements AutoCloseable {
             sleep(Math.min(pause, TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime())));
         }
         cluster.heal();
-        check(what);
+        boolean minority = faults.size() > 1 || faults.contains(Fault.CUT) || faults.contains(Fault.UNPLUG);
+        check(what, minority ? EQUAL_MAX.plus(MINORITY_GRACE) : EQUAL_MAX);
     }
 
     private void awaitLeases() {
         Await.until("the end of all leases", LEASE.multipliedBy(2), () -> !expected.leaseRuns());
-        check(history.get(history.size() - 1) + ", and all leases are over");
+        check(history.get(history.size() - 1) + ", and all leases are over", EQUAL_MAX);
     }
 
     /** Returns what was done, and how long it took to be whole again at most. */
@@ -228,11 +233,11 @@ public final class FaultProgram implements AutoCloseable {
         seat.client.register(held.service, held.ip, held.port);
     }
 
-    private void check(String when) {
+    private void check(String when, Duration equalMax) {
         expected.healed();
         long healed = System.nanoTime();
         try {
-            awaitEqual();
+            awaitEqual(equalMax);
             slowestEqualMillis = Math.max(slowestEqualMillis, millisSince(healed));
             awaitLists();
             slowestBackMillis = Math.max(slowestBackMillis, millisSince(healed));
@@ -254,19 +259,19 @@ public final class FaultProgram implements AutoCloseable {
         }
     }
 
-    private void awaitEqual() {
+    private void awaitEqual(Duration max) {
         Map<String, String> different = new TreeMap<>();
         for (String service : expected.services()) {
             nodeAddresses().forEach(node -> different.put(node + " " + service, ""));
         }
         try {
-            Await.until("all digests are equal", EQUAL_MAX, () -> {
+            Await.until("all digests are equal", max, () -> {
                 different.replaceAll((each, before) -> compared(each.split(" ", -1)));
                 different.values().removeIf(answer -> answer.contains("\"equal\":true"));
                 return different.isEmpty();
             });
         } catch (AssertionError e) {
-            throw new AssertionError("digests are not equal within " + EQUAL_MAX + ", as seen from: " + different, e);
+            throw new AssertionError("digests are not equal within " + max + ", as seen from: " + different, e);
         }
     }
 
