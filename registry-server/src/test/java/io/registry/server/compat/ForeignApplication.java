@@ -46,7 +46,8 @@ final class ForeignApplication {
             List<Path> sources =
                     all.filter(file -> file.toString().endsWith(".java")).toList();
             StringWriter messages = new StringWriter();
-            List<String> options = List.of("-parameters", "-proc:none", "-cp", jars, "-d", classes.toString());
+            List<String> options =
+                    List.of("--release", "17", "-parameters", "-proc:none", "-cp", jars, "-d", classes.toString());
             if (!compiler.getTask(messages, files, null, options, null, files.getJavaFileObjectsFromPaths(sources))
                     .call()) {
                 throw new IllegalStateException("not compiled: " + name + "\n" + messages);

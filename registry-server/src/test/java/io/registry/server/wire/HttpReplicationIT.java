@@ -101,6 +101,7 @@ class HttpReplicationIT {
         third.stop();
         TestServer other = cluster.changed(third, "--registry.distro.transport=grpc");
         other.launch();
+        other.awaitReady();
 
         Await.until(
                 "it is said over HTTP",
