@@ -3,7 +3,6 @@ package io.registry.server.boot;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.DistroProtocol;
-import io.registry.distro.DistroStatus;
 import io.registry.distro.message.DistroMessage;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.port.DistroClock;
@@ -548,10 +547,7 @@ final class RegistryNode {
 
     /** Whether a configuration entry that is missing here is certainly missing in the cluster. */
     private boolean isUpToDate() {
-        DistroStatus status = sampler.latest();
-        boolean majority = status == null ? membership.members().size() < 2 : status.majority();
-        return majority
-                && raft.isCaughtUp()
+        return raft.isCaughtUp()
                 && local.readiness().isServing()
                 && !local.readiness().isBehind();
     }

@@ -244,6 +244,9 @@ public final class RaftLog implements PersistentLog {
             caughtUpNanos.updateAndGet(before -> asOfNanos - before > 0 ? asOfNanos : before);
             if (!machine.isCaughtUp()) {
                 machine.publish(true);
+            }
+            // A long replay ends stale; the next round follows at once.
+            if (!ready.isDone() && (group == null || isCaughtUp())) {
                 // Queued after the published changes, so that the service index is current when startup completes.
                 loop.post(() -> ready.complete(null));
             }

@@ -3,6 +3,7 @@ package io.registry.server.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
@@ -107,6 +108,19 @@ class RegistryNodeTest {
             }
 
             assertThat(snapshot).hasBinaryContent(saved);
+        }
+    }
+
+    @Test
+    void aReadyMemberReportsAMissingConfigurationEntryWhileItsLoopIsBusy() {
+        try (TestCluster cluster = TestCluster.start(2)) {
+            TestServer node = cluster.node(0);
+            RegistryLoop loop = node.bean(RegistryNode.class).local.loop();
+
+            String answer = loop.call(() -> send(node, "GET", "/v1/cs/configs?group=G&dataId=absent"))
+                    .join();
+
+            assertThat(answer).contains("config data not exist");
         }
     }
 

@@ -46,6 +46,10 @@ final class EmbeddedNode {
         started.copy().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).join();
     }
 
+    <T> T bean(Class<T> type) {
+        return started.join().getBean(type);
+    }
+
     boolean isAlive() {
         return !started.isDone()
                 || (!started.isCompletedExceptionally() && started.join().isActive());

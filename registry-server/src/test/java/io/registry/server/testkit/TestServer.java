@@ -310,6 +310,11 @@ public final class TestServer implements AutoCloseable {
         return running().pid();
     }
 
+    /** Returns a part of a server in this JVM, to inject a fault that no request can cause. */
+    public <T> T bean(Class<T> type) {
+        return Objects.requireNonNull(embedded, "not in this JVM").bean(type);
+    }
+
     /** Returns the data directory. */
     public Path dataDirectory() {
         return directory.resolve("data");

@@ -86,8 +86,12 @@ class ConfigurationWireIT {
             assertThat(query(client, "basic", "other").errorCode())
                     .as("another namespace [CFG-06]")
                     .isEqualTo(300);
-            assertThat(http(1).send("GET", "/v2/cs/config", "dataId", "basic", "group", "G"))
-                    .contains("\"data\":\"k=v\"");
+            Await.until(
+                    "another member has applied it",
+                    SOON,
+                    () -> http(1).exchange("GET", "/v2/cs/config", "dataId", "basic", "group", "G")
+                            .body()
+                            .contains("\"data\":\"k=v\""));
 
             assertThat(ask(client, "ConfigRemoveRequest", entry("basic", "public"))
                             .resultCode())
