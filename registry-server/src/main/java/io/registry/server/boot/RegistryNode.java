@@ -484,6 +484,7 @@ final class RegistryNode {
             threads.peers().execute(this::setUpAdministrator);
         }
         rebalancer.start();
+        configReaders.start(local.loop());
         drainSupport.start(local.loop());
         membership.listen(members -> leaveIfRemoved());
         leaveIfRemoved();

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -121,6 +122,27 @@ class RegistryNodeTest {
                     .join();
 
             assertThat(answer).contains("config data not exist");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void theFirstConfigurationWriteSucceedsWhileAMemberIsDown() {
+        try (TestCluster cluster = TestCluster.start(3)) {
+            TestServer node = cluster.node(0);
+            // It asks at its start, so the others must be up by then.
+            node.stop();
+            node.restart();
+            assertThat(send(node, "POST", INSTANCE + "ephemeral")).isEqualTo("ok");
+            Await.until("the members have talked", TIMEOUT, () -> lists(cluster.node(2), "ephemeral"));
+
+            cluster.node(2).stop();
+
+            Await.until(
+                    "written",
+                    TIMEOUT,
+                    () -> send(node, "POST", "/v1/cs/configs?group=G&dataId=first&content=x")
+                            .equals("true"));
         }
     }
 
