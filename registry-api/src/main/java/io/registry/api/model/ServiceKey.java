@@ -1,6 +1,5 @@
 package io.registry.api.model;
 
-import java.util.Comparator;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -22,10 +21,6 @@ public record ServiceKey(String namespace, String group, String name) implements
 
     /** Separates group and name in a grouped name. */
     public static final String SEPARATOR = "@@";
-
-    private static final Comparator<ServiceKey> ORDER = Comparator.comparing(ServiceKey::namespace)
-            .thenComparing(ServiceKey::group)
-            .thenComparing(ServiceKey::name);
 
     /** Returns {@code group@@name}. */
     public String groupedName() {
@@ -53,7 +48,11 @@ public record ServiceKey(String namespace, String group, String name) implements
 
     @Override
     public int compareTo(ServiceKey other) {
-        return ORDER.compare(this, other);
+        // Most keys share namespace and group, and equality is cheaper to establish than order.
+        if (!namespace.equals(other.namespace)) {
+            return namespace.compareTo(other.namespace);
+        }
+        return group.equals(other.group) ? name.compareTo(other.name) : group.compareTo(other.group);
     }
 
     @Override

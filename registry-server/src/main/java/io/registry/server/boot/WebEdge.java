@@ -5,9 +5,9 @@ import io.registry.server.cluster.peer.http.DatumServlet;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.http.ActuatorGuard;
 import io.registry.server.http.BodyBudget;
-import io.registry.server.http.BrowserHeaders;
 import io.registry.server.http.MalformedRequests;
 import io.registry.server.http.NamingServlet;
+import io.registry.server.http.ResponseHeaders;
 import io.registry.server.http.RootRedirect;
 import io.registry.server.http.Routes;
 import io.registry.server.http.TomcatProtocol;
@@ -20,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.apache.tomcat.util.descriptor.web.LoginConfig;
 import org.springframework.boot.autoconfigure.context.LifecycleProperties;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
@@ -78,8 +79,7 @@ class WebEdge {
                 routes,
                 new ReadinessFilter(node.local.readiness(), node.local.switches()),
                 node.httpAuth,
-                new BodyBudget(node.properties.limits().httpBodyBytes(), BODIES_BYTES_MAX),
-                node.identity.id() + "-" + node.identity.incarnation());
+                new BodyBudget(node.properties.limits().httpBodyBytes(), BODIES_BYTES_MAX));
         ServletRegistrationBean<NamingServlet> registration = new ServletRegistrationBean<>(
                 servlet, "", "/index.html", "/console/*", "/v1/*", "/v2/*", "/v3/*", "/prometheus", "/prometheus/*");
         registration.setName("naming");
@@ -109,8 +109,10 @@ class WebEdge {
     WebServerFactoryCustomizer<TomcatServletWebServerFactory> tomcat(RegistryNode node) {
         return factory -> {
             factory.setProtocol(TomcatProtocol.class.getName());
+            // Without a login configuration, Tomcat passes every request through an authenticator that checks nothing.
+            factory.addContextCustomizers(context -> context.setLoginConfig(new LoginConfig()));
             factory.addEngineValves(
-                    new BrowserHeaders(),
+                    new ResponseHeaders(node.identity.id() + "-" + node.identity.incarnation()),
                     new UnreadBodies(),
                     new MalformedRequests(),
                     new RootRedirect(RegistryNode.CONTEXT_PATH + "/"));

@@ -2,7 +2,6 @@ package io.registry.server.http;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.proto.http.HttpHeaders;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Principal;
 import jakarta.servlet.AsyncContext;
@@ -36,21 +35,14 @@ public final class NamingServlet extends HttpServlet {
     private static final byte[] NO_BODY = new byte[0];
     private static final Duration POLL_MAX = Duration.ofMinutes(2);
 
-    private final String process;
-
     private final transient Routes routes;
     private final transient Gate gate;
     private final transient AuthFilter auth;
     private final transient CallListener listener;
     private final transient BodyBudget bodies;
 
-    /**
-     * Creates the servlet.
-     *
-     * @param process an id that differs between nodes and between starts of one node
-     */
-    public NamingServlet(Routes routes, Gate gate, AuthFilter auth, BodyBudget bodies, String process) {
-        this.process = process;
+    public NamingServlet(Routes routes, Gate gate, AuthFilter auth, BodyBudget bodies) {
+
         this.routes = routes;
         this.gate = gate;
         this.auth = auth;
@@ -61,13 +53,13 @@ public final class NamingServlet extends HttpServlet {
     @Override
     protected void service(HttpServletRequest request, HttpServletResponse response) throws IOException {
         String uri = request.getRequestURI();
-        String path = RequestPath.below(uri, request.getContextPath().length());
+        String path = RequestPath.below(uri, contextLength(request, uri));
         if (path != null && path.isEmpty()) {
             response.setStatus(HttpServletResponse.SC_FOUND);
             response.setHeader("Location", uri + "/");
             return;
         }
-        response.setHeader(HttpHeaders.PROCESS, process);
+
         Exchange exchange = new Exchange(request, response, uri, path == null ? "" : path);
         exchange.route = routes.at(exchange.path).get(request.getMethod());
         Route route = exchange.route;
@@ -80,6 +72,13 @@ public final class NamingServlet extends HttpServlet {
         } else if (answer != null) {
             AnswerWriter.write(answer, bodies.answers(), exchange.dialect(), request, response);
         }
+    }
+
+    /** Tomcat decodes and normalizes the URI again to find the context path in it, which only an unusual one needs. */
+    private static int contextLength(HttpServletRequest request, String uri) {
+        String plain = request.getServletContext().getContextPath();
+        return (uri.startsWith(plain) && uri.startsWith("/", plain.length()) ? plain : request.getContextPath())
+                .length();
     }
 
     /** Responds when the long poll completes. Tomcat's timeout is longer than any poll. */

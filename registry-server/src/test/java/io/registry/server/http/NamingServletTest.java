@@ -137,8 +137,7 @@ class NamingServletTest {
                         routes(),
                         gate,
                         new AuthFilter(ANYBODY, NOBODY, new CrossSiteCheck(List.of())),
-                        new BodyBudget(BODY_BYTES_MAX, 3 * 1024 * 1024),
-                        "this-process"));
+                        new BodyBudget(BODY_BYTES_MAX, 3 * 1024 * 1024)));
         servlet.setAsyncSupported(true);
         servlet.addMapping("/*");
         TOMCAT.start();

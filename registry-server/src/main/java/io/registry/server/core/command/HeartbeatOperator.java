@@ -106,8 +106,10 @@ final class HeartbeatOperator {
         } else if (!monitor.renew(client)) {
             monitor.registered(client, service, ip, port);
         }
-        ephemeral.revive(client, service);
         Instance instance = publication.instances().get(0).instance();
+        if (!instance.healthy()) {
+            ephemeral.revive(client, service);
+        }
         int code = monitor.isAskedToRegister(client) ? HeartbeatResult.NOT_FOUND : HeartbeatResult.OK;
         return answer(code, metadata(service, instance));
     }

@@ -1,5 +1,6 @@
 package io.registry.server.http;
 
+import io.registry.proto.http.HttpHeaders;
 import jakarta.servlet.ServletException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,22 +11,29 @@ import org.apache.catalina.valves.ValveBase;
 import org.apache.tomcat.util.http.MimeHeaders;
 
 /**
- * Adds security headers to every response, including Tomcat's errors. Names and metadata are untrusted, and a browser
- * must not execute them.
+ * Adds the constant headers to every response, including Tomcat's errors: the id by which clients notice a restart, and
+ * the security headers. Names and metadata are untrusted, and a browser must not execute them.
  *
  * <p><b>Threading</b>: stateless.
  */
-public final class BrowserHeaders extends ValveBase {
+public final class ResponseHeaders extends ValveBase {
 
     private static final String POLICY = "Content-Security-Policy";
-    private static final List<Header> HEADERS = List.of(
-            new Header(POLICY, "default-src 'self'"),
-            new Header("X-Content-Type-Options", "nosniff"),
-            new Header("X-Frame-Options", "DENY"));
 
-    /** Creates the valve, which must come first in the pipeline. */
-    public BrowserHeaders() {
+    private final List<Header> headers;
+
+    /**
+     * Creates the valve, which must come first in the pipeline.
+     *
+     * @param process an id that differs between nodes and between starts of one node
+     */
+    public ResponseHeaders(String process) {
         super(true);
+        headers = List.of(
+                new Header(POLICY, "default-src 'self'"),
+                new Header("X-Content-Type-Options", "nosniff"),
+                new Header("X-Frame-Options", "DENY"),
+                new Header(HttpHeaders.PROCESS, process));
     }
 
     @Override
@@ -36,9 +44,9 @@ public final class BrowserHeaders extends ValveBase {
         add(response);
     }
 
-    private static void add(Response response) {
+    private void add(Response response) {
         if (!response.isCommitted() && !response.containsHeader(POLICY)) {
-            for (Header header : HEADERS) {
+            for (Header header : headers) {
                 header.addTo(response.getCoyoteResponse().getMimeHeaders());
             }
         }
