@@ -182,12 +182,18 @@ public final class ConnectionOperator {
             clients.checkConnected(client);
             Publication own = ephemeral.data(client).about(service);
             boolean meantOwn = own != null;
-            ephemeral.publish(origin, client, service, own == null ? List.of() : others(client, own, ip, port));
-            ClientId address = HeartbeatIds.of(service, ip, port);
+            ephemeral.publish(
+                    origin,
+                    client,
+                    service,
+                    own instanceof Publication.Batch ? others(client, own, ip, port) : List.of());
+
             if (services.isLost(service, ip, port)
-                    || (!meantOwn && distro.record(address) == null && isOrphaned(service, ip, port))) {
+                    || (!meantOwn
+                            && distro.record(HeartbeatIds.of(service, ip, port)) == null
+                            && isOrphaned(service, ip, port))) {
                 // A tombstone for the address reaches all members.
-                ephemeral.withdraw(origin, address);
+                ephemeral.withdraw(origin, HeartbeatIds.of(service, ip, port));
             }
             return null;
         });
@@ -219,16 +225,26 @@ public final class ConnectionOperator {
 
     private CompletionStage<@Nullable Void> publish(
             Origin origin, ClientId client, ServiceKey service, List<Instance> instances) {
-        // If a batch contains an instance twice, the last one wins.
-        Map<InstanceKey, InstanceBytes> encoded = new LinkedHashMap<>();
-        for (Instance instance : instances) {
-            encoded.put(instance.key(), InstanceBytes.of(acceptance.accept(instance, service), service));
-        }
+        List<InstanceBytes> encoded =
+                instances.size() == 1 ? List.of(encode(service, instances.get(0))) : encodeBatch(service, instances);
         return loop.call(() -> {
             clients.checkConnected(client);
-            ephemeral.publish(origin, client, service, List.copyOf(encoded.values()));
+            ephemeral.publish(origin, client, service, encoded);
             return null;
         });
+    }
+
+    /** If a batch contains an instance twice, the last one wins. */
+    private List<InstanceBytes> encodeBatch(ServiceKey service, List<Instance> instances) {
+        Map<InstanceKey, InstanceBytes> encoded = new LinkedHashMap<>();
+        for (Instance instance : instances) {
+            encoded.put(instance.key(), encode(service, instance));
+        }
+        return List.copyOf(encoded.values());
+    }
+
+    private InstanceBytes encode(ServiceKey service, Instance instance) {
+        return InstanceBytes.of(acceptance.accept(instance, service), service);
     }
 
     /** Subscribes and returns the current instances. */

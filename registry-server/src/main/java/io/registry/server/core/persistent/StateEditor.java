@@ -40,11 +40,10 @@ final class StateEditor {
 
     PersistentChange setInstance(ServiceKey key, String address, @Nullable Instance instance) {
         PersistentState.Service service = state.service(key);
-        putService(
-                key,
-                service.withInstances(
-                        set(service.instances(), address, instance, (unused, value) -> StateBytes.instance(value))));
-        return new PersistentChange(key, state.services().get(key), address);
+        PersistentState.Service after = service.withInstances(
+                set(service.instances(), address, instance, (unused, value) -> StateBytes.instance(value)));
+        putService(key, after);
+        return new PersistentChange(key, after.isEmpty() ? null : after, address);
     }
 
     PersistentChange setMetadata(ServiceKey key, @Nullable ServiceMetadata metadata) {
@@ -119,8 +118,10 @@ final class StateEditor {
 
     /** Removes an empty service. Accounts only for the key; the caller accounts for the content. */
     private void putService(ServiceKey key, PersistentState.Service service) {
-        state = state.withServices(
-                set(state.services(), key, service.isEmpty() ? null : service, (name, unused) -> StateBytes.key(name)));
+        var before = state.services();
+        var after = service.isEmpty() ? before.minus(key) : before.plus(key, service);
+        growth += (long) (after.size() - before.size()) * StateBytes.key(key);
+        state = state.withServices(after);
     }
 
     private <K, V> TreePMap<K, V> set(TreePMap<K, V> map, K key, @Nullable V value, ToLongBiFunction<K, V> size) {
