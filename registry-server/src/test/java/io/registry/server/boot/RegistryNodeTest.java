@@ -62,6 +62,7 @@ class RegistryNodeTest {
         try (TestServer node = TestServer.start()) {
             send(node, "POST", INSTANCE + "ephemeral");
             send(node, "POST", INSTANCE + "persistent&ephemeral=false");
+            String process = process(node);
 
             node.stop();
 
@@ -73,6 +74,7 @@ class RegistryNodeTest {
             assertThat(node.log()).contains("serving: ", "stopping: ").doesNotContain(" WARN ", " ERROR ");
             node.restart();
             assertThat(List.of("ephemeral", "persistent")).allMatch(service -> lists(node, service));
+            assertThat(process(node)).as("HTTP clients notice the restart").isNotEqualTo(process);
         }
     }
 
@@ -155,13 +157,22 @@ class RegistryNodeTest {
         return send(node, "GET", "/v1/ns/instance/list?serviceName=" + service).contains("127.0.0.9");
     }
 
+    private static String process(TestServer node) {
+        return exchange(node, "GET", "/v1/ns/instance/list?serviceName=any")
+                .headers()
+                .firstValue("Registry-Process")
+                .orElseThrow();
+    }
+
     private static String send(TestServer node, String method, String path) {
+        return exchange(node, method, path).body();
+    }
+
+    private static HttpResponse<String> exchange(TestServer node, String method, String path) {
         HttpRequest request = HttpRequest.newBuilder(node.url(path))
                 .method(method, HttpRequest.BodyPublishers.noBody())
                 .timeout(TIMEOUT)
                 .build();
-        return HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString())
-                .join()
-                .body();
+        return HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
     }
 }
