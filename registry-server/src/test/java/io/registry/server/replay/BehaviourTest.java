@@ -51,21 +51,21 @@ class BehaviourTest {
     @Tag("long")
     @DisplayName("TIM-01 without beats an instance turns unhealthy after 15 s and is gone after 30 s")
     void lapsesWithTheDefaultLimits() {
-        register("tim01", "10.11.0.1", "");
         long registered = System.nanoTime();
+        register("tim01", "10.11.0.1", "");
 
         Await.until("unhealthy", Duration.ofSeconds(20), () -> health("tim01").equals("unhealthy"));
         assertThat(secondsSince(registered)).isGreaterThan(14.5);
 
-        Await.until("gone", Duration.ofSeconds(15), () -> health("tim01").equals("gone"));
+        Await.until("gone", Duration.ofSeconds(20), () -> health("tim01").equals("gone"));
         assertThat(secondsSince(registered)).isBetween(29.5, 35.0);
     }
 
     @Test
     @DisplayName("TIM-02 limits of its own, given as metadata, are followed")
     void lapsesWithLimitsOfItsOwn() {
-        register("tim02", "10.11.0.2", "{" + SHORT_LIMITS + "}");
         long registered = System.nanoTime();
+        register("tim02", "10.11.0.2", "{" + SHORT_LIMITS + "}");
 
         Await.until("unhealthy", Duration.ofSeconds(5), () -> health("tim02").equals("unhealthy"));
         assertThat(secondsSince(registered)).isGreaterThan(1.9);

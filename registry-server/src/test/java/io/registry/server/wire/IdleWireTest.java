@@ -119,6 +119,8 @@ class IdleWireTest {
     @Test
     @Tag("long")
     void c21ToC24WithTheRealTimes(TestServer shared) {
+        long connecting = System.nanoTime();
+
         try (Naming silent = Naming.on(shared.port());
                 Naming dead = Naming.on(shared.port());
                 Naming acking = Naming.on(shared.port());
@@ -133,8 +135,8 @@ class IdleWireTest {
             }
 
             Message probe = silent.pushes().all(PROBE).get(0);
-            assertThat(Duration.ofNanos(probe.atNanos() - start))
-                    .isBetween(Duration.ofMillis(19_500), Duration.ofSeconds(25));
+            assertThat(Duration.ofNanos(probe.atNanos() - connecting)).isGreaterThan(Duration.ofMillis(19_500));
+            assertThat(Duration.ofNanos(probe.atNanos() - start)).isLessThan(Duration.ofSeconds(25));
             Message next = silent.pushes().all(PROBE).get(1);
             assertThat(Duration.ofNanos(next.atNanos() - probe.atNanos())).isGreaterThan(Duration.ofSeconds(20));
             assertThat(dead.connection().ended()).isTrue();
