@@ -101,7 +101,7 @@ final class NamingCore {
         this.notifier = new ChangeNotifier(
                 runtime.listeners(),
                 (delay, task) -> loop.after(delay, task),
-                loop.patience().executor());
+                loop.timeouts().executor());
         TlsContexts tls = options.tls() == null ? null : new TlsContexts(options.tls());
         HttpCaller http = new HttpCaller(
                 runtime, servers, options.requestTimeout(), options.singleServerAttempts(), counters, tls);
@@ -276,14 +276,14 @@ final class NamingCore {
      * Ends a connection's probation after it has answered health checks for long enough. Time alone is not sufficient.
      */
     private void scheduleProbationCheck(GrpcConnection connection) {
-        loop.after(loop.patience().newcomer().dividedBy(PROBATION_CHECKS), () -> {
+        loop.after(loop.timeouts().newcomer().dividedBy(PROBATION_CHECKS), () -> {
             if (grpc.connection() == connection) {
                 Outcome.of(grpc.request(new HealthCheckRequest(), Map.of()), (answer, failure) -> {
-                    if (connection.witness().isNew()) {
+                    if (connection.source().isNew()) {
                         scheduleProbationCheck(connection);
                     } else if (grpc.connection() == connection) {
-                        cache.believe(connection.witness());
-                        watches.believe(connection.witness());
+                        cache.applyDeferredRemovals(connection.source());
+                        watches.applyDeferredRemovals(connection.source());
                     }
                 });
             }
@@ -328,7 +328,7 @@ final class NamingCore {
         @Override
         public void connected(GrpcConnection connection) {
             streamViews.begin();
-            connection.witness().onStart(() -> scheduleProbationCheck(connection));
+            connection.source().onStart(() -> scheduleProbationCheck(connection));
             grpcProxy.connected();
         }
 
@@ -357,7 +357,7 @@ final class NamingCore {
         }
 
         private void applyPush(GrpcConnection connection, WireService service, boolean emptyOnPurpose) {
-            if (!cache.told(connection.witness(), service, emptyOnPurpose)) {
+            if (!cache.applyUpdate(connection.source(), service, emptyOnPurpose)) {
                 grpcProxy.verify(connection, new ServiceKey(options.namespace(), service.group(), service.name()));
             }
         }
@@ -368,7 +368,7 @@ final class NamingCore {
 
         @Override
         public void fuzzyWatch(GrpcConnection connection, ServerPush.FuzzyWatch push) {
-            watches.received(connection.witness(), push);
+            watches.received(connection.source(), push);
         }
     }
 }

@@ -45,11 +45,11 @@ class CacheFilesTest {
         other.close();
     }
 
-    private NamingService client(String address, Duration patience) {
+    private NamingService client(String address, Duration timeout) {
         return RegistryClient.builder()
                 .serverAddr(address)
                 .grpcPortOffset(0)
-                .requestTimeout(patience)
+                .requestTimeout(timeout)
                 .loadCacheAtStart(true)
                 .cacheDirectory(directory)
                 .build();

@@ -217,7 +217,7 @@ class SlowHttpTest {
         CompletableFuture<Void> start = call(tokens::start);
         assertThat(start).isNotDone();
 
-        time.pass(loop.patience().token().toMillis());
+        time.pass(loop.timeouts().token().toMillis());
 
         assertThat(start).isCompleted();
     }

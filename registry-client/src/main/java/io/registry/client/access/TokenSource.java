@@ -159,7 +159,7 @@ public final class TokenSource {
     private void await() {
         if (!awaited) {
             awaited = true;
-            waited = loop.after(loop.patience().token(), () -> {
+            waited = loop.after(loop.timeouts().token(), () -> {
                 settle();
                 failures.forEach(Runnable::run);
             });

@@ -2,7 +2,7 @@ package io.registry.client.cache;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.client.runtime.ClientLoop;
-import io.registry.client.server.Witness;
+import io.registry.client.server.ListSource;
 import io.registry.proto.payload.WireService;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -46,7 +46,7 @@ public final class AskedLists {
     }
 
     /** Returns the result, plus the cached instances that a server on probation may not know yet. */
-    public WireService completed(Witness witness, WireService answer) {
+    public WireService completed(ListSource source, WireService answer) {
         ServiceKey key = new ServiceKey(namespace, answer.group(), answer.name());
         long now = loop.nowMillis();
         CachedResult before = results.get(key);
@@ -54,7 +54,7 @@ public final class AskedLists {
             forget(key, before);
             before = null;
         }
-        last.told(witness, answer, false);
+        last.applyUpdate(source, answer, false);
         ServiceView view = last.view(key);
         WireService completed = view == null ? answer : answer.withHosts(view.hosts());
         long whole = before != null && last.isInDoubt(key) ? before.confirmedMillis : now;

@@ -4,7 +4,7 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceInfo;
 import io.registry.api.model.ServiceKey;
-import io.registry.client.server.Witness;
+import io.registry.client.server.ListSource;
 import io.registry.proto.codec.KnownHosts;
 import io.registry.proto.payload.HostList;
 import io.registry.proto.payload.WireService;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Responses and pushes can be reordered, so an older view never replaces a newer one from the same source.
  * Timestamps of different sources are not compared, because server clocks differ. While a source is on probation (see
- * {@link Witness}), instances that it has not listed yet are retained.
+ * {@link ListSource}), instances that it has not listed yet are retained.
  *
  * <p><b>Threading</b>: written on the client loop; read by any thread.
  */
@@ -44,7 +44,7 @@ public final class ServiceCache implements KnownHosts {
      * @param unconfirmed previously known instances that it has not listed
      */
     private record DeferredRemoval(
-            Witness witness, WireService service, boolean emptyOnPurpose, HostList unconfirmed) {}
+            ListSource source, WireService service, boolean emptyOnPurpose, HostList unconfirmed) {}
 
     private final String namespace;
     private final boolean emptyProtection;
@@ -90,12 +90,12 @@ public final class ServiceCache implements KnownHosts {
     }
 
     /** Applies a response, unless a newer push has overtaken it. */
-    public void answered(Witness witness, WireService service) {
+    public void answered(ListSource source, WireService service) {
         ServiceView before = views.get(key(service));
-        if (olderBy(before, witness, service) > 0) {
+        if (olderBy(before, source, service) > 0) {
             log.debug("ignoring stale list: service={}", key(service));
         } else {
-            apply(witness, service, false);
+            apply(source, service, false);
         }
     }
 
@@ -106,14 +106,14 @@ public final class ServiceCache implements KnownHosts {
      * @return false if the list appears stale and was dropped. The caller should then query the service: if the
      *     server's clock was set back slightly, the list was current and no further push may follow
      */
-    public boolean told(Witness witness, WireService service, boolean emptyOnPurpose) {
+    public boolean applyUpdate(ListSource source, WireService service, boolean emptyOnPurpose) {
         ServiceView before = views.get(key(service));
-        long olderBy = olderBy(before, witness, service);
+        long olderBy = olderBy(before, source, service);
         if (olderBy > 0 && olderBy < OVERTAKEN_MILLIS_MAX) {
             log.debug("ignoring stale list: service={}", key(service));
             return false;
         }
-        apply(witness, service, emptyOnPurpose);
+        apply(source, service, emptyOnPurpose);
         return true;
     }
 
@@ -122,9 +122,9 @@ public final class ServiceCache implements KnownHosts {
      *
      * @param expected the view at the time of the query
      */
-    public void verified(Witness witness, ServiceView expected, WireService service) {
+    public void verified(ListSource source, ServiceView expected, WireService service) {
         if (views.get(key(service)) == expected) {
-            apply(witness, service, false);
+            apply(source, service, false);
         }
     }
 
@@ -134,15 +134,15 @@ public final class ServiceCache implements KnownHosts {
     }
 
     /** Removes the instances that a source has not listed by the end of its probation. */
-    public void believe(Witness witness) {
+    public void applyDeferredRemovals(ListSource source) {
         int services = 0;
         int instances = 0;
         for (Map.Entry<ServiceKey, DeferredRemoval> each : List.copyOf(deferredRemovals.entrySet())) {
             DeferredRemoval deferred = each.getValue();
-            if (deferred.witness == witness) {
+            if (deferred.source == source) {
                 services++;
                 instances += deferred.unconfirmed.size();
-                apply(witness, deferred.service, deferred.emptyOnPurpose);
+                apply(source, deferred.service, deferred.emptyOnPurpose);
             }
         }
         if (services > 0) {
@@ -153,22 +153,22 @@ public final class ServiceCache implements KnownHosts {
         }
     }
 
-    private static long olderBy(@Nullable ServiceView before, Witness witness, WireService service) {
-        return before == null || before.witness() != witness
+    private static long olderBy(@Nullable ServiceView before, ListSource source, WireService service) {
+        return before == null || before.source() != source
                 ? 0
                 : before.info().referenceMillis() - service.lastRefTime();
     }
 
-    private void apply(Witness witness, WireService service, boolean emptyOnPurpose) {
+    private void apply(ListSource source, WireService service, boolean emptyOnPurpose) {
         ServiceKey key = key(service);
         ServiceView before = views.get(key);
-        HostList unconfirmed = before == null ? HostList.EMPTY : unconfirmed(witness, key, before, service);
+        HostList unconfirmed = before == null ? HostList.EMPTY : unconfirmed(source, key, before, service);
         HostList hosts =
                 unconfirmed.size() == 0 ? service.hosts() : service.hosts().and(unconfirmed);
         DeferredRemoval deferred = unconfirmed.size() == 0 ? deferredRemovals.remove(key) : deferredRemovals.get(key);
         boolean onPurpose = emptyOnPurpose
                 || deferred != null
-                        && deferred.witness == witness
+                        && deferred.source == source
                         && deferred.emptyOnPurpose
                         && service.hosts().size() == 0;
         if (before != null && emptyProtection && !onPurpose && !service.allIps() && !hasUsable(hosts)) {
@@ -179,12 +179,12 @@ public final class ServiceCache implements KnownHosts {
             return;
         }
         if (unconfirmed.size() > 0
-                && deferredRemovals.put(key, new DeferredRemoval(witness, service, onPurpose, unconfirmed)) == null) {
+                && deferredRemovals.put(key, new DeferredRemoval(source, service, onPurpose, unconfirmed)) == null) {
             log.debug("retaining instances not yet confirmed: service={} instances={}", key, unconfirmed.size());
         }
         ServiceView same = before != null && before.hosts() == hosts ? before : null;
         ServiceView view = new ServiceView(
-                info(key, service, hosts), hosts, witness, same == null ? null : same.choiceIfPrepared());
+                info(key, service, hosts), hosts, source, same == null ? null : same.choiceIfPrepared());
         views.put(key, view);
         if (same == null) {
             changes.accept(view);
@@ -192,15 +192,15 @@ public final class ServiceCache implements KnownHosts {
     }
 
     /** Returns the previously known instances that a source on probation has never listed. */
-    private HostList unconfirmed(Witness witness, ServiceKey key, ServiceView before, WireService service) {
+    private HostList unconfirmed(ListSource source, ServiceKey key, ServiceView before, WireService service) {
         HostList others;
-        if (before.witness() == witness) {
+        if (before.source() == source) {
             DeferredRemoval deferred = deferredRemovals.get(key);
             others = deferred == null ? HostList.EMPTY : deferred.unconfirmed;
         } else {
             others = before.fromServer() ? before.hosts() : HostList.EMPTY;
         }
-        if (others.size() == 0 || !witness.isNew()) {
+        if (others.size() == 0 || !source.isNew()) {
             return HostList.EMPTY;
         }
         Set<InstanceKey> listed = new HashSet<>();

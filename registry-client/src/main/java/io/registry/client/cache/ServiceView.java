@@ -3,7 +3,7 @@ package io.registry.client.cache;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceInfo;
 import io.registry.api.select.WeightedChoice;
-import io.registry.client.server.Witness;
+import io.registry.client.server.ListSource;
 import io.registry.proto.payload.HostList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,13 +17,13 @@ public final class ServiceView {
 
     private final ServiceInfo info;
     private final HostList hosts;
-    private final @Nullable Witness witness;
+    private final @Nullable ListSource source;
     private volatile @Nullable WeightedChoice choice;
 
-    ServiceView(ServiceInfo info, HostList hosts, @Nullable Witness witness, @Nullable WeightedChoice choice) {
+    ServiceView(ServiceInfo info, HostList hosts, @Nullable ListSource source, @Nullable WeightedChoice choice) {
         this.info = info;
         this.hosts = hosts;
-        this.witness = witness;
+        this.source = source;
         this.choice = choice;
     }
 
@@ -38,7 +38,7 @@ public final class ServiceView {
 
     /** Whether the view came from a server rather than the disk cache. */
     public boolean fromServer() {
-        return witness != null;
+        return source != null;
     }
 
     /** Returns the choice among all usable instances. */
@@ -56,8 +56,8 @@ public final class ServiceView {
     }
 
     @Nullable
-    Witness witness() {
-        return witness;
+    ListSource source() {
+        return source;
     }
 
     @Nullable

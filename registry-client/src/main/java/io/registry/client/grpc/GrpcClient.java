@@ -6,9 +6,9 @@ import io.registry.client.runtime.ClientLoop;
 import io.registry.client.runtime.ClientRuntime;
 import io.registry.client.runtime.ClientVersion;
 import io.registry.client.runtime.Outcome;
+import io.registry.client.server.ListSource;
 import io.registry.client.server.ServerAddress;
 import io.registry.client.server.ServerList;
-import io.registry.client.server.Witness;
 import io.registry.proto.codec.KnownHosts;
 import io.registry.proto.codec.MalformedBodyException;
 import io.registry.proto.codec.PayloadDecoder;
@@ -84,7 +84,7 @@ public final class GrpcClient {
     private volatile @Nullable GrpcConnection current;
 
     /** That of the latest connection, even if it has ended. */
-    private @Nullable Witness lastWitness;
+    private @Nullable ListSource lastSource;
 
     private volatile String trouble = "";
     private @Nullable GrpcConnection candidate;
@@ -219,7 +219,7 @@ public final class GrpcClient {
         }
         attempting = true;
         int number = ++attempt;
-        Duration max = loop.patience().connection();
+        Duration max = loop.timeouts().connection();
         loop.after(max, () -> {
             if (number == attempt) {
                 failed(server, "no connection within " + max.toMillis() + " ms");
@@ -313,10 +313,10 @@ public final class GrpcClient {
         connectedMillis = loop.nowMillis();
         healthMisses = 0;
         checking = false;
-        if (lastWitness != null) {
-            connection.witness().succeed(lastWitness);
+        if (lastSource != null) {
+            connection.source().succeed(lastSource);
         }
-        lastWitness = connection.witness();
+        lastSource = connection.source();
         current = connection;
         state = State.CONNECTED;
         trouble = "";

@@ -10,8 +10,8 @@ import io.registry.api.error.RegistryException;
 import io.registry.client.runtime.ClientCounters;
 import io.registry.client.runtime.ClientLoop;
 import io.registry.client.runtime.ClientRuntime;
+import io.registry.client.server.ListSource;
 import io.registry.client.server.ServerAddress;
-import io.registry.client.server.Witness;
 import io.registry.proto.envelope.Envelope;
 import io.registry.proto.envelope.Methods;
 import io.registry.proto.envelope.OutboundEnvelope;
@@ -57,7 +57,7 @@ public final class GrpcConnection {
     private String id = "";
     private long lastReceivedMillis;
     private boolean closed;
-    private final Witness witness;
+    private final ListSource source;
 
     private GrpcConnection(
             ClientLoop loop, ServerAddress server, Listener listener, ManagedChannel channel, ClientCounters counters) {
@@ -67,7 +67,7 @@ public final class GrpcConnection {
         this.channel = channel;
         this.counters = counters;
         this.lastReceivedMillis = loop.nowMillis();
-        this.witness = new Witness(loop, SILENCE_MAX);
+        this.source = new ListSource(loop, SILENCE_MAX);
     }
 
     static GrpcConnection open(
@@ -87,16 +87,16 @@ public final class GrpcConnection {
     }
 
     /** Returns this connection's probation state. */
-    public Witness witness() {
-        return witness;
+    public ListSource source() {
+        return source;
     }
 
     /** Updates the probation with the result of a naming request. */
     public void answered(Ack ack) {
         if (ack.succeeded()) {
-            witness.accepted();
+            source.accepted();
         } else if (ack.errorCode() == PayloadError.NO_RIGHT.code()) {
-            witness.denied();
+            source.denied();
         }
     }
 
@@ -117,7 +117,7 @@ public final class GrpcConnection {
 
     private void onReceived() {
         lastReceivedMillis = loop.nowMillis();
-        witness.heard();
+        source.messageReceived();
     }
 
     void identify(String value) {

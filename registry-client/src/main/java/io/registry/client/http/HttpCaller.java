@@ -7,9 +7,9 @@ import io.registry.client.runtime.Network;
 import io.registry.client.runtime.Network.HttpAnswer;
 import io.registry.client.runtime.Network.HttpCall;
 import io.registry.client.runtime.Outcome;
+import io.registry.client.server.ListSource;
 import io.registry.client.server.ServerAddress;
 import io.registry.client.server.ServerList;
-import io.registry.client.server.Witness;
 import io.registry.client.tls.TlsContexts;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -42,7 +42,7 @@ public final class HttpCaller {
     private static final Duration NAMED_SILENCE_MAX = Duration.ofSeconds(12);
 
     /** More than there are members behind one address. */
-    private static final int WITNESSES_MAX = 32;
+    private static final int SOURCES_MAX = 32;
 
     /** The priority of a queued call. */
     public enum Turn {
@@ -67,19 +67,19 @@ public final class HttpCaller {
     private final Queue<QueuedCall> last = new ArrayDeque<>();
 
     /** Probation state by process id, or by address for servers that send no id. */
-    private final Map<String, Witness> witnesses = new LinkedHashMap<>(16, 0.75f, true) {
+    private final Map<String, ListSource> sources = new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Witness> eldest) {
-            return size() > WITNESSES_MAX;
+        protected boolean removeEldestEntry(Map.Entry<String, ListSource> eldest) {
+            return size() > SOURCES_MAX;
         }
     };
 
     /** The process that has answered last at each address. */
     private final Map<ServerAddress, String> processes = new HashMap<>();
 
-    private Witness witness;
+    private ListSource source;
     private boolean calling;
 
     /** Prevents recursion when a call completes synchronously. */
@@ -103,7 +103,7 @@ public final class HttpCaller {
         this.network = runtime.network();
         this.servers = servers;
         this.walk = servers.walk();
-        this.witness = new Witness(loop, SILENCE_MAX);
+        this.source = new ListSource(loop, SILENCE_MAX);
         this.max = max;
         this.singleServerAttempts = Math.max(1, singleServerAttempts);
         this.counters = counters;
@@ -127,8 +127,8 @@ public final class HttpCaller {
     }
 
     /** Returns the probation state of the server that last responded. */
-    public Witness witness() {
-        return witness;
+    public ListSource source() {
+        return source;
     }
 
     /**
@@ -137,21 +137,21 @@ public final class HttpCaller {
     private void resetProbation(ServerAddress server) {
         String process = processes.remove(server);
         if (process != null) {
-            witnesses.remove(process);
+            sources.remove(process);
         }
     }
 
     /** A server without a process id may have restarted during any long gap between responses. */
-    private Witness witness(ServerAddress server, HttpAnswer answer) {
+    private ListSource source(ServerAddress server, HttpAnswer answer) {
         String name = answer.process().isEmpty() ? server.toString() : answer.process();
         processes.put(server, name);
-        Witness known = witnesses.get(name);
+        ListSource known = sources.get(name);
         if (known == null || answer.process().isEmpty() && known.hasStarted() && known.isSilent()) {
-            known = new Witness(loop, answer.process().isEmpty() ? SILENCE_MAX : NAMED_SILENCE_MAX);
-            known.succeed(witness);
-            witnesses.put(name, known);
+            known = new ListSource(loop, answer.process().isEmpty() ? SILENCE_MAX : NAMED_SILENCE_MAX);
+            known.succeed(source);
+            sources.put(name, known);
         }
-        known.heard();
+        known.messageReceived();
         return known;
     }
 
@@ -192,7 +192,7 @@ public final class HttpCaller {
             counters.answered(loop.nowNanos() - startNanos);
             if (answer.status() < HttpURLConnection.HTTP_BAD_GATEWAY
                     || answer.status() > HttpURLConnection.HTTP_GATEWAY_TIMEOUT) {
-                witness = witness(server, answer);
+                source = source(server, answer);
                 end(() -> call.result.complete(answer));
                 return;
             }

@@ -9,7 +9,7 @@ import io.registry.client.redo.RedoService;
 import io.registry.client.redo.WatchEntry;
 import io.registry.client.runtime.ClientLoop;
 import io.registry.client.runtime.Outcome;
-import io.registry.client.server.Witness;
+import io.registry.client.server.ListSource;
 import io.registry.proto.payload.ServerPush;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ public final class FuzzyWatches {
         /** Previously known services whose removal is deferred until the probation ends. */
         private final Set<String> unconfirmed = new LinkedHashSet<>();
 
-        private @Nullable Witness witness;
+        private @Nullable ListSource source;
 
         private Watch(NamePattern group, NamePattern service, WatchEntry entry) {
             this.group = group;
@@ -127,7 +127,7 @@ public final class FuzzyWatches {
         }
     }
 
-    public void received(Witness witness, ServerPush.FuzzyWatch push) {
+    public void received(ListSource source, ServerPush.FuzzyWatch push) {
         boolean single = push.syncType().equals(ServerPush.FuzzyWatch.CHANGED);
         for (Map.Entry<String, Watch> each : watches.entrySet()) {
             Watch watch = each.getValue();
@@ -135,7 +135,7 @@ public final class FuzzyWatches {
                 continue;
             }
             for (ServerPush.Change change : push.changes()) {
-                if ((!single || matches(watch, change.serviceKey())) && !defersRemoval(watch, witness, change)) {
+                if ((!single || matches(watch, change.serviceKey())) && !defersRemoval(watch, source, change)) {
                     apply(watch, change, !single);
                 }
             }
@@ -147,9 +147,9 @@ public final class FuzzyWatches {
     }
 
     /** Removes the services that a source has not listed by the end of its probation. */
-    public void believe(Witness witness) {
+    public void applyDeferredRemovals(ListSource source) {
         for (Watch watch : List.copyOf(watches.values())) {
-            if (watch.witness == witness) {
+            if (watch.source == source) {
                 for (String key : List.copyOf(watch.unconfirmed)) {
                     apply(watch, new ServerPush.Change(key, false), true);
                 }
@@ -159,12 +159,12 @@ public final class FuzzyWatches {
     }
 
     /** A server that has just started knows no services yet, so it may remove only those that it has listed itself. */
-    private static boolean defersRemoval(Watch watch, Witness witness, ServerPush.Change change) {
-        if (!witness.isNew()) {
+    private static boolean defersRemoval(Watch watch, ListSource source, ServerPush.Change change) {
+        if (!source.isNew()) {
             return false;
         }
-        if (watch.witness != witness) {
-            watch.witness = witness;
+        if (watch.source != source) {
+            watch.source = source;
             watch.listed.clear();
             watch.unconfirmed.clear();
         }

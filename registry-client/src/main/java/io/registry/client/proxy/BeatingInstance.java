@@ -161,7 +161,7 @@ final class BeatingInstance {
     private CompletableFuture<Void> leave(int refused) {
         CompletableFuture<Void> result = http.deregister(service, instance);
         Outcome.of(result, (nothing, failure) -> {
-            Duration again = loop.patience().refused(refused);
+            Duration again = loop.timeouts().refused(refused);
             leaving &= failure != null && loop.nowMillis() + again.toMillis() < leaveUntilMillis;
             if (leaving) {
                 loop.after(again, () -> {
@@ -279,6 +279,6 @@ final class BeatingInstance {
             log.warn("rejected by the server, will retry: {} cause={}", subject(), failure.getMessage());
         }
         refusal = failure.getMessage();
-        againMillis = loop.nowMillis() + loop.patience().refused(refusals++).toMillis();
+        againMillis = loop.nowMillis() + loop.timeouts().refused(refusals++).toMillis();
     }
 }

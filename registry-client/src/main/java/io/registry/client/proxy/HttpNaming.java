@@ -206,9 +206,9 @@ final class HttpNaming {
                 return;
             }
             if (answer.status() == 403) {
-                http.witness().denied();
+                http.source().denied();
             } else if (answer.succeeded() && path.startsWith(INSTANCE)) {
-                http.witness().accepted();
+                http.source().accepted();
             }
             if (answer.status() != 403) {
                 tokens.granted(subject);

@@ -224,7 +224,7 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
         try {
             WireService service = ServerDecoder.service(answer, cache).service();
             if (service != null) {
-                cache.answered(connection.witness(), service);
+                cache.answered(connection.source(), service);
             }
         } catch (MalformedBodyException e) {
             log.warn("malformed subscribe response: cause={}", e.getMessage());
@@ -241,7 +241,7 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
             if (failure != null) {
                 log.warn("query failed, cached list may be stale: service={} cause={}", service, failure);
             } else if (client.connection() == connection) {
-                cache.verified(connection.witness(), cached, found);
+                cache.verified(connection.source(), cached, found);
             }
         });
     }
@@ -259,7 +259,7 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
         CompletableFuture<WireService> answer = found(service);
         CompletableFuture<WireService> result = answer.thenApply(found -> {
             GrpcConnection connection = client.connection();
-            return connection == null ? found : queryCache.completed(connection.witness(), found);
+            return connection == null ? found : queryCache.completed(connection.source(), found);
         });
         Outcome.givesUp(result, answer);
         return result;

@@ -16,7 +16,7 @@ import io.registry.client.redo.Failures;
 import io.registry.client.runtime.ClientCounters;
 import io.registry.client.runtime.ClientLoop;
 import io.registry.client.runtime.Outcome;
-import io.registry.client.server.Witness;
+import io.registry.client.server.ListSource;
 import io.registry.proto.payload.WireService;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -269,12 +269,12 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
                 poll.refusals = 0;
             }
             if (failure == null) {
-                Witness witness = http.http().witness();
-                cache.told(witness, found, false);
+                ListSource source = http.http().source();
+                cache.applyUpdate(source, found, false);
                 again = found.cacheMillis() > 0 ? found.cacheMillis() : POLL_MILLIS;
                 if (cache.isInDoubt(service)) {
                     // Poll faster during probation, which takes several responses to end.
-                    again = Math.min(again, loop.patience().newcomer().toMillis() / 3);
+                    again = Math.min(again, loop.timeouts().newcomer().toMillis() / 3);
                 }
                 poll.first.complete(null);
             } else if (!poll.first.isDone()) {
@@ -293,7 +293,7 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
             log.warn("rejected by the server, will retry: {} cause={}", subject(service), failure.getMessage());
         }
         poll.refusal = String.valueOf(failure.getMessage());
-        return loop.patience().refused(poll.refusals++).toMillis();
+        return loop.timeouts().refused(poll.refusals++).toMillis();
     }
 
     private static String subject(ServiceKey service) {
@@ -315,7 +315,7 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
     public CompletableFuture<WireService> query(ServiceKey service) {
         CompletableFuture<WireService> asked = http.list(Turn.FIRST, service, cache);
         CompletableFuture<WireService> result =
-                asked.thenApply(found -> queryCache.completed(http.http().witness(), found));
+                asked.thenApply(found -> queryCache.completed(http.http().source(), found));
         Outcome.givesUp(result, asked);
         return result;
     }

@@ -328,7 +328,7 @@ public final class RedoService {
 
     /** Uses a timer of its own: waiting for the next tick could outlast the server's probation with consumers. */
     private void retryLater(RedoEntry entry) {
-        Duration delay = loop.patience().refused(Math.max(0, entry.refusals - 1));
+        Duration delay = loop.timeouts().refused(Math.max(0, entry.refusals - 1));
         entry.againMillis = loop.nowMillis() + delay.toMillis();
         entry.retry.cancel();
         entry.retry = loop.after(delay, () -> drive(entry));

@@ -43,8 +43,8 @@ public abstract class ClientLoop {
     public abstract double random();
 
     /** Returns the timeouts and retry delays. */
-    public Patience patience() {
-        return Patience.ORDINARY;
+    public ClientTimeouts timeouts() {
+        return ClientTimeouts.ORDINARY;
     }
 
     /** Blocks until a future completes. Must not be called on the loop. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.api.model.Instance;
 import io.registry.client.runtime.ClientLoop;
-import io.registry.client.server.Witness;
+import io.registry.client.server.ListSource;
 import io.registry.client.sim.SimRuntime;
 import io.registry.distro.sim.engine.Chance;
 import io.registry.distro.sim.engine.SimLoop;
@@ -39,12 +39,12 @@ class AskedListsTest {
         }
     }
 
-    private Witness newServer() {
-        return new Witness(loop, Duration.ofSeconds(10));
+    private ListSource newServer() {
+        return new ListSource(loop, Duration.ofSeconds(10));
     }
 
-    private List<String> ask(Witness witness, String name, String... answer) {
-        return lists.completed(witness, service(name, answer)).hosts().instances().stream()
+    private List<String> ask(ListSource source, String name, String... answer) {
+        return lists.completed(source, service(name, answer)).hosts().instances().stream()
                 .map(Instance::ip)
                 .toList();
     }
@@ -78,7 +78,7 @@ class AskedListsTest {
 
     @Test
     void servicesWithoutInstancesAreForgottenToo() {
-        Witness first = newServer();
+        ListSource first = newServer();
         ask(first, "orders", "10.0.0.1");
         for (int i = 0; i < 10_000; i++) {
             ask(first, "none-" + i);

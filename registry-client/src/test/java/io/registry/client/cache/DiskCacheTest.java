@@ -7,8 +7,8 @@ import io.registry.api.model.ServiceInfo;
 import io.registry.api.model.ServiceKey;
 import io.registry.client.runtime.ClientRuntime;
 import io.registry.client.runtime.ClientThreads;
+import io.registry.client.server.ListSource;
 import io.registry.client.server.ServerAddress;
-import io.registry.client.server.Witness;
 import io.registry.client.sim.SimRuntime;
 import io.registry.client.stub.Await;
 import io.registry.distro.sim.engine.Chance;
@@ -61,7 +61,7 @@ class DiskCacheTest {
         return new ServiceView(
                 new ServiceInfo(new ServiceKey("public", "G", service), List.of(Instance.of("10.0.0.1", 80)), 1, false),
                 HostList.EMPTY,
-                fromServer ? new Witness(runtime.loop(), TOO_OLD) : null,
+                fromServer ? new ListSource(runtime.loop(), TOO_OLD) : null,
                 null);
     }
 

@@ -8,7 +8,7 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.client.runtime.ClientLoop;
 import io.registry.client.runtime.Network;
-import io.registry.client.server.Witness;
+import io.registry.client.server.ListSource;
 import io.registry.client.sim.SimRuntime;
 import io.registry.distro.sim.engine.Chance;
 import io.registry.distro.sim.engine.SimLoop;
@@ -46,7 +46,7 @@ class ServiceCacheTest {
     private final ClientLoop loop = new SimRuntime(time, new SimProcess(time), new Chance(1), its -> NOWHERE).loop();
     private final List<ServiceView> changes = new ArrayList<>();
     private final ServiceCache cache = new ServiceCache("public", false, changes::add);
-    private final Witness first = new Witness(loop, Duration.ofSeconds(10));
+    private final ListSource first = new ListSource(loop, Duration.ofSeconds(10));
 
     private WireService service(long time, String... ips) {
         StringBuilder hosts = new StringBuilder();
@@ -73,17 +73,17 @@ class ServiceCacheTest {
     }
 
     /** Returns a connection that was made when the first one had lasted. */
-    private Witness second() {
+    private ListSource second() {
         time.pass(60_000);
-        return new Witness(loop, Duration.ofSeconds(10));
+        return new ListSource(loop, Duration.ofSeconds(10));
     }
 
     /** Has a connection speak for long enough that it is no longer new. */
-    private void last(Witness witness) {
+    private void last(ListSource source) {
         for (int i = 0; i < 3; i++) {
             time.pass(2_500);
-            witness.accepted();
-            witness.heard();
+            source.accepted();
+            source.messageReceived();
         }
     }
 
@@ -91,34 +91,34 @@ class ServiceCacheTest {
     void aServerThatWasHeardTwiceOnlyIsStillNew() {
         time.pass(7_500);
         first.accepted();
-        first.heard();
+        first.messageReceived();
 
         assertThat(first.isNew()).isTrue();
     }
 
     @Test
     void aNewConnectionAddsAndTakesNobodyAway() {
-        cache.told(first, service(5, "10.0.0.1", "10.0.0.2"), false);
-        Witness second = second();
+        cache.applyUpdate(first, service(5, "10.0.0.1", "10.0.0.2"), false);
+        ListSource second = second();
 
         cache.answered(second, service(1, "10.0.0.2", "10.0.0.3"));
         assertThat(known()).containsExactlyInAnyOrder("10.0.0.1", "10.0.0.2", "10.0.0.3");
-        cache.told(second, service(2), false);
+        cache.applyUpdate(second, service(2), false);
         assertThat(known()).containsExactly("10.0.0.1");
 
         last(second);
-        cache.believe(second);
+        cache.applyDeferredRemovals(second);
         assertThat(known()).isEmpty();
     }
 
     @Test
     void whoComesBackMeanwhileWasNeverAway() {
         cache.answered(first, service(5, "10.0.0.1"));
-        Witness second = second();
+        ListSource second = second();
         cache.answered(second, service(1));
-        cache.told(second, service(2, "10.0.0.1"), false);
+        cache.applyUpdate(second, service(2, "10.0.0.1"), false);
         last(second);
-        cache.believe(second);
+        cache.applyDeferredRemovals(second);
 
         assertThat(known()).containsExactly("10.0.0.1");
         assertThat(changes).allSatisfy(view -> assertThat(view.instances()).hasSize(1));
@@ -127,9 +127,9 @@ class ServiceCacheTest {
     @Test
     void aNewServerKnowsOfTheGoodbyesOfThoseOnlyWhomItKnew() {
         cache.answered(first, service(5, "10.0.0.1", "10.0.0.2"));
-        Witness second = second();
-        cache.told(second, service(1, "10.0.0.2"), false);
-        cache.told(second, service(2), true);
+        ListSource second = second();
+        cache.applyUpdate(second, service(1, "10.0.0.2"), false);
+        cache.applyUpdate(second, service(2), true);
 
         assertThat(known()).containsExactly("10.0.0.1");
     }
@@ -138,15 +138,15 @@ class ServiceCacheTest {
     void aGoodbyeIsBelievedWithTheNewServerThoughEmptyListsAreNot() {
         ServiceCache wary = new ServiceCache("public", true, changes::add);
         wary.answered(first, service(5, "10.0.0.1"));
-        Witness second = second();
-        wary.told(second, service(1), true);
+        ListSource second = second();
+        wary.applyUpdate(second, service(1), true);
         wary.answered(second, service(1));
         assertThat(wary.views())
                 .singleElement()
                 .satisfies(view -> assertThat(view.instances()).hasSize(1));
 
         last(second);
-        wary.believe(second);
+        wary.applyDeferredRemovals(second);
         assertThat(wary.views())
                 .singleElement()
                 .satisfies(view -> assertThat(view.instances()).isEmpty());
@@ -155,22 +155,22 @@ class ServiceCacheTest {
     @Test
     void theWordOfAConnectionThatHasGoneProvesNothing() {
         cache.answered(first, service(5, "10.0.0.1"));
-        Witness second = second();
+        ListSource second = second();
         cache.answered(second, service(1));
-        Witness third = second();
+        ListSource third = second();
         cache.answered(third, service(1));
-        cache.believe(second);
+        cache.applyDeferredRemovals(second);
         assertThat(known()).containsExactly("10.0.0.1");
 
         last(third);
-        cache.believe(third);
+        cache.applyDeferredRemovals(third);
         assertThat(known()).isEmpty();
     }
 
     @Test
     void aConnectionThatHasLastedIsBelieved() {
         cache.answered(first, service(5, "10.0.0.1"));
-        Witness second = second();
+        ListSource second = second();
         last(second);
         cache.answered(second, service(1));
 
@@ -188,23 +188,23 @@ class ServiceCacheTest {
     @Test
     void onOneConnectionWhatIsOlderIsDropped() {
         cache.answered(first, service(5, "10.0.0.1"));
-        cache.told(first, service(4, "10.0.0.2"), false);
+        cache.applyUpdate(first, service(4, "10.0.0.2"), false);
 
         assertThat(known()).containsExactly("10.0.0.1");
     }
 
     @Test
     void aServerWhoseClockIsSetBackIsHeardAllTheSame() {
-        cache.told(first, service(7_200_000, "10.0.0.1"), false);
-        cache.told(first, service(3_600_000, "10.0.0.2"), false);
+        cache.applyUpdate(first, service(7_200_000, "10.0.0.1"), false);
+        cache.applyUpdate(first, service(3_600_000, "10.0.0.2"), false);
 
         assertThat(known()).containsExactly("10.0.0.2");
     }
 
     @Test
     void whatSeemsOlderByALittleIsAskedAfterAndTheAnswerCounts() {
-        cache.told(first, service(5_000, "10.0.0.1"), false);
-        assertThat(cache.told(first, service(3_000, "10.0.0.2"), false)).isFalse();
+        cache.applyUpdate(first, service(5_000, "10.0.0.1"), false);
+        assertThat(cache.applyUpdate(first, service(3_000, "10.0.0.2"), false)).isFalse();
         ServiceView doubted = Objects.requireNonNull(cache.view(ORDERS));
 
         cache.verified(first, doubted, service(3_500, "10.0.0.2"));

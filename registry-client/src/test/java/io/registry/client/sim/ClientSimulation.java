@@ -2,7 +2,7 @@ package io.registry.client.sim;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
-import io.registry.client.runtime.Patience;
+import io.registry.client.runtime.ClientTimeouts;
 import io.registry.distro.sim.engine.Chance;
 import io.registry.distro.sim.engine.SimLoop;
 import java.util.ArrayDeque;
@@ -52,7 +52,7 @@ public final class ClientSimulation {
     /** By service and address, when a server that had been there for a while knew nothing of it. */
     private final Map<String, Long> evidence = new HashMap<>();
 
-    private ClientSimulation(long seed, Patience patience) {
+    private ClientSimulation(long seed, ClientTimeouts timeouts) {
         this.seed = seed;
         this.chance = new Chance(seed);
         Chance plan = chance.of("plan");
@@ -81,7 +81,7 @@ public final class ClientSimulation {
                     servers,
                     access.isRequired(),
                     services,
-                    patience,
+                    timeouts,
                     this::isWellSince,
                     this::note));
         }
@@ -93,12 +93,12 @@ public final class ClientSimulation {
      * @return what was objected to; null for nothing
      */
     public static @Nullable String run(long seed) {
-        return run(seed, Patience.ORDINARY);
+        return run(seed, ClientTimeouts.ORDINARY);
     }
 
-    /** Runs what a seed says, with clients that have another patience than they should. */
-    static @Nullable String run(long seed, Patience patience) {
-        ClientSimulation world = new ClientSimulation(seed, patience);
+    /** Runs what a seed says, with clients that have non-default timeouts. */
+    static @Nullable String run(long seed, ClientTimeouts timeouts) {
+        ClientSimulation world = new ClientSimulation(seed, timeouts);
         String objection;
         try {
             objection = world.run();

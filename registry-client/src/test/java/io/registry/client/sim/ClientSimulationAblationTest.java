@@ -2,7 +2,7 @@ package io.registry.client.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.client.runtime.Patience;
+import io.registry.client.runtime.ClientTimeouts;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,17 +17,17 @@ class ClientSimulationAblationTest {
 
     private static final long SEEDS = 1_000;
     private static final Duration NEVER = Duration.ofDays(1);
-    private static final Patience GOOD = Patience.ORDINARY;
+    private static final ClientTimeouts GOOD = ClientTimeouts.ORDINARY;
 
     static Stream<Arguments> rulesSwitchedOff() {
         return Stream.of(
                 Arguments.of(
                         "what was refused is asked for again",
-                        new Patience(GOOD.connection(), GOOD.token(), NEVER, NEVER, GOOD.newcomer(), GOOD.executor()),
+                        new ClientTimeouts(GOOD.connection(), GOOD.token(), NEVER, NEVER, GOOD.newcomer(), GOOD.executor()),
                         "registered for"),
                 Arguments.of(
                         "lists shrink on evidence only",
-                        new Patience(
+                        new ClientTimeouts(
                                 GOOD.connection(),
                                 GOOD.token(),
                                 GOOD.refusedFirst(),
@@ -37,7 +37,7 @@ class ClientSimulationAblationTest {
                         "has lost"),
                 Arguments.of(
                         "a listener is called again whose executor failed",
-                        new Patience(
+                        new ClientTimeouts(
                                 GOOD.connection(),
                                 GOOD.token(),
                                 GOOD.refusedFirst(),
@@ -49,7 +49,7 @@ class ClientSimulationAblationTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("rulesSwitchedOff")
-    void itObjects(String rule, Patience without, String objection) {
+    void itObjects(String rule, ClientTimeouts without, String objection) {
         Optional<String> found = LongStream.range(0, SEEDS)
                 .mapToObj(seed -> ClientSimulation.run(seed, without))
                 .filter(Objects::nonNull)

@@ -7,7 +7,7 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.registry.api.NamingService;
 import io.registry.api.error.ErrorCode;
 import io.registry.client.Transport;
-import io.registry.client.runtime.Patience;
+import io.registry.client.runtime.ClientTimeouts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -46,7 +46,7 @@ class OutageReadTest {
         sim.await(() -> consumer.status().healthy());
 
         // A denied provider may back off for this long.
-        sim.time.pass(Patience.ORDINARY.refusedLast().toMillis());
+        sim.time.pass(ClientTimeouts.ORDINARY.refusedLast().toMillis());
         assertThat(consumer.getAllInstances("s")).hasSize(1);
         sim.time.pass(5_000);
         assertThat(consumer.getAllInstances("s")).isEmpty();

@@ -10,7 +10,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.client.RegistryClient;
 import io.registry.client.SimulatedServices;
 import io.registry.client.Transport;
-import io.registry.client.runtime.Patience;
+import io.registry.client.runtime.ClientTimeouts;
 import io.registry.distro.sim.engine.Chance;
 import io.registry.distro.sim.engine.SimLoop;
 import io.registry.distro.sim.engine.SimProcess;
@@ -109,7 +109,7 @@ final class SimApplication {
             List<SimServer> servers,
             boolean login,
             List<ServiceKey> services,
-            Patience patience,
+            ClientTimeouts timeouts,
             LongPredicate isWellSince,
             Consumer<String> story) {
         this.isWellSince = isWellSince;
@@ -140,7 +140,7 @@ final class SimApplication {
                                 network = ways;
                                 return ways;
                             },
-                            patience);
+                            timeouts);
                     runtime = made;
                     return made;
                 })

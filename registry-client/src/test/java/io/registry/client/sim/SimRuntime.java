@@ -2,8 +2,8 @@ package io.registry.client.sim;
 
 import io.registry.client.runtime.ClientLoop;
 import io.registry.client.runtime.ClientRuntime;
+import io.registry.client.runtime.ClientTimeouts;
 import io.registry.client.runtime.Network;
-import io.registry.client.runtime.Patience;
 import io.registry.distro.port.Cancellable;
 import io.registry.distro.sim.engine.Chance;
 import io.registry.distro.sim.engine.SimLoop;
@@ -32,7 +32,7 @@ public final class SimRuntime implements ClientRuntime {
     private final Loop loop = new Loop();
     private final Network network;
     private final Queue<Runnable> told = new ArrayDeque<>();
-    private final Patience patience;
+    private final ClientTimeouts timeouts;
     private boolean telling;
     private int due;
     private boolean closed;
@@ -43,17 +43,17 @@ public final class SimRuntime implements ClientRuntime {
      * @param network makes the ways out of it
      */
     public SimRuntime(SimLoop world, SimProcess process, Chance chance, Function<ClientLoop, Network> network) {
-        this(world, process, chance, network, Patience.ORDINARY);
+        this(world, process, chance, network, ClientTimeouts.ORDINARY);
     }
 
-    /** Makes the threads of a process whose client has another patience than it should. */
+    /** Makes the threads of a process whose client has non-default timeouts. */
     SimRuntime(
             SimLoop world,
             SimProcess process,
             Chance chance,
             Function<ClientLoop, Network> network,
-            Patience patience) {
-        this.patience = patience;
+            ClientTimeouts timeouts) {
+        this.timeouts = timeouts;
         this.world = world;
         this.process = process;
         this.chance = chance;
@@ -166,8 +166,8 @@ public final class SimRuntime implements ClientRuntime {
         }
 
         @Override
-        public Patience patience() {
-            return patience;
+        public ClientTimeouts timeouts() {
+            return timeouts;
         }
 
         @Override

@@ -13,7 +13,7 @@ import java.time.Duration;
  *     subscriber an empty list after 6 s
  * @param executor the retry delay after a listener's executor fails
  */
-public record Patience(
+public record ClientTimeouts(
         Duration connection,
         Duration token,
         Duration refusedFirst,
@@ -25,7 +25,7 @@ public record Patience(
     private static final int REJECTIONS_PER_STEP = 4;
 
     /** The production values. Only tests use others. */
-    public static final Patience ORDINARY = new Patience(
+    public static final ClientTimeouts ORDINARY = new ClientTimeouts(
             Duration.ofSeconds(15),
             Duration.ofSeconds(10),
             Duration.ofSeconds(5),

@@ -13,7 +13,7 @@ import java.time.Duration;
  *
  * <p><b>Threading</b>: for the client loop.
  */
-public final class Witness {
+public final class ListSource {
 
     /** The most uptime credited per message. The server may have paused during a longer gap. */
     private static final long CREDIT_MILLIS_MAX = 3_000;
@@ -33,7 +33,7 @@ public final class Witness {
      *
      * @param silenceMax the gap between messages that restarts an unfinished probation
      */
-    public Witness(ClientLoop loop, Duration silenceMax) {
+    public ListSource(ClientLoop loop, Duration silenceMax) {
         this.loop = loop;
         this.silenceMax = silenceMax;
         this.lastReceivedMillis = loop.nowMillis();
@@ -55,15 +55,15 @@ public final class Witness {
     /** Records a 403. Before the first accepted request, it extends the probation by the backoff of denied providers. */
     public void denied() {
         if (!started) {
-            uptimeMillis = loop.patience()
+            uptimeMillis = loop.timeouts()
                     .refusedFirst()
-                    .minus(loop.patience().refusedLast())
+                    .minus(loop.timeouts().refusedLast())
                     .toMillis();
         }
     }
 
     /** Inherits the rest of an extended probation: denied providers keep backing off when the source is replaced. */
-    public void succeed(Witness predecessor) {
+    public void succeed(ListSource predecessor) {
         uptimeMillis = Math.min(uptimeMillis, predecessor.uptimeMillis);
     }
 
@@ -73,7 +73,7 @@ public final class Witness {
     }
 
     /** Records a message from the source. */
-    public void heard() {
+    public void messageReceived() {
         long nowMillis = loop.nowMillis();
         if (started && isNew()) {
             uptimeMillis = isSilent()
@@ -90,6 +90,6 @@ public final class Witness {
 
     /** Whether the source is on probation, so that its lists may be incomplete. */
     public boolean isNew() {
-        return uptimeMillis < loop.patience().newcomer().toMillis();
+        return uptimeMillis < loop.timeouts().newcomer().toMillis();
     }
 }
