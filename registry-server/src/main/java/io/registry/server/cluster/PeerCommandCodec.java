@@ -132,7 +132,7 @@ public final class PeerCommandCodec {
                 out.string(1, entry.client().value());
                 out.string(2, entry.owner().value());
                 out.int64(3, entry.ownerIncarnation());
-                out.message(4, VERSION, entry.stamp());
+                out.message(4, VERSION, entry.version());
                 out.fixed64(5, entry.sum());
                 out.int64(6, entry.instances());
                 out.bool(7, entry.orphan());

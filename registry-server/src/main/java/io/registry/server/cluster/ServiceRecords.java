@@ -47,14 +47,14 @@ public record ServiceRecords(BucketSums sums, int count, int orphans, boolean hi
             ClientId client,
             NodeId owner,
             long ownerIncarnation,
-            Version stamp,
+            Version version,
             long sum,
             int instances,
             boolean orphan) {
 
         /** Compares version, content and owner. */
         public boolean isSame(Entry other) {
-            return stamp.equals(other.stamp)
+            return version.equals(other.version)
                     && sum == other.sum
                     && owner.equals(other.owner)
                     && ownerIncarnation == other.ownerIncarnation;
@@ -63,11 +63,11 @@ public record ServiceRecords(BucketSums sums, int count, int orphans, boolean hi
         private long total() {
             long total = Checksum.of(Checksum.of(client.value()), Checksum.of(owner.value()));
             total = Checksum.of(total, ownerIncarnation);
-            total = Checksum.of(total, stamp.contentTime());
-            total = Checksum.of(total, stamp.renewedTime());
-            total = Checksum.of(total, stamp.timeouts());
-            total = Checksum.of(total, Checksum.of(stamp.writer().value()));
-            total = Checksum.of(total, stamp.writerIncarnation());
+            total = Checksum.of(total, version.contentTime());
+            total = Checksum.of(total, version.renewedTime());
+            total = Checksum.of(total, version.timeouts());
+            total = Checksum.of(total, Checksum.of(version.writer().value()));
+            total = Checksum.of(total, version.writerIncarnation());
             return Checksum.of(total, sum);
         }
     }

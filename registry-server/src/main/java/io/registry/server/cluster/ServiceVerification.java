@@ -86,7 +86,7 @@ public record ServiceVerification(
         Entry newest = null;
         for (Map.Entry<NodeId, Entry> each : entries.entrySet()) {
             Entry entry = each.getValue();
-            int order = newest == null ? 1 : entry.stamp().compareTo(newest.stamp());
+            int order = newest == null ? 1 : entry.version().compareTo(newest.version());
             if (order > 0 || (order == 0 && each.getKey().equals(entry.owner()))) {
                 newest = entry;
             }
@@ -102,7 +102,7 @@ public record ServiceVerification(
             } else if (entry.isSame(newest)) {
                 has.put(node, Has.NEWEST);
             } else {
-                has.put(node, newest.stamp().isAfter(entry.stamp()) ? Has.OLDER : Has.OTHER);
+                has.put(node, newest.version().isAfter(entry.version()) ? Has.OLDER : Has.OTHER);
             }
         }
         boolean same = has.values().stream().allMatch(each -> each == Has.NEWEST);

@@ -46,7 +46,7 @@ class ServiceVerificationTest {
     @Test
     void thatNobodySpeaksForARecordIsNoDifference() {
         Entry spoken = entry(N1, 5, 1);
-        Entry orphan = new Entry(spoken.client(), N1, 1, spoken.stamp(), 1, 1, true);
+        Entry orphan = new Entry(spoken.client(), N1, 1, spoken.version(), 1, 1, true);
 
         assertThat(found(told(N1, spoken), told(N2, orphan)).differences()).isEmpty();
     }

@@ -118,7 +118,7 @@ public final class VerifyRoutes {
 
     private static void write(ServiceVerification.Difference difference, Utf8Json body) {
         ServiceRecords.Entry newest = difference.newest();
-        Version version = newest.stamp();
+        Version version = newest.version();
         body.beginObject()
                 .field("client", newest.client().value())
                 .field("owner", newest.owner().value())
