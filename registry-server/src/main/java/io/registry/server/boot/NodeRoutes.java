@@ -138,7 +138,7 @@ final class NodeRoutes {
     private void addCluster() {
         new MemberRoutes(node.info, node.membership, node.sampler).addTo(routes);
         new MembershipRoutes(node.membership, node.raft.changes()).addTo(routes);
-        new DistroRoutes(node.sampler, node.digests, core.operators().router(), node.membership, node.info)
+        new DistroRoutes(node.sampler, node.repair, core.operators().router(), node.membership, node.info)
                 .addTo(routes);
         new VerifyRoutes(node.repair, services).addTo(routes);
         new LoaderRoutes(core.clients(), node.loads, node.rebalancer).addTo(routes);

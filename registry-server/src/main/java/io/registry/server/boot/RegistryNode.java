@@ -16,7 +16,6 @@ import io.registry.server.cluster.MemberSupport;
 import io.registry.server.cluster.Membership;
 import io.registry.server.cluster.PeerCommand;
 import io.registry.server.cluster.Rebalancer;
-import io.registry.server.cluster.ServiceDigests;
 import io.registry.server.cluster.ServiceRepair;
 import io.registry.server.cluster.peer.GrpcLinks;
 import io.registry.server.cluster.peer.LinkTransport;
@@ -162,7 +161,6 @@ final class RegistryNode {
 
     final MemberLoads loads;
     final Rebalancer rebalancer;
-    final ServiceDigests digests;
     final ServiceRepair repair;
     final SubscriberSearch subscribers;
     final NodeConsole console;
@@ -351,7 +349,6 @@ final class RegistryNode {
                 membership, peers, core.clients(), local.readiness()::isReady, os::getSystemLoadAverage, cpu);
         rebalancer = new Rebalancer(
                 loop, clock, jitter(), membership, loads, core.clients(), grpc.connections(), properties.balance());
-        digests = new ServiceDigests(loop, distro, services, membership, peers);
         repair = new ServiceRepair(loop, distro, services, membership, peers);
         subscribers = new SubscriberSearch(
                 clock, core.clients(), core.pushes(), httpSubscriptions, membership, peers, threads.lists());
@@ -433,7 +430,6 @@ final class RegistryNode {
         if (!properties.cluster().alone()) {
             PeerRequestHandler requests = new PeerRequestHandler(
                     core.operators().router(),
-                    digests,
                     core.subscriberWait(),
                     loads,
                     rebalancer,

@@ -7,6 +7,7 @@ import io.registry.distro.DistroProtocol;
 import io.registry.distro.model.Buckets;
 import io.registry.distro.model.ClientId;
 import io.registry.server.cluster.ServiceVerification.MemberRecords;
+import io.registry.server.codec.DecodeException;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.event.Failures;
 import io.registry.server.core.event.RegistryLoop;
@@ -60,6 +61,28 @@ public final class ServiceRepair {
      */
     public record ResyncResult(ClusterMember member, int owners, String problem) {}
 
+    /**
+     * Another member's reply.
+     *
+     * @param digest null if the call failed
+     * @param problem why the call failed; otherwise empty
+     */
+    public record MemberDigest(
+            ClusterMember member, @Nullable ServiceDigest digest, String problem) {}
+
+    /** The local digest and those of the other members, ordered by id. */
+    public record Comparison(ServiceDigest here, List<MemberDigest> others) {
+
+        public Comparison {
+            others = List.copyOf(others);
+        }
+
+        /** Returns whether every member replied with the local digest. */
+        public boolean isEqual() {
+            return others.stream().allMatch(other -> here.equals(other.digest()));
+        }
+    }
+
     public ServiceRepair(
             RegistryLoop loop,
             DistroProtocol<ServiceKey, ClientData> distro,
@@ -71,6 +94,43 @@ public final class ServiceRepair {
         this.services = services;
         this.membership = membership;
         this.peers = peers;
+    }
+
+    /** Returns the local digest. An unknown service has the digest of an empty one. */
+    public CompletableFuture<ServiceDigest> digest(ServiceKey service) {
+        return loop.call(() -> ServiceDigest.of(service, ServiceRecords.published(service, services, distro)));
+    }
+
+    /** Queries the other members in parallel; completes within {@link PeerCalls#DEADLINE}. */
+    public CompletableFuture<Comparison> compareDigests(ServiceKey service) {
+        byte[] question = PeerCommandCodec.encode(new PeerCommand.Digest(service));
+        List<CompletableFuture<MemberDigest>> answers = membership.others().stream()
+                .map(member -> peers.ask(member.id(), question, PeerCalls.DEADLINE)
+                        .handle((bytes, failure) -> answered(member, bytes, failure)))
+                .toList();
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .thenCombine(
+                        digest(service),
+                        (all, here) -> new Comparison(
+                                here,
+                                answers.stream().map(CompletableFuture::join).toList()));
+    }
+
+    private static MemberDigest answered(ClusterMember member, byte @Nullable [] bytes, @Nullable Throwable failure) {
+        if (bytes == null) {
+            String problem = failure == null ? "no answer" : problem(failure);
+            return new MemberDigest(member, null, problem);
+        }
+        PeerReply reply;
+        try {
+            reply = PeerCommandCodec.reply(bytes);
+        } catch (DecodeException e) {
+            return new MemberDigest(member, null, "reply: " + e.getMessage());
+        }
+        if (reply.digest() == null) {
+            return new MemberDigest(member, null, reply.refusal() + ": " + reply.message());
+        }
+        return new MemberDigest(member, reply.digest(), "");
     }
 
     /** Returns the local checksums of all buckets and the records of the {@code wanted} ones. */

@@ -14,7 +14,6 @@ import io.registry.server.cluster.MemberLoads;
 import io.registry.server.cluster.PeerCalls;
 import io.registry.server.cluster.PeerReply;
 import io.registry.server.cluster.Rebalancer;
-import io.registry.server.cluster.ServiceDigests;
 import io.registry.server.cluster.ServiceRepair;
 import io.registry.server.core.Core;
 import io.registry.server.core.LocalState;
@@ -107,7 +106,6 @@ final class NodeProcess {
         MemberLoads loads = new MemberLoads(membership, peers, core.clients(), this::isReady, () -> 0, () -> 0);
         Rebalancer rebalancer =
                 new Rebalancer(loop, clock, bound -> 0, membership, loads, core.clients(), new Resets(), UNBALANCED);
-        ServiceDigests digests = new ServiceDigests(loop, core.distro(), local.services(), membership, peers);
         ServiceRepair repair = new ServiceRepair(loop, core.distro(), local.services(), membership, peers);
         HttpSubscriptions http = new HttpSubscriptions(loop, clock, core.pushes(), (endpoint, ready) -> {
             throw new AssertionError("nobody subscribes over HTTP: " + endpoint);
@@ -116,7 +114,6 @@ final class NodeProcess {
                 new SubscriberSearch(clock, core.clients(), core.pushes(), http, membership, peers, Runnable::run);
         return new PeerRequestHandler(
                 core.operators().router(),
-                digests,
                 core.subscriberWait(),
                 loads,
                 rebalancer,

@@ -10,7 +10,6 @@ import io.registry.server.cluster.PeerCommandCodec;
 import io.registry.server.cluster.PeerReply;
 import io.registry.server.cluster.Problem;
 import io.registry.server.cluster.Rebalancer;
-import io.registry.server.cluster.ServiceDigests;
 import io.registry.server.cluster.ServiceRepair;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.core.event.Failures;
@@ -35,7 +34,6 @@ public final class PeerRequestHandler implements PeerCalls.Answers {
 
     public PeerRequestHandler(
             ResponsibleRouter router,
-            ServiceDigests digests,
             SubscriberWait subscribers,
             MemberLoads loads,
             Rebalancer rebalancer,
@@ -46,7 +44,7 @@ public final class PeerRequestHandler implements PeerCalls.Answers {
         on(PeerCommand.Register.class, router::runForwarded);
         on(PeerCommand.Deregister.class, router::runForwarded);
         on(PeerCommand.Heartbeat.class, router::runForwarded);
-        on(PeerCommand.Digest.class, digest -> digests.here(digest.service()).thenApply(PeerReply::of));
+        on(PeerCommand.Digest.class, digest -> repair.digest(digest.service()).thenApply(PeerReply::of));
         on(PeerCommand.AwaitSubscribers.class, subscribers::here);
         on(PeerCommand.Load.class, query -> CompletableFuture.completedFuture(PeerReply.of(loads.here())));
         on(

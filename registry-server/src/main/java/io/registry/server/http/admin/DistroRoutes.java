@@ -6,7 +6,7 @@ import io.registry.proto.json.Utf8Json;
 import io.registry.server.cluster.DistroSampler;
 import io.registry.server.cluster.Membership;
 import io.registry.server.cluster.ServiceDigest;
-import io.registry.server.cluster.ServiceDigests;
+import io.registry.server.cluster.ServiceRepair;
 import io.registry.server.core.command.ResponsibleRouter;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
@@ -24,19 +24,19 @@ public final class DistroRoutes {
     private static final String PATH = "/v3/admin/core/cluster/distro";
 
     private final DistroSampler sampler;
-    private final ServiceDigests digests;
+    private final ServiceRepair repair;
     private final ResponsibleRouter router;
     private final Membership membership;
     private final NodeInfo self;
 
     public DistroRoutes(
             DistroSampler sampler,
-            ServiceDigests digests,
+            ServiceRepair repair,
             ResponsibleRouter router,
             Membership membership,
             NodeInfo self) {
         this.sampler = sampler;
-        this.digests = digests;
+        this.repair = repair;
         this.router = router;
         this.membership = membership;
         this.self = self;
@@ -104,14 +104,14 @@ public final class DistroRoutes {
         ServiceKey service = params.argumentService();
         if (!params.bool("compare", false)) {
             Utf8Json body = new Utf8Json(256).beginObject();
-            digest(body, call.await(digests.here(service)));
+            digest(body, call.await(repair.digest(service)));
             return ResultBody.success(body.endObject());
         }
-        ServiceDigests.Comparison comparison = call.await(digests.compare(service));
+        ServiceRepair.Comparison comparison = call.await(repair.compareDigests(service));
         Utf8Json body = new Utf8Json(1024).beginObject();
         digest(body, comparison.here());
         body.field("equal", comparison.isEqual()).name("members").beginArray();
-        for (ServiceDigests.MemberDigest answered : comparison.others()) {
+        for (ServiceRepair.MemberDigest answered : comparison.others()) {
             ServiceDigest digest = answered.digest();
             body.beginObject()
                     .field("id", answered.member().id().value())
