@@ -78,7 +78,7 @@ public final class NamingServiceMetrics implements MeterBinder {
                 figures -> Math.max(0, figures.connections() - 1));
         counter(registry, "pushes", "pushes of services received", ClientFigures::pushes);
         counter(registry, "repetitions", "requests made again", ClientFigures::repetitions);
-        counter(registry, "refusals", "refusals for good reason", ClientFigures::refusals);
+        counter(registry, "refusals", "rejected registrations, subscriptions and watches", ClientFigures::refusals);
         counter(registry, "requests.unanswered", "requests without an answer", ClientFigures::unanswered);
         FunctionTimer.builder(
                         PREFIX + "requests",

@@ -22,8 +22,8 @@ public record DistroRecord<D>(
 
     public DistroRecord {
         if (data == null ? !cause.ofDeath() : !cause.ofLife()) {
-            throw new IllegalArgumentException("cause of client " + client + ": " + cause + " (expected: one of "
-                    + (data == null ? "death, there is no data)" : "life, there is data)"));
+            throw new IllegalArgumentException("cause of client " + client + ": " + cause + " (expected: the cause of "
+                    + (data == null ? "a tombstone)" : "a live record)"));
         }
     }
 

@@ -105,7 +105,7 @@ record AccessSettings(
         String metrics = settings.choice("registry.access.metrics", UNSET, List.of("open", "required"));
         if (!mode.equals(UNSET) && !clients.equals(UNSET)) {
             throw new StartupException(CLIENTS + ": " + clients + ", and " + MODE + ": " + mode
-                    + " (expected: one of them; the mode says it of operators, too)");
+                    + " (expected: one of them; the mode applies to both clients and operators)");
         }
         if (mode.equals(UNSET) && clients.equals(UNSET) && !address.isLoopbackAddress()) {
             throw new StartupException(MODE + ": not set, and server.address=" + address.getHostAddress()
@@ -140,7 +140,7 @@ record AccessSettings(
             throw settings.refusal(
                     KEYS,
                     "***",
-                    "Base64 of at least " + KEY_BYTES_MIN + " bytes that nobody else knows, with commas between");
+                    "comma-separated secret keys in Base64, each of at least " + KEY_BYTES_MIN + " bytes");
         }
         String id = "given-" + HexFormat.of().formatHex(Arrays.copyOf(Sha256.of(key), 8));
         return new SigningKey(id, Base64.getEncoder().encodeToString(key), 0, 0);

@@ -43,11 +43,11 @@ final class StopSteps {
         try {
             step.get().get(within.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            LOG.warn("the stop goes on without waiting any longer: step=\"{}\" waited={}", what, within);
+            LOG.warn("shutdown step timed out, continuing: step=\"{}\" waited={}", what, within);
         } catch (ExecutionException e) {
-            LOG.warn("the stop goes on although a step has failed: step=\"{}\"", what, e.getCause());
+            LOG.warn("shutdown step failed, continuing: step=\"{}\"", what, e.getCause());
         } catch (RuntimeException e) {
-            LOG.warn("the stop goes on although a step has failed: step=\"{}\"", what, e);
+            LOG.warn("shutdown step failed, continuing: step=\"{}\"", what, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

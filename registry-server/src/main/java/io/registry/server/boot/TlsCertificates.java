@@ -88,14 +88,14 @@ final class TlsCertificates {
             }
             if (!problem.isEmpty() && files.isUsable()) {
                 problem = "";
-                LOG.info("TLS: what the files hold can be used again");
+                LOG.info("TLS: certificate files are usable again");
             }
         } catch (IOException | RuntimeException e) {
             String now = String.valueOf(e.getMessage());
             failed.increment();
             if (!now.equals(problem)) {
                 problem = now;
-                LOG.warn("TLS: what the files hold cannot be used, the certificate stays as it is: cause={}", now);
+                LOG.warn("TLS: cannot load the certificate files, keeping the current certificate: cause={}", now);
             }
         }
     }

@@ -123,8 +123,8 @@ public final class PrivateFiles {
         int mode = mode(directory);
         if ((mode & OF_GROUP_AND_OTHERS) != 0 && !shared) {
             LOG.warn(
-                    "others may look into the data directory, though not into what the node writes there: directory={}"
-                            + " mode={} (expected: 700, and nothing else in it){}",
+                    "data directory is accessible to other users, but the node's files are not: directory={}"
+                            + " mode={} (expected: 700, and no unrelated files){}",
                     directory,
                     Integer.toOctalString(mode),
                     problem == null ? "" : " cause=" + problem);

@@ -25,16 +25,16 @@ public final class ThreeNodes {
     private static final String HELP = """
             kill N         ends a node at once (SIGKILL)
             stop N         asks a node to stop (SIGTERM)
-            start N        starts a node that is away
-            pause N        stands a node still (SIGSTOP)
-            resume N       lets it go on
-            heal           makes all of it whole: network, nodes that stand still, nodes that are away
+            start N        starts a stopped node
+            pause N        pauses a node (SIGSTOP)
+            resume N       resumes a paused node
+            heal           restores the network, resumes paused nodes and starts stopped nodes
             state          shows how the nodes are
             quit           ends all nodes; so does the end of the input
 
             with --namespaces:
-            cut N          a node and the other ones hear nothing of each other
-            deafen N M     node N hears nothing of node M
+            cut N          partitions a node from the other nodes
+            deafen N M     node N receives nothing from node M
             unplug N       nobody reaches a node, clients neither
             lose N PERCENT packets to a node get lost
             slow N MILLIS  packets of a node are late

@@ -163,11 +163,11 @@ final class IncomingStream implements PeerLink.Listener {
         try {
             answer = host.answers().answer(known.session.peer(), asked.command());
         } catch (RegistryException e) {
-            LOG.warn("a command of a peer is refused: peer={} cause={}", known.session.peer(), e.getMessage());
+            LOG.warn("peer command rejected: peer={} cause={}", known.session.peer(), e.getMessage());
             replied(known, asked.id(), null, e);
             return;
         } catch (RuntimeException | Error e) {
-            LOG.error("a command of a peer failed: peer={}", known.session.peer(), e);
+            LOG.error("peer command failed: peer={}", known.session.peer(), e);
             replied(known, asked.id(), null, e);
             return;
         }

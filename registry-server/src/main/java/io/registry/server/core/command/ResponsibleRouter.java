@@ -93,7 +93,7 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
         return loop.call(() -> {
             if (distro.isBehind()) {
                 throw new RegistryException(
-                        ErrorCode.UNREACHABLE, "node " + self + " stood still, and asks first what the others know");
+                        ErrorCode.UNREACHABLE, "node " + self + " is catching up with the other members after a pause");
             }
             HeartbeatResult result = origins.during(command.origin(), work);
             DistroRecord<ClientData> known = distro.known(clientOf(command));

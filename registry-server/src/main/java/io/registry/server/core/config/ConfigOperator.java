@@ -115,7 +115,7 @@ public final class ConfigOperator {
         if (!isComplete()) {
             throw new RegistryException(
                     ErrorCode.NO_LEADER,
-                    "not known whether there is " + what + ": the configuration is not complete here");
+                    "cannot look up " + what + ": this member has not caught up with the Raft log");
         }
     }
 
@@ -129,7 +129,7 @@ public final class ConfigOperator {
         Map<ConfigKey, ConfigEntry> all = store.state().configuration();
         if (all.isEmpty() && !caughtUp) {
             throw new RegistryException(
-                    ErrorCode.NO_LEADER, "not known whether there is any configuration: it is not complete here");
+                    ErrorCode.NO_LEADER, "cannot list configurations: this member has not caught up with the Raft log");
         }
         return all;
     }

@@ -246,7 +246,7 @@ final class ServiceLosses {
     private void strip(ClientId client, Set<InstanceKey> keys) {
         Loss loss = losses.get(client);
         if (loss == null) {
-            throw new IllegalStateException("lost by " + client + ", of whom nothing is known: " + keys);
+            throw new IllegalStateException("no loss recorded for client " + client + ": " + keys);
         }
         // A batch from another server version may repeat an address, so comparing sizes is not enough.
         if (loss.published().publication().instances().stream()
