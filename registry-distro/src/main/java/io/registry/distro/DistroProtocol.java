@@ -220,7 +220,7 @@ public final class DistroProtocol<K, D> {
         if (alive == null || alive.data() == null || !mayWrite(alive)) {
             return false;
         }
-        return write(client, alive.kind(), versioning.renewal(alive), alive.data(), Cause.HEARD, List.of());
+        return write(client, alive.kind(), versioning.renewal(alive), alive.data(), Cause.HEARTBEAT, List.of());
     }
 
     /**
@@ -247,7 +247,7 @@ public final class DistroProtocol<K, D> {
         if (alive == null || !mayWrite(alive)) {
             return false;
         }
-        return write(client, alive.kind(), versioning.renewal(alive), data, Cause.HEARD, changedKeys);
+        return write(client, alive.kind(), versioning.renewal(alive), data, Cause.HEARTBEAT, changedKeys);
     }
 
     /**
@@ -260,7 +260,7 @@ public final class DistroProtocol<K, D> {
         if (store.find(client) != null) {
             return false;
         }
-        return write(client, ClientKind.BEAT, versioning.renewal(store.known(client)), data, Cause.HEARD, changedKeys);
+        return write(client, ClientKind.BEAT, versioning.renewal(store.known(client)), data, Cause.HEARTBEAT, changedKeys);
     }
 
     /**
@@ -273,7 +273,7 @@ public final class DistroProtocol<K, D> {
         if (alive == null || !isOurs(alive)) {
             return false;
         }
-        return write(client, alive.kind(), timeout(alive), data, Cause.LAPSED, changedKeys);
+        return write(client, alive.kind(), timeout(alive), data, Cause.HEARTBEAT_MISSED, changedKeys);
     }
 
     /**
@@ -311,7 +311,7 @@ public final class DistroProtocol<K, D> {
 
     /**
      * Retains a migrated connection's record for {@link DistroConfig#drainGrace()}, then removes it with {@link
-     * Cause#SILENCE}.
+     * Cause#TIMED_OUT}.
      *
      * @return false if this node owns no live record of the client, or the grace period has already begun
      */
@@ -329,7 +329,7 @@ public final class DistroProtocol<K, D> {
         if (alive == null || !isOurs(alive)) {
             return false;
         }
-        return write(client, alive.kind(), timeout(alive), null, Cause.SILENCE, null);
+        return write(client, alive.kind(), timeout(alive), null, Cause.TIMED_OUT, null);
     }
 
     /**
@@ -351,7 +351,7 @@ public final class DistroProtocol<K, D> {
             }
             replica.forget(client, Cause.WITHDRAWN);
         } else if (isOurs(alive)) {
-            DistroRecord<D> trimmed = own(client, alive.kind(), versioning.timeout(alive), data, Cause.LAPSED);
+            DistroRecord<D> trimmed = own(client, alive.kind(), versioning.timeout(alive), data, Cause.HEARTBEAT_MISSED);
             replica.apply(trimmed, changedKeys, Cause.WITHDRAWN, orphan);
             outbox.written(alive, trimmed, changedKeys);
         } else {
@@ -477,7 +477,7 @@ public final class DistroProtocol<K, D> {
         if (departures.postponed(orphan)) {
             return;
         }
-        if (orphan.end() == Cause.SILENCE) {
+        if (orphan.end() == Cause.TIMED_OUT) {
             expire(client);
         } else {
             outbox.foreign(client);

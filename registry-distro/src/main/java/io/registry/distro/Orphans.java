@@ -39,9 +39,9 @@ final class Orphans {
     /** Marks a record whose owner is unavailable. The deadline is in monotonic time. */
     record Orphan(ClientId client, long deadlineMillis, Reason reason) {
 
-        /** The cause at expiry: {@link Cause#SILENCE} leaves a tombstone, {@link Cause#FORGOTTEN} does not. */
+        /** The cause at expiry: {@link Cause#TIMED_OUT} leaves a tombstone, {@link Cause#FORGOTTEN} does not. */
         Cause end() {
-            return reason == Reason.DRAINED || reason == Reason.GIVEN_BACK ? Cause.SILENCE : Cause.FORGOTTEN;
+            return reason == Reason.DRAINED || reason == Reason.GIVEN_BACK ? Cause.TIMED_OUT : Cause.FORGOTTEN;
         }
     }
 

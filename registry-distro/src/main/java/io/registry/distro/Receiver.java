@@ -244,7 +244,7 @@ final class Receiver<K, D> {
 
     private boolean shouldRefute(DistroRecord<D> known, DistroRecord<D> record) {
         return node.isEnabled(Rule.DEFENCE)
-                && (record.cause() == Cause.SILENCE || record.cause() == Cause.OMITTED)
+                && (record.cause() == Cause.TIMED_OUT || record.cause() == Cause.OMITTED)
                 && !known.isTombstone()
                 && known.kind() == ClientKind.BEAT
                 && node.owns(known)
@@ -265,8 +265,8 @@ final class Receiver<K, D> {
                 node.incarnation(),
                 versioning.renewal(laterContent ? tombstone : known),
                 known.data(),
-                Cause.HEARD);
-        replica.apply(again, List.of(), Cause.HEARD, null);
+                Cause.HEARTBEAT);
+        replica.apply(again, List.of(), Cause.HEARTBEAT, null);
         outbox.written(known, again, List.of());
         if (laterContent && node.isEnabled(Rule.CONTENT_IN_DOUBT)) {
             listener.onConflict(known.client());
@@ -301,8 +301,8 @@ final class Receiver<K, D> {
                 node.incarnation(),
                 versioning.renewal(record),
                 record.data(),
-                Cause.HEARD);
-        replica.apply(taken, null, Cause.HEARD, null);
+                Cause.HEARTBEAT);
+        replica.apply(taken, null, Cause.HEARTBEAT, null);
         outbox.written(known, taken, null);
         listener.onConflict(known.client());
     }

@@ -37,7 +37,7 @@ class DistroOrphanTest {
         assertThat(a.told).isEmpty();
         assertThat(a.node.isOrphan(LINK)).isTrue();
         a.time.pass(Duration.ofMillis(1));
-        assertThat(a.last().cause()).isEqualTo(Cause.SILENCE);
+        assertThat(a.last().cause()).isEqualTo(Cause.TIMED_OUT);
         assertThat(a.node.record(LINK)).isNull();
         assertThat(a.stamp(LINK).contentTime()).isEqualTo(before.contentTime());
         assertThat(a.node.isOrphan(LINK)).isFalse();
@@ -188,7 +188,7 @@ class DistroOrphanTest {
         a.time.pass(Duration.ofSeconds(31));
 
         assertThat(a.node.record(BEAT)).isNull();
-        assertThat(a.known(BEAT).cause()).isEqualTo(Cause.SILENCE);
+        assertThat(a.known(BEAT).cause()).isEqualTo(Cause.TIMED_OUT);
     }
 
     @Test
@@ -272,7 +272,7 @@ class DistroOrphanTest {
         assertThat(a.stamp(LINK)).isLessThan(a.stamp(successor));
         a.time.pass(DistroConfig.defaults().drainGrace());
         assertThat(a.node.record(LINK)).isNull();
-        assertThat(a.last().cause()).isEqualTo(Cause.SILENCE);
+        assertThat(a.last().cause()).isEqualTo(Cause.TIMED_OUT);
     }
 
     @Test
@@ -299,7 +299,7 @@ class DistroOrphanTest {
         a.time.pass(Duration.ofSeconds(1));
 
         assertThat(a.node.record(LINK)).isNull();
-        assertThat(a.last().cause()).isEqualTo(Cause.SILENCE);
+        assertThat(a.last().cause()).isEqualTo(Cause.TIMED_OUT);
         assertThat(a.time.armedNow()).as("for the tombstone").isOne();
     }
 

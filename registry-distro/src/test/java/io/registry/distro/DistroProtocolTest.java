@@ -165,7 +165,7 @@ class DistroProtocolTest {
         assertThat(node.heartbeatTimedOut(BEAT, DOWN, ORDERS)).isTrue();
 
         assertThat(a.stamp(BEAT)).isEqualTo(new Version(registered.contentTime(), registered.renewedTime(), 1, A, 1));
-        assertThat(a.last().cause()).isEqualTo(Cause.LAPSED);
+        assertThat(a.last().cause()).isEqualTo(Cause.HEARTBEAT_MISSED);
         assertThat(a.record(BEAT).data()).isEqualTo(DOWN);
     }
 
@@ -178,7 +178,7 @@ class DistroProtocolTest {
         assertThat(node.expire(BEAT)).isTrue();
 
         assertThat(a.stamp(BEAT)).isEqualTo(new Version(registered.contentTime(), registered.renewedTime(), 2, A, 1));
-        assertThat(a.known(BEAT).cause()).isEqualTo(Cause.SILENCE);
+        assertThat(a.known(BEAT).cause()).isEqualTo(Cause.TIMED_OUT);
         assertThat(node.expire(BEAT)).isFalse();
     }
 
@@ -193,7 +193,7 @@ class DistroProtocolTest {
 
         long now = HybridClock.hybridOf(a.time.wallMillis(), 0);
         assertThat(a.stamp(BEAT)).isEqualTo(new Version(registered.contentTime(), now, 0, A, 1));
-        assertThat(a.last().cause()).isEqualTo(Cause.HEARD);
+        assertThat(a.last().cause()).isEqualTo(Cause.HEARTBEAT);
     }
 
     @Test
@@ -263,7 +263,7 @@ class DistroProtocolTest {
         node.renew(BEAT);
         Version lapsed = new Version(registered.contentTime(), registered.renewedTime(), 2, B, 1);
 
-        assertThat(a.receive(fromB(BEAT, ClientKind.BEAT, lapsed, null, Cause.SILENCE)))
+        assertThat(a.receive(fromB(BEAT, ClientKind.BEAT, lapsed, null, Cause.TIMED_OUT)))
                 .isFalse();
         assertThat(a.record(BEAT).data()).isEqualTo(UP);
     }

@@ -3,31 +3,42 @@ package io.registry.distro.model;
 /** Why a record was written or changed. */
 public enum Cause {
     /** A registration or an update. */
-    PUBLISHED,
+    PUBLISHED("published"),
     /** A heartbeat created, revived or took over the record. */
-    HEARD,
+    HEARTBEAT("heard"),
     /** A timeout, such as a missed heartbeat, changed the content. */
-    LAPSED,
+    HEARTBEAT_MISSED("lapsed"),
     /** A deregistration. */
-    WITHDRAWN,
+    WITHDRAWN("withdrawn"),
     /** The connection ended without deregistering. */
-    DISCONNECTED,
+    DISCONNECTED("disconnected"),
     /** The client timed out and was removed. */
-    SILENCE,
+    TIMED_OUT("silence"),
     /** The record is missing on its owner: this node missed the removal. */
-    OMITTED,
+    OMITTED("omitted"),
     /** The owner was lost and the record dropped locally. Reported to the listener, never stored. */
-    FORGOTTEN,
+    FORGOTTEN("forgotten"),
     /** Loaded as an orphan from disk or a peer after a restart. Reported to the listener, never stored. */
-    RESTORED;
+    RESTORED("restored");
+
+    private final String externalName;
+
+    Cause(String externalName) {
+        this.externalName = externalName;
+    }
+
+    /** Returns the name in responses, metrics, logs and the audit log. It is released and must not change. */
+    public String externalName() {
+        return externalName;
+    }
 
     /** Whether a live record may carry this cause. */
     public boolean ofLife() {
-        return this == PUBLISHED || this == HEARD || this == LAPSED;
+        return this == PUBLISHED || this == HEARTBEAT || this == HEARTBEAT_MISSED;
     }
 
     /** Whether a tombstone may carry this cause. */
     public boolean ofDeath() {
-        return this == WITHDRAWN || this == DISCONNECTED || this == SILENCE || this == OMITTED;
+        return this == WITHDRAWN || this == DISCONNECTED || this == TIMED_OUT || this == OMITTED;
     }
 }

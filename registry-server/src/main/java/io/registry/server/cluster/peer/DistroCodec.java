@@ -64,10 +64,10 @@ final class DistroCodec {
     /** The index is the wire number: append only. */
     private static final List<Cause> CAUSES = List.of(
             Cause.PUBLISHED,
-            Cause.HEARD,
-            Cause.LAPSED,
+            Cause.HEARTBEAT,
+            Cause.HEARTBEAT_MISSED,
             Cause.WITHDRAWN,
-            Cause.SILENCE,
+            Cause.TIMED_OUT,
             Cause.OMITTED,
             Cause.DISCONNECTED);
 
@@ -387,7 +387,7 @@ final class DistroCodec {
             Version written,
             int number,
             ClientData data) {
-        Cause cause = cause(number, data.publications().isEmpty() ? Cause.OMITTED : Cause.HEARD);
+        Cause cause = cause(number, data.publications().isEmpty() ? Cause.OMITTED : Cause.HEARTBEAT);
         return new DistroRecord<>(client, kind, owner, ownerIncarnation, written, cause.ofLife() ? data : null, cause);
     }
 
@@ -415,7 +415,7 @@ final class DistroCodec {
                         owner,
                         ownerIncarnation,
                         written,
-                        cause(cause, Cause.HEARD),
+                        cause(cause, Cause.HEARTBEAT),
                         base,
                         index,
                         count,

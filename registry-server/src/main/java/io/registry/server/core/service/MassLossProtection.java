@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -50,7 +49,7 @@ import org.pcollections.TreePMap;
  */
 public final class MassLossProtection {
 
-    private static final Set<Cause> LOSSES = Set.of(Cause.DISCONNECTED, Cause.SILENCE, Cause.OMITTED, Cause.FORGOTTEN);
+    private static final Set<Cause> LOSSES = Set.of(Cause.DISCONNECTED, Cause.TIMED_OUT, Cause.OMITTED, Cause.FORGOTTEN);
 
     private final MassLossConfig config;
     private final DistroClock clock;
@@ -198,7 +197,7 @@ public final class MassLossProtection {
                 losses.lost(),
                 losses.living(),
                 losses.addresses(),
-                cause.name().toLowerCase(Locale.ROOT)));
+                cause.externalName()));
     }
 
     private void end(ServiceKey service, ServiceLosses losses, String why) {
@@ -350,7 +349,7 @@ public final class MassLossProtection {
     /** Returns how often protection has started, by the cause of the triggering loss. From any thread. */
     public Map<String, LongAdder> begun() {
         Map<String, LongAdder> byName = new LinkedHashMap<>();
-        begun.forEach((cause, counter) -> byName.put(cause.name().toLowerCase(Locale.ROOT), counter));
+        begun.forEach((cause, counter) -> byName.put(cause.externalName(), counter));
         return byName;
     }
 }

@@ -300,7 +300,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         DistroRecord<ClientData> record = change.after() == null ? change.before() : change.after();
         return new Source(
                 change.client(),
-                change.cause().name().toLowerCase(Locale.ROOT),
+                change.cause().externalName(),
                 record == null ? null : record.owner(),
                 origins.present());
     }

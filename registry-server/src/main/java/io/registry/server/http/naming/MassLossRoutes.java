@@ -15,7 +15,6 @@ import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
 import java.util.List;
-import java.util.Locale;
 
 /** {@code /v3/admin/ns/hold}: the instances that mass-loss protection retains on this node. Not in Nacos. */
 public final class MassLossRoutes {
@@ -73,7 +72,7 @@ public final class MassLossRoutes {
                         .field("port", instance.port())
                         .field("clusterName", instance.cluster())
                         .field("healthy", instance.healthy())
-                        .field("cause", lost.cause().name().toLowerCase(Locale.ROOT))
+                        .field("cause", lost.cause().externalName())
                         .endObject();
             }
             body.endArray();

@@ -31,9 +31,9 @@ public final class RandomMessages {
     public static final int KINDS = 5;
 
     private static final List<NodeState> STATES = List.of(NodeState.LOADING, NodeState.READY, NodeState.SETTLED);
-    private static final List<Cause> OF_LIFE = List.of(Cause.PUBLISHED, Cause.HEARD, Cause.LAPSED);
+    private static final List<Cause> OF_LIFE = List.of(Cause.PUBLISHED, Cause.HEARTBEAT, Cause.HEARTBEAT_MISSED);
     private static final List<Cause> OF_DEATH =
-            List.of(Cause.WITHDRAWN, Cause.DISCONNECTED, Cause.SILENCE, Cause.OMITTED);
+            List.of(Cause.WITHDRAWN, Cause.DISCONNECTED, Cause.TIMED_OUT, Cause.OMITTED);
     private static final List<String> TEXTS = List.of(
             "", "a", "zone", "Ünï", "\"quoted\"", "line\nbreak", "\u0001", "\\", "日本", "\uD83D\uDE00", "</x>", "0");
 
