@@ -61,11 +61,6 @@ final class FormBody {
         return length > 0 || (length < 0 && request.getHeader("Transfer-Encoding") != null);
     }
 
-    /** Returns whether the whole body can be read without blocking. */
-    boolean hasArrived(ServletInputStream in) throws IOException {
-        return announced > 0 && in.available() >= announced;
-    }
-
     /**
      * Reads once.
      *

@@ -42,7 +42,6 @@ public final class NamingServlet extends HttpServlet {
     private final transient BodyBudget bodies;
 
     public NamingServlet(Routes routes, Gate gate, AuthFilter auth, BodyBudget bodies) {
-
         this.routes = routes;
         this.gate = gate;
         this.auth = auth;
@@ -150,7 +149,7 @@ public final class NamingServlet extends HttpServlet {
                 refuse(exchange, body, in);
                 return null;
             }
-            if (body.hasArrived(in)) {
+            if (UnreadBodies.hasArrived(exchange.request)) {
                 return answer(exchange, readAll(body, in));
             }
             readAsync(exchange, body, in);

@@ -37,6 +37,11 @@ public final class UnreadBodies extends ValveBase {
         }
     }
 
+    /** Returns whether the whole body can be read without blocking. The stream's {@code available()} is at most 1. */
+    static boolean hasArrived(HttpServletRequest request) {
+        return request.getAttribute(REQUEST) instanceof Request inner && !waitsForTheRest(inner);
+    }
+
     /** Closes the connection after the response if part of the body is outstanding. Also for asynchronous requests. */
     public static void giveUpUnread(HttpServletRequest request, HttpServletResponse response) {
         if (request.getAttribute(REQUEST) instanceof Request inner && waitsForTheRest(inner)) {

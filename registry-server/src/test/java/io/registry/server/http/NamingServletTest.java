@@ -8,6 +8,7 @@ import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Principal;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.LogCapture;
+import jakarta.servlet.ServletException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -25,6 +26,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -32,7 +35,10 @@ import org.apache.catalina.Context;
 import org.apache.catalina.LifecycleException;
 import org.apache.catalina.Wrapper;
 import org.apache.catalina.connector.Connector;
+import org.apache.catalina.connector.Request;
+import org.apache.catalina.connector.Response;
 import org.apache.catalina.startup.Tomcat;
+import org.apache.catalina.valves.ValveBase;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -78,6 +84,9 @@ class NamingServletTest {
     private static final int BODY_BYTES_MAX = 2 * 1024 * 1024;
     private static final Tomcat TOMCAT = new Tomcat();
     private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+    /** The query strings of the requests that released their thread before they were answered. */
+    private static final Set<String> SUSPENDED = ConcurrentHashMap.newKeySet();
 
     private static final byte[] LONG = "x".repeat(2_000_000).getBytes(StandardCharsets.UTF_8);
 
@@ -128,6 +137,15 @@ class NamingServletTest {
         TOMCAT.getConnector().setProperty("maxThreads", "2");
         TOMCAT.getEngine().getPipeline().addValve(new UnreadBodies());
         TOMCAT.getEngine().getPipeline().addValve(new MalformedRequests());
+        TOMCAT.getEngine().getPipeline().addValve(new ValveBase(true) {
+            @Override
+            public void invoke(Request request, Response response) throws IOException, ServletException {
+                getNext().invoke(request, response);
+                if (request.isAsync()) {
+                    SUSPENDED.add(String.valueOf(request.getQueryString()));
+                }
+            }
+        });
         Context context = TOMCAT.addContext("/nacos", null);
         Gate gate = (method, uri, path) -> path.equals("/v1/ns/closed") ? Answer.bare(503, "closed") : null;
         Wrapper servlet = Tomcat.addServlet(
@@ -258,6 +276,27 @@ class NamingServletTest {
                         "",
                         ""))
                 .startsWith("HTTP/1.1 413");
+    }
+
+    @Test
+    void bodiesThatArriveWithTheirHeadersAreAnsweredInOnePass() throws IOException {
+        String first =
+                "PATCH /nacos/v1/ns/echo?whole HTTP/1.1\r\nHost: x\r\n" + FORM + "\r\nContent-Length: 3\r\n\r\na=1";
+
+        try (Socket socket = open(first + "PATCH /nacos/v1/ns/echo?whole", FORM, "Content-Length: 4", "", "a=22")) {
+            assertThat(readAll(socket)).contains("PATCH 1HTTP/1.1 200").endsWith("PATCH 22");
+        }
+        assertThat(SUSPENDED).doesNotContain("whole");
+    }
+
+    @Test
+    void aBodyThatLacksItsLastByteIsAwaitedWithoutAThread() throws IOException {
+        try (Socket socket = open("PATCH /nacos/v1/ns/echo?late", FORM, "Content-Length: 4", "", "a=2")) {
+            Await.until("the request is suspended", Duration.ofSeconds(5), () -> SUSPENDED.contains("late"));
+            socket.getOutputStream().write('3');
+
+            assertThat(readAll(socket)).startsWith("HTTP/1.1 200").endsWith("PATCH 23");
+        }
     }
 
     @Test
