@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
@@ -131,7 +132,9 @@ final class RaftMember implements AutoCloseable {
     CompletableFuture<RaftClientReply> submit(byte[] entry) throws IOException {
         Submission submission = new Submission(entry);
         RaftServer.Division division = server.getDivision(group);
-        return server.submitClientRequestAsync(RaftClientRequest.newBuilder()
+        // The server's own method hands the request to a pool and blocks until the division has taken it there.
+        return ((RaftClientAsynchronousProtocol) division)
+                .submitClientRequestAsync(RaftClientRequest.newBuilder()
                         .setClientId(proposer)
                         .setServerId(server.getId())
                         .setGroupId(group)
