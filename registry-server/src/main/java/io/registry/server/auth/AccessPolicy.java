@@ -73,18 +73,26 @@ public final class AccessPolicy {
         return refused.sum();
     }
 
-    private Decision evaluate(Rule rule, Credentials credentials, Resource resource) {
+    /** Returns whether the decision can depend on the resource, which a caller need not find otherwise. */
+    public boolean readsResource(Rule rule) {
+        return rule.verb() != null && login(rule) != AccessConfig.Login.OPEN;
+    }
+
+    private AccessConfig.Login login(Rule rule) {
         return switch (rule.need()) {
-            case NOTHING -> new Decision(Principal.ANONYMOUS, null);
-            case CLIENT -> evaluate(config.clients(), rule, credentials, resource);
-            case OPERATOR, USER, NAMESPACE_ADMIN -> evaluate(config.operators(), rule, credentials, resource);
-            case METRICS -> evaluate(config.metrics(), rule, credentials, resource);
-            case CHECKER, ACCOUNT, ADMINISTRATOR -> authorize(rule, credentials, resource);
+            case NOTHING -> AccessConfig.Login.OPEN;
+            case CLIENT -> config.clients();
+            case OPERATOR, USER, NAMESPACE_ADMIN -> config.operators();
+            case METRICS -> config.metrics();
+            case CHECKER, ACCOUNT, ADMINISTRATOR -> AccessConfig.Login.REQUIRED;
         };
     }
 
-    private Decision evaluate(AccessConfig.Login login, Rule rule, Credentials credentials, Resource resource) {
-        return switch (login) {
+    private Decision evaluate(Rule rule, Credentials credentials, Resource resource) {
+        if (rule.need() == Rule.Need.NOTHING) {
+            return new Decision(Principal.ANONYMOUS, null);
+        }
+        return switch (login(rule)) {
             case OPEN -> new Decision(open(credentials), null);
             case REQUIRED -> authorize(rule, credentials, resource);
             case REPORT -> {

@@ -28,8 +28,7 @@ public final class AccessGuard implements Guard {
     @Override
     public AccessPolicy.Decision decide(Access access, HttpCall call) {
         Rule rule = access.rule(call);
-        Resource resource =
-                rule.verb() == null ? Resource.EVERYTHING : access.subject().of(call);
+        Resource resource = policy.readsResource(rule) ? access.subject().of(call) : Resource.EVERYTHING;
         return policy.decide(rule, credentials(rule, call), resource);
     }
 

@@ -20,7 +20,10 @@ public sealed interface PersistentCommand {
     /** Edits the state and returns the change for listeners. Has no other effect, because dry runs also call it. */
     PersistentChange applyTo(StateEditor editor);
 
-    /** True for the few small commands that operators need even when the state is full; see {@link BoundedLog}. */
+    /**
+     * Returns whether {@link BoundedLog} skips its dry run: for the few small commands that operators need even when
+     * the state is full, and for frequent commands that cannot grow it.
+     */
     default boolean ignoresSizeLimit() {
         return false;
     }
@@ -38,6 +41,11 @@ public sealed interface PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             return editor.setInstance(service, ip + ":" + port, null);
+        }
+
+        @Override
+        public boolean ignoresSizeLimit() {
+            return true;
         }
     }
 

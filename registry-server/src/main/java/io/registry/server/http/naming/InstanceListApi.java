@@ -42,8 +42,8 @@ public final class InstanceListApi {
      */
     Answer answer(HttpCall call, ServiceKey service, String clusters, boolean healthyOnly, int udpPort, String app) {
         // Push only to the request's source address, so that a caller cannot direct datagrams at other hosts.
-        String agent = call.agent();
-        if (udpPort > 0 && udpPort <= 65_535 && switches.pushEnabled() && agents.listens(agent)) {
+        if (udpPort > 0 && udpPort <= 65_535 && switches.pushEnabled() && agents.listens(call.agent())) {
+            String agent = call.agent();
             ServiceAnswer subscribed = call.await(subscriptions.renew(
                     service,
                     clusters,
