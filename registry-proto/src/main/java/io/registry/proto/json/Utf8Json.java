@@ -198,7 +198,7 @@ public final class Utf8Json {
         int length = text.length();
         ensure(Math.addExact(length, 2));
         bytes[size++] = '"';
-        for (int i = 0; i < length; i++) {
+        for (int i = plainPrefix(text); i < length; i++) {
             char c = text.charAt(i);
             // A UTF-16 unit takes at most six bytes, as an escape; the seventh is for the quote at the end.
             ensure(7);
@@ -211,6 +211,20 @@ public final class Utf8Json {
             }
         }
         bytes[size++] = '"';
+    }
+
+    /** Copies the leading characters that are their own encoding, and returns their count. The room must be there. */
+    private int plainPrefix(String text) {
+        int count = 0;
+        while (count < text.length()) {
+            char c = text.charAt(count);
+            if (c < ' ' || c >= 0x80 || c == '"' || c == '\\') {
+                break;
+            }
+            bytes[size + count++] = (byte) c;
+        }
+        size += count;
+        return count;
     }
 
     /** Writes one code point and returns 1 if it was a surrogate pair, otherwise 0. */
