@@ -66,6 +66,8 @@ final class ForeignApplication {
             command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
             command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
             command.addAll(List.of("-Duser.home=" + directory, "-Dnacos.logging.default.config.enabled=false"));
+            // A cold JVM on a busy machine can need more than the default of 3 s for its first call.
+            command.add("-Dnacos.remote.client.grpc.server.check.timeout=15000");
             command.addAll(List.of("-cp", classPath, mainClass));
             command.addAll(Arrays.asList(args));
             return DrivenProcess.start(directory, command);
