@@ -260,7 +260,8 @@ public final class DistroProtocol<K, D> {
         if (store.find(client) != null) {
             return false;
         }
-        return write(client, ClientKind.BEAT, versioning.renewal(store.known(client)), data, Cause.HEARTBEAT, changedKeys);
+        return write(
+                client, ClientKind.BEAT, versioning.renewal(store.known(client)), data, Cause.HEARTBEAT, changedKeys);
     }
 
     /**
@@ -351,7 +352,8 @@ public final class DistroProtocol<K, D> {
             }
             replica.forget(client, Cause.WITHDRAWN);
         } else if (isOurs(alive)) {
-            DistroRecord<D> trimmed = own(client, alive.kind(), versioning.timeout(alive), data, Cause.HEARTBEAT_MISSED);
+            DistroRecord<D> trimmed =
+                    own(client, alive.kind(), versioning.timeout(alive), data, Cause.HEARTBEAT_MISSED);
             replica.apply(trimmed, changedKeys, Cause.WITHDRAWN, orphan);
             outbox.written(alive, trimmed, changedKeys);
         } else {

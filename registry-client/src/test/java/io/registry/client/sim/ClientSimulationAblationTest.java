@@ -23,7 +23,8 @@ class ClientSimulationAblationTest {
         return Stream.of(
                 Arguments.of(
                         "what was refused is asked for again",
-                        new ClientTimeouts(GOOD.connection(), GOOD.token(), NEVER, NEVER, GOOD.newcomer(), GOOD.executor()),
+                        new ClientTimeouts(
+                                GOOD.connection(), GOOD.token(), NEVER, NEVER, GOOD.newcomer(), GOOD.executor()),
                         "registered for"),
                 Arguments.of(
                         "lists shrink on evidence only",

@@ -138,9 +138,7 @@ record AccessSettings(
         boolean sample = text.startsWith(SAMPLE) || new String(key, StandardCharsets.UTF_8).startsWith(SAMPLE);
         if (key.length < KEY_BYTES_MIN || sample) {
             throw settings.refusal(
-                    KEYS,
-                    "***",
-                    "comma-separated secret keys in Base64, each of at least " + KEY_BYTES_MIN + " bytes");
+                    KEYS, "***", "comma-separated secret keys in Base64, each of at least " + KEY_BYTES_MIN + " bytes");
         }
         String id = "given-" + HexFormat.of().formatHex(Arrays.copyOf(Sha256.of(key), 8));
         return new SigningKey(id, Base64.getEncoder().encodeToString(key), 0, 0);

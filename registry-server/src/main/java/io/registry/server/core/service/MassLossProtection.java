@@ -49,7 +49,8 @@ import org.pcollections.TreePMap;
  */
 public final class MassLossProtection {
 
-    private static final Set<Cause> LOSSES = Set.of(Cause.DISCONNECTED, Cause.TIMED_OUT, Cause.OMITTED, Cause.FORGOTTEN);
+    private static final Set<Cause> LOSSES =
+            Set.of(Cause.DISCONNECTED, Cause.TIMED_OUT, Cause.OMITTED, Cause.FORGOTTEN);
 
     private final MassLossConfig config;
     private final DistroClock clock;
@@ -193,11 +194,7 @@ public final class MassLossProtection {
             counter.increment();
         }
         events.publish(new RegistryEvent.LossHeld(
-                service,
-                losses.lost(),
-                losses.living(),
-                losses.addresses(),
-                cause.externalName()));
+                service, losses.lost(), losses.living(), losses.addresses(), cause.externalName()));
     }
 
     private void end(ServiceKey service, ServiceLosses losses, String why) {
