@@ -36,9 +36,9 @@ final class DistroFixture {
 
     final VirtualTime time;
     final PartsPort port = new PartsPort();
-    final List<DistroChange<String, Parts>> told = new ArrayList<>();
+    final List<DistroChange<String, Parts>> notifications = new ArrayList<>();
     final List<DistroMessage<String, Parts>> sent = new ArrayList<>();
-    boolean heardLately;
+    boolean hasRecentHeartbeat;
     final DistroPorts<String, Parts> ports;
     private boolean started;
     private long sequence;
@@ -51,8 +51,8 @@ final class DistroFixture {
     DistroFixture(VirtualTime time, NodeId self, long incarnation, DistroConfig config) {
         this.time = time;
         this.ports = new DistroPorts<>(
-                port, (peer, message) -> sent.add(message), time, time, bound -> 0, client -> heardLately);
-        this.node = new DistroProtocol<>(self, incarnation, config, ports, told::add);
+                port, (peer, message) -> sent.add(message), time, time, bound -> 0, client -> hasRecentHeartbeat);
+        this.node = new DistroProtocol<>(self, incarnation, config, ports, notifications::add);
     }
 
     /** The same node, started again in the same world. */
@@ -77,11 +77,11 @@ final class DistroFixture {
     }
 
     DistroChange<String, Parts> last() {
-        return told.get(told.size() - 1);
+        return notifications.get(notifications.size() - 1);
     }
 
-    void forgetWhatWasTold() {
-        told.clear();
+    void clearNotifications() {
+        notifications.clear();
     }
 
     Collection<DistroRecord<Parts>> snapshot() {

@@ -28,13 +28,13 @@ class DistroOrphanTest {
     void aDrainedConnectionStaysForTheGraceAndGoesInSilence() {
         a.register(LINK, ClientKind.CONNECTION);
         Version before = a.stamp(LINK);
-        a.forgetWhatWasTold();
+        a.clearNotifications();
 
         assertThat(a.node.connectionMoved(LINK)).isTrue();
         assertThat(a.node.connectionMoved(LINK)).isFalse();
 
         a.time.pass(Duration.ofMillis(29_999));
-        assertThat(a.told).isEmpty();
+        assertThat(a.notifications).isEmpty();
         assertThat(a.node.isOrphan(LINK)).isTrue();
         a.time.pass(Duration.ofMillis(1));
         assertThat(a.last().cause()).isEqualTo(Cause.TIMED_OUT);
@@ -61,9 +61,9 @@ class DistroOrphanTest {
 
         assertThat(a.last().cause()).isEqualTo(Cause.WITHDRAWN);
         assertThat(a.node.orphanCount()).isZero();
-        a.forgetWhatWasTold();
+        a.clearNotifications();
         a.time.pass(DistroConfig.defaults().drainGrace().multipliedBy(2));
-        assertThat(a.told).isEmpty();
+        assertThat(a.notifications).isEmpty();
     }
 
     @Test
@@ -290,12 +290,12 @@ class DistroOrphanTest {
     void anOrphanThatIsHastenedGoesSoonerAndNeverLater() {
         a.register(LINK, ClientKind.CONNECTION);
         a.node.connectionMoved(LINK);
-        a.forgetWhatWasTold();
+        a.clearNotifications();
 
         a.node.shortenGracePeriod(LINK, Duration.ofSeconds(10));
         a.time.pass(Duration.ofSeconds(9));
         a.node.shortenGracePeriod(LINK, Duration.ofSeconds(10));
-        assertThat(a.told).isEmpty();
+        assertThat(a.notifications).isEmpty();
         a.time.pass(Duration.ofSeconds(1));
 
         assertThat(a.node.record(LINK)).isNull();
@@ -329,14 +329,14 @@ class DistroOrphanTest {
         }
         DistroFixture b = a.restarted(2);
         b.restore(a.snapshot(), DistroConfig.defaults().ownerLease());
-        b.forgetWhatWasTold();
+        b.clearNotifications();
         int armedBefore = b.time.armedEver();
         assertThat(b.time.armedNow()).isEqualTo(1);
 
         b.time.pass(Duration.ofSeconds(60));
 
         assertThat(b.snapshot()).isEmpty();
-        assertThat(b.told)
+        assertThat(b.notifications)
                 .hasSize(2_000)
                 .isSortedAccordingTo((x, y) -> x.client().compareTo(y.client()));
         assertThat(b.time.armedEver() - armedBefore).isBetween(1, 10);

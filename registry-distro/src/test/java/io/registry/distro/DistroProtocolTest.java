@@ -37,7 +37,7 @@ class DistroProtocolTest {
         assertThat(record)
                 .isEqualTo(new DistroRecord<>(
                         LINK, ClientKind.CONNECTION, A, 1, new Version(now, now, 0, A, 1), UP, Cause.PUBLISHED));
-        assertThat(a.told).containsExactly(new DistroChange<>(LINK, null, record, ORDERS, Cause.PUBLISHED));
+        assertThat(a.notifications).containsExactly(new DistroChange<>(LINK, null, record, ORDERS, Cause.PUBLISHED));
         assertThat(node.owns(LINK)).isTrue();
     }
 
@@ -48,7 +48,7 @@ class DistroProtocolTest {
         }
 
         assertThat(a.port.comparisons()).isZero();
-        assertThat(a.told).hasSize(10);
+        assertThat(a.notifications).hasSize(10);
     }
 
     @Test
@@ -66,11 +66,11 @@ class DistroProtocolTest {
     void aConnectionThatIsGoneCannotPublishAgain() {
         a.register(LINK, ClientKind.CONNECTION);
         node.withdraw(LINK);
-        a.forgetWhatWasTold();
+        a.clearNotifications();
 
         assertThat(node.publish(LINK, ClientKind.CONNECTION, UP, ORDERS)).isFalse();
         assertThat(node.record(LINK)).isNull();
-        assertThat(a.told).isEmpty();
+        assertThat(a.notifications).isEmpty();
     }
 
     @Test
@@ -121,7 +121,7 @@ class DistroProtocolTest {
 
         assertThat(node.withdraw(BEAT)).isFalse();
 
-        assertThat(a.told).isEmpty();
+        assertThat(a.notifications).isEmpty();
         assertThat(a.receive(fromB(BEAT, ClientKind.BEAT, early, UP, Cause.PUBLISHED)))
                 .isFalse();
         assertThat(node.record(BEAT)).isNull();
@@ -237,7 +237,7 @@ class DistroProtocolTest {
         assertThat(a.receive(one)).isTrue();
         assertThat(a.receive(two)).isTrue();
 
-        assertThat(a.told).hasSize(2);
+        assertThat(a.notifications).hasSize(2);
         assertThat(a.last().before()).isEqualTo(one);
         assertThat(a.last().after()).isEqualTo(two);
         assertThat(a.last().keys()).containsExactly("stock");
@@ -248,12 +248,12 @@ class DistroProtocolTest {
         var older = fromB(BEAT, ClientKind.BEAT, new Version(10, 10, 0, B, 1), DOWN, Cause.PUBLISHED);
         var newer = fromB(BEAT, ClientKind.BEAT, new Version(20, 20, 0, B, 1), UP, Cause.PUBLISHED);
         a.receive(newer);
-        a.forgetWhatWasTold();
+        a.clearNotifications();
 
         assertThat(a.receive(older)).isFalse();
         assertThat(a.receive(newer)).isFalse();
         assertThat(a.record(BEAT)).isEqualTo(newer);
-        assertThat(a.told).isEmpty();
+        assertThat(a.notifications).isEmpty();
     }
 
     @Test

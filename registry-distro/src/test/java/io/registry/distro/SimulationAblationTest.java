@@ -69,12 +69,12 @@ class SimulationAblationTest {
 
     @Test
     void anInstanceVanishesThatNobodyDefends() {
-        bothWays(Rule.DEFENCE, SimulationAblationTest::anInstanceIsHeardBrieflyOnTheOtherSide);
+        bothWays(Rule.DEFENCE, SimulationAblationTest::anInstanceBrieflySendsHeartbeatsToTheOtherSide);
     }
 
     @Test
     void whatADeadOwnerWroteIsLostWithoutHandBack() {
-        bothWays(Rule.HAND_BACK, SimulationAblationTest::anOwnerDiesThatWasNotHeardByAll);
+        bothWays(Rule.HAND_BACK, SimulationAblationTest::anOwnerDiesBeforeReplicatingToAll);
     }
 
     @Test
@@ -119,12 +119,12 @@ class SimulationAblationTest {
 
     @Test
     void theClientsOfANodeThatStoodStillAreAwayForAMomentWithoutGrace() {
-        bothWays(Rule.STANDSTILL_GRACE, SimulationAblationTest::aNodeStandsStillUntilItsClientGoes);
+        bothWays(Rule.STANDSTILL_GRACE, SimulationAblationTest::aNodeIsFrozenUntilItsClientGoes);
     }
 
     @Test
     void aNodeThatStoodStillShowsWhatWasWithoutLoading() {
-        bothWays(Rule.LOAD_AFTER_STANDSTILL, SimulationAblationTest::aClientMovesWhileAnotherNodeStandsStill);
+        bothWays(Rule.LOAD_AFTER_STANDSTILL, SimulationAblationTest::aClientMovesWhileAnotherNodeIsFrozen);
     }
 
     private interface Story {
@@ -148,7 +148,7 @@ class SimulationAblationTest {
         story.settles();
     }
 
-    private static void anInstanceIsHeardBrieflyOnTheOtherSide(Protocols protocols) {
+    private static void anInstanceBrieflySendsHeartbeatsToTheOtherSide(Protocols protocols) {
         Scenario story = story(protocols).beats("y", "a").after(10);
         String owner = story.owner("y");
         story.cutsOff(owner).after(6).livesWith("y", story.another(owner)).after(6);
@@ -163,7 +163,7 @@ class SimulationAblationTest {
     }
 
     /** The first owner is cut off, the second takes a registration and dies; a third node has it. */
-    private static void anOwnerDiesThatWasNotHeardByAll(Protocols protocols) {
+    private static void anOwnerDiesBeforeReplicatingToAll(Protocols protocols) {
         Scenario story = story(protocols).beats("y", "a").after(10);
         String first = story.owner("y");
         String other = story.another(first);
@@ -255,17 +255,17 @@ class SimulationAblationTest {
     }
 
     /** It gives the node up a moment before that goes on. */
-    private static void aNodeStandsStillUntilItsClientGoes(Protocols protocols) {
+    private static void aNodeIsFrozenUntilItsClientGoes(Protocols protocols) {
         Scenario story = story(protocols).connect("x", "a", "orders").after(1);
 
-        story.moves("x", "b").standsStill("a", 12).neverWithout("x", 30);
+        story.moves("x", "b").freezes("a", 12).neverWithout("x", 30);
     }
 
     /** The end of its old connection is heard before the new one is, since that one's node is slow to tell. */
-    private static void aClientMovesWhileAnotherNodeStandsStill(Protocols protocols) {
+    private static void aClientMovesWhileAnotherNodeIsFrozen(Protocols protocols) {
         Scenario story = story(protocols).connect("x", "b", "orders").after(1);
 
-        story.standsStill("a", 45).after(8).moves("x", "c").resets("b").after(35);
+        story.freezes("a", 45).after(8).moves("x", "c").resets("b").after(35);
 
         story.clog("c", "a", 4).neverWithout("x", 20);
     }

@@ -22,7 +22,7 @@ final class TracedProgram {
      */
     public static void main(String[] arguments) throws Exception {
         for (Transport transport : Transport.values()) {
-            CountDownLatch told = new CountDownLatch(1);
+            CountDownLatch notified = new CountDownLatch(1);
             try (NamingService naming = RegistryClient.builder()
                     .serverAddr(arguments[0])
                     .grpcPortOffset(Integer.parseInt(arguments[1]))
@@ -36,8 +36,8 @@ final class TracedProgram {
                 naming.registerInstance(
                         "mine",
                         Instance.builder("10.0.0.2", 80).ephemeral(false).build());
-                naming.subscribe("s", change -> told.countDown());
-                if (!told.await(20, TimeUnit.SECONDS)) {
+                naming.subscribe("s", change -> notified.countDown());
+                if (!notified.await(20, TimeUnit.SECONDS)) {
                     throw new IllegalStateException("not told, over " + transport);
                 }
                 naming.selectOneHealthyInstance("s");

@@ -25,7 +25,7 @@ public final class ClientSimulation {
     private static final long SETTLE_MILLIS = 30_000;
 
     /** After which more time everybody knows it: over HTTP with the next question, and when the server is believed. */
-    private static final long TOLD_MILLIS = 18_000;
+    private static final long NOTIFY_MILLIS = 18_000;
 
     /** How long nobody vanishes for whom no server with experience has said that he is gone. */
     private static final long EVIDENCE_MILLIS = 30_000;
@@ -136,7 +136,7 @@ public final class ClientSimulation {
         String objection = "not whole";
         long wholeMillis = Long.MAX_VALUE;
         while (objection != null
-                && time.nowMillis() - SETTLE_MILLIS - (unregistered() == null ? TOLD_MILLIS : 0) < wholeMillis) {
+                && time.nowMillis() - SETTLE_MILLIS - (unregistered() == null ? NOTIFY_MILLIS : 0) < wholeMillis) {
             String lost = step();
             if (lost != null) {
                 return lost;
@@ -170,8 +170,8 @@ public final class ClientSimulation {
             if (consumer.complaint() != null) {
                 return consumer.complaint();
             }
-            for (Map.Entry<ServiceKey, SimApplication.Heard> each :
-                    consumer.heard().entrySet()) {
+            for (Map.Entry<ServiceKey, SimApplication.RecordingListener> each :
+                    consumer.listeners().entrySet()) {
                 ServiceKey service = each.getKey();
                 Set<String> now = each.getValue().addresses();
                 Set<String> before = each.getValue().seen(now);
@@ -306,12 +306,12 @@ public final class ClientSimulation {
         }
         Map<ServiceKey, Map<String, Double>> truth = truth();
         for (SimApplication application : applications) {
-            for (Map.Entry<ServiceKey, SimApplication.Heard> each :
-                    application.heard().entrySet()) {
+            for (Map.Entry<ServiceKey, SimApplication.RecordingListener> each :
+                    application.listeners().entrySet()) {
                 Map<String, Double> wanted = truth.getOrDefault(each.getKey(), Map.of());
-                Map<String, Double> told = weights(each.getValue().instances());
-                if (!told.equals(wanted)) {
-                    return application + " was told of " + each.getKey().name() + " " + told + ", wanted " + wanted;
+                Map<String, Double> received = weights(each.getValue().instances());
+                if (!received.equals(wanted)) {
+                    return application + " was told of " + each.getKey().name() + " " + received + ", wanted " + wanted;
                 }
             }
         }
@@ -325,7 +325,7 @@ public final class ClientSimulation {
             if (application.isBusy()) {
                 return application + " is still in a call";
             }
-            for (ServiceKey service : application.heard().keySet()) {
+            for (ServiceKey service : application.listeners().keySet()) {
                 Map<String, Double> wanted = truth.getOrDefault(service, Map.of());
                 Map<String, Double> known = weights(registry.instances(service));
                 if (!known.equals(wanted)) {

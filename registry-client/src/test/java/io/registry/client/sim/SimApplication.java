@@ -51,7 +51,7 @@ final class SimApplication {
     /** When it began to be registered, or ceased to be. */
     private final Map<ServiceKey, Long> changed = new TreeMap<>();
 
-    private final Map<ServiceKey, Heard> heard = new LinkedHashMap<>();
+    private final Map<ServiceKey, RecordingListener> listeners = new LinkedHashMap<>();
     private @Nullable SimRuntime runtime;
     private @Nullable SimNetwork network;
     private final LongPredicate isWellSince;
@@ -61,14 +61,14 @@ final class SimApplication {
     private @Nullable String complaint;
 
     /** What a listener was told last. */
-    final class Heard implements ServiceListener {
+    final class RecordingListener implements ServiceListener {
 
         private final ServiceKey service;
         private final @Nullable Executor executor;
         private List<Instance> instances = List.of();
         private Set<String> seen = Set.of();
 
-        private Heard(ServiceKey service, @Nullable Executor executor) {
+        private RecordingListener(ServiceKey service, @Nullable Executor executor) {
             this.service = service;
             this.executor = executor;
         }
@@ -167,8 +167,8 @@ final class SimApplication {
     }
 
     /** Returns what the listeners have been told. */
-    Map<ServiceKey, Heard> heard() {
-        return heard;
+    Map<ServiceKey, RecordingListener> listeners() {
+        return listeners;
     }
 
     /** Returns whether a call is under way, so that nobody knows yet what is wanted. */
@@ -258,23 +258,23 @@ final class SimApplication {
     }
 
     private void follow(ServiceKey service) {
-        Heard listener = heard.get(service);
+        RecordingListener listener = listeners.get(service);
         if (listener != null && chance.odds(0.2)) {
-            heard.remove(service);
+            listeners.remove(service);
             note("follows no longer", service, "");
             naming.unsubscribe(service.name(), service.group(), listener);
             return;
         }
-        Heard another = listener == null ? new Heard(service, chance.odds(0.3) ? this::failing : null) : listener;
+        RecordingListener another = listener == null ? new RecordingListener(service, chance.odds(0.3) ? this::failing : null) : listener;
         try {
             naming.subscribe(service.name(), service.group(), another);
-            heard.put(service, another);
+            listeners.put(service, another);
             note("follows", service, "");
         } catch (RegistryException e) {
             failed(e);
             note("would follow", service, e.code());
             if (!REFUSALS.contains(e.code())) {
-                heard.put(service, another);
+                listeners.put(service, another);
             }
         }
     }

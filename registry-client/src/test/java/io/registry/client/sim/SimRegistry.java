@@ -50,7 +50,7 @@ final class SimRegistry {
     private final Map<ServiceKey, Map<Object, List<Instance>>> publications = new TreeMap<>();
     private final Map<Object, Long> beats = new LinkedHashMap<>();
     private final Map<ServiceKey, Long> changed = new TreeMap<>();
-    private final Set<ServiceKey> saidGoodbye = new TreeSet<>();
+    private final Set<ServiceKey> allDeregistered = new TreeSet<>();
     private final Set<SimServer.Session> sessions = new LinkedHashSet<>();
     private final BiConsumer<ServiceKey, String> missing;
     private final BiConsumer<ServiceKey, String> gone;
@@ -122,9 +122,9 @@ final class SimRegistry {
             of.put(publisher, instances);
         }
         if (goodbye) {
-            saidGoodbye.add(service);
+            allDeregistered.add(service);
         } else if (instances.isEmpty()) {
-            saidGoodbye.remove(service);
+            allDeregistered.remove(service);
         }
         if (!before.equals(instances(service))) {
             before.forEach(instance -> gone.accept(service, instance.address()));
@@ -139,7 +139,7 @@ final class SimRegistry {
     /** Returns whether nobody is there because all have said so. */
     boolean isEmptyOnPurpose(ServiceKey service) {
         return make.careful
-                && saidGoodbye.contains(service)
+                && allDeregistered.contains(service)
                 && instances(service).isEmpty();
     }
 
@@ -184,7 +184,7 @@ final class SimRegistry {
             List.copyOf(each.keySet()).forEach(this::forget);
         }
         beats.clear();
-        saidGoodbye.clear();
+        allDeregistered.clear();
     }
 
     void join(SimServer.Session session) {

@@ -31,7 +31,7 @@ public final class SimRuntime implements ClientRuntime {
     private final Chance chance;
     private final Loop loop = new Loop();
     private final Network network;
-    private final Queue<Runnable> told = new ArrayDeque<>();
+    private final Queue<Runnable> notifications = new ArrayDeque<>();
     private final ClientTimeouts timeouts;
     private boolean telling;
     private int due;
@@ -73,17 +73,17 @@ public final class SimRuntime implements ClientRuntime {
     @Override
     public Executor listeners() {
         return task -> {
-            told.add(task);
+            notifications.add(task);
             tellNext();
         };
     }
 
     private void tellNext() {
-        if (!telling && !told.isEmpty()) {
+        if (!telling && !notifications.isEmpty()) {
             telling = true;
             process.after(chance.upTo(HEAR_MILLIS_MAX), () -> {
                 try {
-                    told.remove().run();
+                    notifications.remove().run();
                 } finally {
                     telling = false;
                     tellNext();

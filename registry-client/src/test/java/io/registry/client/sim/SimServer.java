@@ -354,27 +354,27 @@ final class SimServer {
         if (path.endsWith("/login")) {
             String token = access.login();
             return token == null
-                    ? said(500, "later")
-                    : said(200, "{\"accessToken\":\"" + token + "\",\"tokenTtl\":" + access.tokenSeconds() + "}");
+                    ? httpAnswer(500, "later")
+                    : httpAnswer(200, "{\"accessToken\":\"" + token + "\",\"tokenTtl\":" + access.tokenSeconds() + "}");
         }
         String denial = access.denial(params.get("accessToken"));
         if (denial != null) {
-            return said(403, denial);
+            return httpAnswer(403, denial);
         }
         int refused = access.httpRefusal();
         if (refused != 0) {
-            return said(refused, "refused");
+            return httpAnswer(refused, "refused");
         }
         String[] name = params.getOrDefault("serviceName", "").split(ServiceKey.SEPARATOR, 2);
         ServiceKey service = new ServiceKey(params.getOrDefault("namespaceId", ""), name[0], name[1]);
         if (path.endsWith("/list")) {
             byte[][] parts = parts(service, service.groupedName());
-            return said(200, new String(parts[0], UTF_8) + new String(parts[1], UTF_8) + new String(parts[2], UTF_8));
+            return httpAnswer(200, new String(parts[0], UTF_8) + new String(parts[1], UTF_8) + new String(parts[2], UTF_8));
         }
         String publisher = service + " " + params.get("ip") + ":" + params.get("port");
         if (call.method().equals("PUT")) {
             int code = registry.beat(service, publisher) ? BEAT_TAKEN : BEAT_UNKNOWN;
-            return said(200, "{\"code\":" + code + ",\"clientBeatInterval\":5000,\"lightBeatEnabled\":true}");
+            return httpAnswer(200, "{\"code\":" + code + ",\"clientBeatInterval\":5000,\"lightBeatEnabled\":true}");
         }
         if (call.method().equals("POST")) {
             Instance instance = Instance.builder(
@@ -386,10 +386,10 @@ final class SimServer {
         } else {
             registry.publish(service, publisher, List.of(), true);
         }
-        return said(200, "ok");
+        return httpAnswer(200, "ok");
     }
 
-    private HttpAnswer said(int status, String body) {
+    private HttpAnswer httpAnswer(int status, String body) {
         String name = registry.make() == SimRegistry.Make.OURS ? host + "-" + starts : "";
         return new HttpAnswer(status, name, body.getBytes(UTF_8));
     }

@@ -55,7 +55,7 @@ final class Agreement {
         for (ConnectionClientModel client : world.connectionClients()) {
             if (client.isAlive()) {
                 ClientId id = client.clientId();
-                if (id == null || !client.hasSaidAll()) {
+                if (id == null || !client.hasSentAll()) {
                     return client.name() + " has not said what it publishes";
                 }
                 if (client.desired().size() > 0) {

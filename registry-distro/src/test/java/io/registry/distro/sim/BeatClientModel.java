@@ -29,7 +29,7 @@ public final class BeatClientModel {
     private boolean alive;
     private boolean light;
     private boolean calling;
-    private boolean saidAll = true;
+    private boolean sentAll = true;
     private int deregistrationsLeft;
     private int life;
     private int calls;
@@ -61,7 +61,7 @@ public final class BeatClientModel {
 
     /** Returns whether it has been there, has been told so, and has nothing new to say. */
     boolean isSettled() {
-        return alive && saidAll && !calling;
+        return alive && sentAll && !calling;
     }
 
     /** Returns what it wants to be published. */
@@ -111,7 +111,7 @@ public final class BeatClientModel {
     public void change(String newContent) {
         if (alive) {
             content = newContent;
-            saidAll = false;
+            sentAll = false;
             call();
         }
     }
@@ -155,7 +155,7 @@ public final class BeatClientModel {
         if (answer == BeatAnswer.DONE) {
             light = true;
         } else if (answer == BeatAnswer.REGISTER) {
-            saidAll = false;
+            sentAll = false;
             call();
         }
     }
@@ -166,10 +166,10 @@ public final class BeatClientModel {
             return;
         }
         if (alive) {
-            if (!saidAll) {
-                String said = content;
+            if (!sentAll) {
+                String sent = content;
                 int of = life;
-                call(beats -> beats.register(id, said), answer -> registered(of, said, answer));
+                call(beats -> beats.register(id, sent), answer -> registered(of, sent, answer));
             }
         } else if (deregistrationsLeft > 0) {
             deregistrationsLeft--;
@@ -178,9 +178,9 @@ public final class BeatClientModel {
         }
     }
 
-    private void registered(int of, String said, BeatAnswer answer) {
-        if (alive && of == life && answer == BeatAnswer.DONE && said.equals(content)) {
-            saidAll = true;
+    private void registered(int of, String sent, BeatAnswer answer) {
+        if (alive && of == life && answer == BeatAnswer.DONE && sent.equals(content)) {
+            sentAll = true;
             contentLost = false;
         }
         again(answer);
@@ -231,9 +231,9 @@ public final class BeatClientModel {
                             if (world.loop().nowMillis() - sentMillis > HOP_MILLIS_MAX) {
                                 return;
                             }
-                            world.router().route(entry, address, command, said -> {
+                            world.router().route(entry, address, command, reply -> {
                                 if (world.reach().reaches(name(), entry.id())) {
-                                    world.loop().after(hop(), () -> answer.accept(said));
+                                    world.loop().after(hop(), () -> answer.accept(reply));
                                 }
                             });
                         }));

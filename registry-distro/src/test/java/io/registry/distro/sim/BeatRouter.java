@@ -39,12 +39,12 @@ final class BeatRouter {
             if (there != null) {
                 there.turn(() -> {
                     if (world.loop().nowMillis() <= deadlineMillis) {
-                        BeatAnswer said = there.isReady() ? command.apply(there.beats()) : BeatAnswer.ERROR;
+                        BeatAnswer reply = there.isReady() ? command.apply(there.beats()) : BeatAnswer.ERROR;
                         world.network()
                                 .send(
                                         responsible,
                                         entry.id(),
-                                        SimProcess.once(() -> entry.turn(() -> answer.accept(said))));
+                                        SimProcess.once(() -> entry.turn(() -> answer.accept(reply))));
                     }
                 });
             }

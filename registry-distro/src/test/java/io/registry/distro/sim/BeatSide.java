@@ -97,7 +97,7 @@ final class BeatSide {
         }
     }
 
-    boolean heardLately(ClientId client) {
+    boolean hasRecentHeartbeat(ClientId client) {
         Watched entry = watched.get(client);
         return entry != null && clock.monotonicMillis() - entry.lastMillis <= UNHEALTHY_MILLIS;
     }
@@ -119,12 +119,12 @@ final class BeatSide {
                 watched.remove(client);
                 protocol.expire(client);
             } else if (silentMillis > UNHEALTHY_MILLIS) {
-                lapse(client);
+                onHeartbeatTimeout(client);
             }
         }
     }
 
-    private void lapse(ClientId client) {
+    private void onHeartbeatTimeout(ClientId client) {
         DistroRecord<Parts> record = protocol.record(client);
         String content =
                 record == null || record.data() == null ? null : record.data().get(PART);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class Checks {
 
     /** What is under way when a connection closes has arrived after this, or never does. */
-    private static final long UNDER_WAY_MILLIS = 10_000;
+    private static final long IN_FLIGHT_MILLIS = 10_000;
 
     /** How much longer than the lease a client may stay: until its owner counts as down, and the next look. */
     private static final long GHOST_SLACK_MILLIS = 15_000;
@@ -66,7 +66,7 @@ final class Checks {
 
         void changed(DistroChange<String, Parts> change) {
             stampsDoNotGoBack(change);
-            nothingIsShownThatNobodyWrote(change);
+            checkOnlyWrittenDataIsShown(change);
             if (change.isGone()) {
                 gone(change);
             } else if (change.before() == null) {
@@ -103,7 +103,7 @@ final class Checks {
         }
 
         /** What a node shows of one write is what was written, whatever pieces and changes it was put together from. */
-        private void nothingIsShownThatNobodyWrote(DistroChange<String, Parts> change) {
+        private void checkOnlyWrittenDataIsShown(DistroChange<String, Parts> change) {
             DistroRecord<Parts> after = change.after();
             // What a successor took back, this node alone shows no more; and may have kept it so.
             boolean amended = change.cause() == Cause.WITHDRAWN || change.cause() == Cause.RESTORED;
@@ -149,20 +149,20 @@ final class Checks {
                 throw violation("the connection " + client + " was gone and has returned: " + change.after());
             }
             Long closedMillis = endedMillis.get(client);
-            if (closedMillis != null && life.isReady() && world.loop().nowMillis() - closedMillis > UNDER_WAY_MILLIS) {
+            if (closedMillis != null && life.isReady() && world.loop().nowMillis() - closedMillis > IN_FLIGHT_MILLIS) {
                 count(Anomalies.Kind.CLOSED_APPEARED);
             }
             BeatClientModel beating = world.beating(client);
             if (beating != null && beating.isDeregistered() && life.isReady()) {
                 count(
-                        isUnderWay(change.after())
+                        isInFlight(change.after())
                                 ? Anomalies.Kind.DEREGISTERED_LATE
                                 : Anomalies.Kind.DEREGISTERED_RETURNED);
             }
         }
 
         /** Whether what has appeared is older than a withdrawal that some node knows, and this one does not yet. */
-        private boolean isUnderWay(@Nullable DistroRecord<Parts> appeared) {
+        private boolean isInFlight(@Nullable DistroRecord<Parts> appeared) {
             if (appeared == null) {
                 return false;
             }
@@ -179,9 +179,9 @@ final class Checks {
         private void ownerKnows(Connection connection) {
             DistroRecord<Parts> record = life.protocol().record(connection.id());
             Parts shown = record == null ? null : record.data();
-            if (shown == null ? connection.said().size() > 0 : !shown.equals(connection.said())) {
+            if (shown == null ? connection.publishedData().size() > 0 : !shown.equals(connection.publishedData())) {
                 throw violation("the owner of " + connection.id() + " shows " + shown + " (expected: "
-                        + connection.said() + ")");
+                        + connection.publishedData() + ")");
             }
         }
 

@@ -20,7 +20,7 @@ final class Connection {
     private final ClientId id;
     private final Chance chance;
     private final int missesOfServer;
-    private Parts said = Parts.EMPTY;
+    private Parts publishedData = Parts.EMPTY;
     private int clientMisses;
     private int serverMisses;
     private int unanswered;
@@ -53,13 +53,13 @@ final class Connection {
     }
 
     /** Notes what the owner wrote last. */
-    void says(Parts data) {
-        said = data;
+    void recordPublished(Parts data) {
+        publishedData = data;
     }
 
     /** What the owner wrote last. */
-    Parts said() {
-        return said;
+    Parts publishedData() {
+        return publishedData;
     }
 
     /** The client has closed it: the server hears of it soon, or when it notices. */

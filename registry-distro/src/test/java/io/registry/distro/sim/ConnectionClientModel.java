@@ -67,7 +67,7 @@ public final class ConnectionClientModel {
     }
 
     /** Returns whether the node it is connected to has confirmed all of that. */
-    public boolean hasSaidAll() {
+    public boolean hasSentAll() {
         return connection != null && unsaid.isEmpty() && !calling;
     }
 
@@ -181,12 +181,12 @@ public final class ConnectionClientModel {
                 puts = puts.with(service, value);
             }
         }
-        Parts said = puts;
+        Parts sent = puts;
         world.loop().after(hop(), () -> {
             if (on.isReachable() && !on.life().isOver()) {
                 on.life().turn(() -> {
-                    boolean taken = on.life().publish(on, said, removed);
-                    world.loop().after(hop(), () -> answered(on, services, said, taken && on.isReachable()));
+                    boolean taken = on.life().publish(on, sent, removed);
+                    world.loop().after(hop(), () -> answered(on, services, sent, taken && on.isReachable()));
                 });
             }
         });
@@ -201,7 +201,7 @@ public final class ConnectionClientModel {
         });
     }
 
-    private void answered(Connection on, List<String> services, Parts said, boolean taken) {
+    private void answered(Connection on, List<String> services, Parts sent, boolean taken) {
         if (connection != on) {
             return;
         }
@@ -212,7 +212,7 @@ public final class ConnectionClientModel {
         }
         for (String service : services) {
             String value = desired.get(service);
-            if (value == null ? said.get(service) == null : value.equals(said.get(service))) {
+            if (value == null ? sent.get(service) == null : value.equals(sent.get(service))) {
                 unsaid.remove(service);
             }
         }

@@ -29,7 +29,7 @@ public final class Faults {
     private final Chance chance;
     private boolean stopped;
     private boolean divided;
-    private boolean standsStill;
+    private boolean nodeFrozen;
 
     /** Makes faults that have not begun. */
     public Faults(Troubled world) {
@@ -151,17 +151,17 @@ public final class Faults {
         int longest = own.pick(STANDSTILL_SECONDS);
         long millis = own.between(1_000L, longest * 1_000L);
         List<Troubled.Machine> up = up();
-        if (up.size() < 2 || standsStill) {
+        if (up.size() < 2 || nodeFrozen) {
             return;
         }
-        standsStill = true;
+        nodeFrozen = true;
         Troubled.Machine machine = own.pick(up);
         if (own.odds(SUSPENDED)) {
             machine.suspend(millis);
         } else {
             machine.pause(millis);
         }
-        world.loop().after(millis + RECOVERS_MILLIS, () -> standsStill = false);
+        world.loop().after(millis + RECOVERS_MILLIS, () -> nodeFrozen = false);
     }
 
     private void jump(Chance own) {

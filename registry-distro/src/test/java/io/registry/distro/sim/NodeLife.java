@@ -69,7 +69,7 @@ public final class NodeLife implements DistroListener<String, Parts> {
                 clock,
                 this::after,
                 world.chance().of("jitter of " + node.id() + " " + incarnation)::upTo,
-                client -> heardLately(client));
+                client -> hasRecentHeartbeat(client));
         this.protocol =
                 world.protocols().make(node.id(), incarnation, world.plan().config(), ports, this);
         this.orphans = new OrphanSide(protocol);
@@ -197,7 +197,7 @@ public final class NodeLife implements DistroListener<String, Parts> {
         List<String> changed = new ArrayList<>(removed);
         changed.addAll(puts.values().keySet());
         Parts after = new PartsPort().patched(data, puts, removed);
-        connection.says(after);
+        connection.recordPublished(after);
         world.anomalies().changed(changed.size());
         if (!protocol.publish(connection.id(), ClientKind.CONNECTION, after, changed)) {
             throw new Violation("the owner refuses its own connection " + connection.id());
@@ -298,8 +298,8 @@ public final class NodeLife implements DistroListener<String, Parts> {
         checks.audit();
     }
 
-    private boolean heardLately(ClientId client) {
-        return beats.heardLately(client);
+    private boolean hasRecentHeartbeat(ClientId client) {
+        return beats.hasRecentHeartbeat(client);
     }
 
     private void send(NodeId peer, DistroMessage<String, Parts> message) {

@@ -31,16 +31,16 @@ final class OrphanSide {
     void changed(DistroChange<String, Parts> change) {
         DistroRecord<Parts> before = change.before();
         Cause cause = change.cause();
-        boolean told = cause == Cause.PUBLISHED || cause == Cause.WITHDRAWN;
+        boolean byClient = cause == Cause.PUBLISHED || cause == Cause.WITHDRAWN;
         if (protocol.orphanCount() == 0
                 || before == null
                 || before.kind() != ClientKind.CONNECTION
-                || (!told && cause != Cause.DISCONNECTED)) {
+                || (!byClient && cause != Cause.DISCONNECTED)) {
             return;
         }
         List<String> gone = gone(before, change.after(), change);
         Map<ClientId, Parts> orphans = orphansOf(before, gone);
-        if (told) {
+        if (byClient) {
             orphans.forEach((orphan, data) -> {
                 Parts left = new PartsPort().patched(data, Parts.EMPTY, gone);
                 protocol.removeOrphanedInstance(orphan, left.size() == 0 ? null : left, gone);

@@ -210,7 +210,7 @@ public final class Scenario {
     }
 
     /** A node's process stands still for so many seconds, from now on. */
-    public Scenario standsStill(String node, int seconds) {
+    public Scenario freezes(String node, int seconds) {
         node(node).pause(seconds * 1000L);
         return this;
     }

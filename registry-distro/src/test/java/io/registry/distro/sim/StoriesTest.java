@@ -209,7 +209,7 @@ class StoriesTest {
     @ValueSource(ints = {4, 12, 20, 45, 300})
     void aNodeThatStoodStillTakesNobodyWithIt(int seconds) {
         Scenario still = Scenario.of(3).connect("x", "a", "orders").after(1);
-        still.moves("x", "b").standsStill("a", seconds).neverWithout("x", seconds + 70);
+        still.moves("x", "b").freezes("a", seconds).neverWithout("x", seconds + 70);
         assertThat(still.settles()).isLessThan(5);
 
         Scenario suspended = Scenario.of(3).connect("x", "a", "orders").after(1);
@@ -223,7 +223,7 @@ class StoriesTest {
         Scenario story = Scenario.of(3).beats("y", "b").after(10);
         String owner = story.owner("y");
 
-        story.livesWith("y", owner).standsStill(owner, 25).after(26);
+        story.livesWith("y", owner).freezes(owner, 25).after(26);
 
         assertThat(story.contents(owner)).hasToString("{y={instance=1}}");
         assertThat(story.settles()).isLessThan(10);
@@ -233,7 +233,7 @@ class StoriesTest {
     @Test
     void aConnectionClosedDuringAPauseIsRemovedWithin20Seconds() {
         Scenario story = Scenario.of(1).connect("x", "a", "orders").after(1);
-        story.standsStill("a", 21).after(1).closes("x").after(20);
+        story.freezes("a", 21).after(1).closes("x").after(20);
 
         assertThat(story.after(12).shown("a")).containsExactly("x");
         assertThat(story.after(7).shown("a")).isEmpty();
@@ -243,7 +243,7 @@ class StoriesTest {
     void whatDiedWhileItsNodeStoodStillDoesNotReturnWithIt() {
         Scenario story = Scenario.of(3).connect("x", "a", "orders").after(1);
 
-        story.standsStill("a", 60).after(1).closes("x").after(58);
+        story.freezes("a", 60).after(1).closes("x").after(58);
         assertThat(story.shown("b")).isEmpty();
 
         for (int tenth = 0; tenth < 100; tenth++) {

@@ -6,7 +6,7 @@ import io.registry.proto.payload.RequestPayload;
 import io.registry.server.boot.AccessTable.Caller;
 import io.registry.server.boot.AccessTable.Mode;
 import io.registry.server.boot.AccessTable.Row;
-import io.registry.server.boot.AccessTable.Said;
+import io.registry.server.boot.AccessTable.Addressing;
 import io.registry.server.grpc.GrpcCounters;
 import io.registry.server.http.Route;
 import io.registry.server.testkit.Message;
@@ -91,9 +91,9 @@ class AccessMatrixTest {
                 // One that is in no row is found below.
                 Row row = table.get(mapping);
                 if (row != null) {
-                    for (Said said : row.ways(mode)) {
-                        String path = said.path(route.path()) + "?" + said.query();
-                        findWrong(row, said, route.method(), path, said.form(), wrong);
+                    for (Addressing addressing : row.ways(mode)) {
+                        String path = addressing.path(route.path()) + "?" + addressing.query();
+                        findWrong(row, addressing, route.method(), path, addressing.form(), wrong);
                     }
                 }
             }
@@ -134,7 +134,7 @@ class AccessMatrixTest {
             Map<String, String> wrong = new TreeMap<>();
             Row row = Row.of("operator", "discover", "all");
             for (String path : List.of("/v1/ns/operator/metrics", "/v2/ns/ops/metrics", "/v3/admin/ns/ops/metrics")) {
-                findWrong(row, Said.UNSPACED, "GET", path + "?onlyStatus=false", "", wrong);
+                findWrong(row, Addressing.UNSPACED, "GET", path + "?onlyStatus=false", "", wrong);
             }
 
             assertThat(wrong).isEmpty();
@@ -150,12 +150,12 @@ class AccessMatrixTest {
                     "checker",
                     "{\"type\":\"NONE\",\"type\":\"HTTP\"}",
                     "checker");
-            Said said = Said.UNSPACED;
+            Addressing addressing = Addressing.UNSPACED;
             for (String path : List.of("/v1/ns/cluster", "/v3/admin/ns/cluster", "/v3/console/ns/service/cluster")) {
                 needs.forEach((checker, need) -> {
                     String query =
-                            "?healthChecker=" + URLEncoder.encode(checker, StandardCharsets.UTF_8) + "&" + said.query();
-                    findWrong(Row.of(need, "operate", "service"), said, "PUT", path + query, said.form(), wrong);
+                            "?healthChecker=" + URLEncoder.encode(checker, StandardCharsets.UTF_8) + "&" + addressing.query();
+                    findWrong(Row.of(need, "operate", "service"), addressing, "PUT", path + query, addressing.form(), wrong);
                 });
             }
 
@@ -167,13 +167,13 @@ class AccessMatrixTest {
             Map<String, String> wrong = new TreeMap<>();
             findWrong(
                     Row.of(mode == Mode.REQUIRED ? "account" : "open", "-", "-"),
-                    Said.UNSPACED,
+                    Addressing.UNSPACED,
                     "GET",
                     "/actuator/prometheus",
                     "",
                     wrong);
             for (String probe : List.of("", "/liveness", "/readiness")) {
-                findWrong(Row.of("open", "-", "-", "200"), Said.UNSPACED, "GET", "/actuator/health" + probe, "", wrong);
+                findWrong(Row.of("open", "-", "-", "200"), Addressing.UNSPACED, "GET", "/actuator/health" + probe, "", wrong);
             }
 
             assertThat(wrong).isEmpty();
@@ -181,16 +181,16 @@ class AccessMatrixTest {
 
         /** Has a call made by all callers for whom this way to say it makes a difference, at once. */
         private void findWrong(
-                Row row, Said said, String method, String pathAndQuery, String form, Map<String, String> wrong) {
+                Row row, Addressing addressing, String method, String pathAndQuery, String form, Map<String, String> wrong) {
             Map<Caller, CompletableFuture<HttpResponse<String>>> answers = new LinkedHashMap<>();
             for (Caller caller : server.callers()) {
-                if (caller.isKnown() || said == Said.UNSPACED) {
+                if (caller.isKnown() || addressing == Addressing.UNSPACED) {
                     answers.put(caller, server.send(method, pathAndQuery, form, caller.token()));
                 }
             }
             answers.forEach((caller, coming) -> {
                 HttpResponse<String> answer = coming.join();
-                String expected = row.refusal(caller, said, mode);
+                String expected = row.refusal(caller, addressing, mode);
                 if (!isRight(answer, row, expected)) {
                     String body = answer.body();
                     wrong.put(
@@ -214,24 +214,24 @@ class AccessMatrixTest {
         private void findWrong(
                 Row row, String type, Caller caller, SdkConnection connection, Map<String, String> wrong) {
             Map<String, String> headers = caller.token() == null ? Map.of() : Map.of("accessToken", caller.token());
-            for (Said said : row.ways(mode)) {
-                if (said == Said.GROUPED) {
+            for (Addressing addressing : row.ways(mode)) {
+                if (addressing == Addressing.GROUPED) {
                     // Over gRPC the name of a service has no group in it.
                     continue;
                 }
-                Message answer = connection.request(type, said.body(type), headers);
-                String expected = row.refusal(caller, said, mode);
+                Message answer = connection.request(type, addressing.body(type), headers);
+                String expected = row.refusal(caller, addressing, mode);
                 if (expected != null && type.equals("ConfigBatchListenRequest")) {
                     // Entries are authorized one by one, and the response has one text for all reasons.
                     expected = AccessTable.DENIED;
                 }
-                if (!isRight(answer, row, said, expected)) {
-                    wrong.put(type + " " + said + " by " + caller.name(), expected + ", but " + answer);
+                if (!isRight(answer, row, addressing, expected)) {
+                    wrong.put(type + " " + addressing + " by " + caller.name(), expected + ", but " + answer);
                 }
             }
         }
 
-        private static boolean isRight(Message answer, Row row, Said said, @Nullable String why) {
+        private static boolean isRight(Message answer, Row row, Addressing addressing, @Nullable String why) {
             int error = answer.errorCode();
             if (why != null) {
                 return error == 403
@@ -243,7 +243,7 @@ class AccessMatrixTest {
                 return error == row.status();
             }
             // What names nothing is refused for that, but not before it is looked at who asks.
-            return said == Said.NOTHING
+            return addressing == Addressing.NOTHING
                     ? error < 500 && error != 403 && !answer.type().equals("ErrorResponse")
                     : answer.resultCode() == 200;
         }

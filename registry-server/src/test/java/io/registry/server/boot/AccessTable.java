@@ -99,7 +99,7 @@ final class AccessTable {
     }
 
     /** The ways to say what a call is about. Where a group is named twice, the one in the service's name counts for it. */
-    enum Said {
+    enum Addressing {
         /** The group before the name of the service, and another one by itself. */
         GROUPED(
                 "dev",
@@ -120,7 +120,7 @@ final class AccessTable {
         private final String parameters;
         private final String statusKey;
 
-        Said(String namespace, String group, String groupName, String parameters, String statusKey) {
+        Addressing(String namespace, String group, String groupName, String parameters, String statusKey) {
             this.namespace = namespace;
             this.group = group;
             this.groupName = groupName;
@@ -204,15 +204,15 @@ final class AccessTable {
          * Returns the ways to say it that make a difference. What a call is about is read in the same way whether clients have
          * to log in or not.
          */
-        List<Said> ways(Mode mode) {
-            return mode != Mode.REQUIRED || verb.equals("-") ? List.of(Said.UNSPACED) : List.of(Said.values());
+        List<Addressing> ways(Mode mode) {
+            return mode != Mode.REQUIRED || verb.equals("-") ? List.of(Addressing.UNSPACED) : List.of(Addressing.values());
         }
 
         /**
          * Returns why a call is refused; null where it is not.
          */
         @Nullable
-        String refusal(Caller caller, Said said, Mode mode) {
+        String refusal(Caller caller, Addressing addressing, Mode mode) {
             if (mode.asksNothing(need)) {
                 return null;
             }
@@ -222,19 +222,19 @@ final class AccessTable {
             boolean may = switch (need) {
                 case "user", "account", "login" -> true;
                 case "administrator", "caretaker" -> caller.administrator();
-                default -> caller.administrator() || caller.may(verb, services(said));
+                default -> caller.administrator() || caller.may(verb, services(addressing));
             };
             return may ? null : DENIED;
         }
 
-        private Services services(Said said) {
-            return switch (said == Said.NOTHING ? bareScope : scope) {
-                case "service" -> new Services(said.namespace, said.group, "svc");
-                case "name" -> new Services(said.namespace, ANY, "svc");
-                case "group" -> new Services(said.namespace, said.groupName, ANY);
-                case "namespace" -> new Services(said.namespace, ANY, ANY);
+        private Services services(Addressing addressing) {
+            return switch (addressing == Addressing.NOTHING ? bareScope : scope) {
+                case "service" -> new Services(addressing.namespace, addressing.group, "svc");
+                case "name" -> new Services(addressing.namespace, ANY, "svc");
+                case "group" -> new Services(addressing.namespace, addressing.groupName, ANY);
+                case "namespace" -> new Services(addressing.namespace, ANY, ANY);
                 case "named" ->
-                    said.namesNamespace() ? new Services(said.namespace, ANY, ANY) : new Services(ANY, ANY, ANY);
+                    addressing.namesNamespace() ? new Services(addressing.namespace, ANY, ANY) : new Services(ANY, ANY, ANY);
                 case "all" -> new Services(ANY, ANY, ANY);
                 default -> throw new IllegalStateException("scope: " + scope);
             };

@@ -20,7 +20,7 @@ class FaultIT {
     private static final String LONGER_LEASE = "--registry.distro.owner-lease=30s";
 
     /** When it goes on, most of its clients have just given it up. */
-    private static void nobodyIsLeftOutWhenANodeStoodStill(TestCluster cluster) {
+    private static void noInstanceIsMissingAfterANodeFroze(TestCluster cluster) {
         try (WatchedLists lists = new WatchedLists(cluster)) {
             lists.standStill(0, Duration.ofSeconds(6));
 
@@ -44,7 +44,7 @@ class FaultIT {
     @Test
     void allIsWholeAgainAfterANodeWasKilledAndAnotherOneWasCutOffOrStoodStill() {
         try (TestCluster cluster = TestCluster.forkBreakable(3, LONGER_LEASE)) {
-            nobodyIsLeftOutWhenANodeStoodStill(cluster);
+            noInstanceIsMissingAfterANodeFroze(cluster);
             try (FaultProgram program = new FaultProgram(cluster, 1, FaultProgram.ownKinds(cluster, 1, 2))) {
                 Fault other = cluster.network().breaks() ? Fault.CUT : Fault.PAUSE;
 

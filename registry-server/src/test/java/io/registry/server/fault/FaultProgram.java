@@ -111,7 +111,7 @@ public final class FaultProgram implements AutoCloseable {
         List<Supplier<Participant>> kinds = new ArrayList<>();
         for (int i = 0; i < ofEach; i++) {
             int number = i;
-            kinds.add(() -> new LightClient(startingAt(number, all), seed + number, (service, told) -> {}));
+            kinds.add(() -> new LightClient(startingAt(number, all), seed + number, (service, received) -> {}));
             kinds.add(() -> new BeatingClient(startingAt(number, all), calls));
         }
         kinds.add(() -> new SdkParticipant(cluster.addresses(), Transport.GRPC));

@@ -41,7 +41,7 @@ final class LightClient implements Participant {
 
     private final List<String> addresses;
     private final Random random;
-    private final Teller teller;
+    private final ListListener listListener;
     private final Map<String, View> known = new ConcurrentHashMap<>();
 
     /** Guards what is wanted, and that one request at a time says it. */
@@ -64,8 +64,8 @@ final class LightClient implements Participant {
     private int node;
 
     /** Is told every list that a client gets, pushed or asked for. */
-    interface Teller {
-        void told(String service, Set<String> addresses);
+    interface ListListener {
+        void onList(String service, Set<String> addresses);
     }
 
     /**
@@ -73,10 +73,10 @@ final class LightClient implements Participant {
      *
      * @param addresses of the nodes, {@code host:port}; the first one is the first to be tried
      */
-    LightClient(List<String> addresses, long seed, Teller teller) {
+    LightClient(List<String> addresses, long seed, ListListener listListener) {
         this.addresses = List.copyOf(addresses);
         this.random = new Random(seed);
-        this.teller = teller;
+        this.listListener = listListener;
         this.awaySinceNanos = System.nanoTime();
         this.keeper = new Thread(null, this::keep, "light-client", 256 << 10);
         keeper.setDaemon(true);
@@ -118,7 +118,7 @@ final class LightClient implements Participant {
             }
             SdkConnection current = connection;
             return current != null
-                    && said(() -> all.isEmpty() ? withdraw(current, service, before) : say(current, service, all));
+                    && sendOrReconnect(() -> all.isEmpty() ? withdraw(current, service, before) : say(current, service, all));
         } finally {
             lock.unlock();
         }
@@ -131,7 +131,7 @@ final class LightClient implements Participant {
             followed.add(service);
             SdkConnection current = connection;
             if (current != null) {
-                said(() -> subscribe(current, service));
+                sendOrReconnect(() -> subscribe(current, service));
             }
         } finally {
             lock.unlock();
@@ -219,7 +219,7 @@ final class LightClient implements Participant {
             switch (push.type()) {
                 case "SetupAckRequest" -> setUp.complete(push);
                 case "ConnectResetRequest" -> move.release();
-                case "NotifySubscriberRequest" -> told(push);
+                case "NotifySubscriberRequest" -> onList(push);
                 default -> {}
             }
         });
@@ -330,7 +330,7 @@ final class LightClient implements Participant {
         Message answer =
                 await(to.requestAsync(request("SubscribeServiceRequest", service, "subscribe", true, "clusters", "")));
         if (isSuccess(answer)) {
-            told(answer);
+            onList(answer);
         }
         return isSuccess(answer);
     }
@@ -339,15 +339,15 @@ final class LightClient implements Participant {
         return isSuccess(await(to.requestAsync(request(type, service, more))));
     }
 
-    private void told(Message list) {
+    private void onList(Message list) {
         String service = list.serviceInfo().required("name").asString();
-        Set<String> told = new TreeSet<>(list.addresses());
+        Set<String> received = new TreeSet<>(list.addresses());
         // An answer may be older than a push that has overtaken it. The nodes have one clock here.
         known.merge(
                 service,
-                new View(list.lastRefTime(), told),
+                new View(list.lastRefTime(), received),
                 (before, after) -> before.atMillis > after.atMillis ? before : after);
-        teller.told(service, told);
+        listListener.onList(service, received);
     }
 
     private static Map<String, Object> instance(String address) {
@@ -393,17 +393,17 @@ final class LightClient implements Participant {
     }
 
     /** Says what is wanted on the connection that there is; where that fails, this is no connection to stay with. */
-    private boolean said(Saying saying) {
-        boolean done = answered(saying);
+    private boolean sendOrReconnect(RemoteCall remoteCall) {
+        boolean done = answered(remoteCall);
         if (!done) {
             move.release();
         }
         return done;
     }
 
-    private static boolean answered(Saying saying) {
+    private static boolean answered(RemoteCall remoteCall) {
         try {
-            return saying.run();
+            return remoteCall.run();
         } catch (CompletionException e) {
             return false;
         }
@@ -411,7 +411,7 @@ final class LightClient implements Participant {
 
     private record View(long atMillis, Set<String> addresses) {}
 
-    private interface Saying {
+    private interface RemoteCall {
         boolean run();
     }
 }

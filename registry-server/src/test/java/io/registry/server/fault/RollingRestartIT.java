@@ -36,7 +36,7 @@ class RollingRestartIT {
     private static final int OTHERS = 20;
     private static final Duration START_MAX = Duration.ofMinutes(3);
     private static final Duration BACK_MAX = Duration.ofSeconds(30);
-    private static final int SHORT_LISTS_TOLD = 20;
+    private static final int MAX_SHORT_LISTS_REPORTED = 20;
 
     private final Map<String, Set<String>> alive = new TreeMap<>();
     private final Queue<String> tooShort = new ConcurrentLinkedQueue<>();
@@ -128,13 +128,13 @@ class RollingRestartIT {
     private LightClient client(List<LightClient> clients, List<String> nodes, int number) {
         List<String> turned = new ArrayList<>(nodes.subList(number % nodes.size(), nodes.size()));
         turned.addAll(nodes.subList(0, number % nodes.size()));
-        LightClient client = new LightClient(turned, clients.size(), this::told);
+        LightClient client = new LightClient(turned, clients.size(), this::onList);
         clients.add(client);
         return client;
     }
 
-    private void told(String service, Set<String> addresses) {
-        if (allAreThere && !addresses.containsAll(aliveIn(service)) && tooShort.size() < SHORT_LISTS_TOLD) {
+    private void onList(String service, Set<String> addresses) {
+        if (allAreThere && !addresses.containsAll(aliveIn(service)) && tooShort.size() < MAX_SHORT_LISTS_REPORTED) {
             Set<String> missing = new TreeSet<>(aliveIn(service));
             missing.removeAll(addresses);
             tooShort.add(now + ": " + service + " lacks " + missing.size() + ", such as "

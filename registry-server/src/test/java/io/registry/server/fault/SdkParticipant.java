@@ -51,9 +51,9 @@ final class SdkParticipant implements Participant {
     @Override
     public void follow(String service) {
         wanted(() -> naming.subscribe(service, change -> {
-            Set<String> told = new TreeSet<>();
-            change.instances().forEach(instance -> told.add(instance.ip() + ":" + instance.port()));
-            known.put(service, told);
+            Set<String> received = new TreeSet<>();
+            change.instances().forEach(instance -> received.add(instance.ip() + ":" + instance.port()));
+            known.put(service, received);
         }));
     }
 

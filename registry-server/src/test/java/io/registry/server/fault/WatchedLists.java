@@ -27,7 +27,7 @@ final class WatchedLists implements AutoCloseable {
     private static final int CONNECTED = 24;
     private static final int BEATING = 6;
     private static final Duration THERE_MAX = Duration.ofMinutes(1);
-    private static final int SHORT_LISTS_TOLD = 20;
+    private static final int MAX_SHORT_LISTS_REPORTED = 20;
 
     private final TestCluster cluster;
     private final List<LightClient> clients = new ArrayList<>();
@@ -44,7 +44,7 @@ final class WatchedLists implements AutoCloseable {
         this.cluster = cluster;
         for (int i = 0; i < CONNECTED; i++) {
             String address = "10.5.0." + i + ":8080";
-            LightClient client = new LightClient(nodesFrom(i), i, this::told);
+            LightClient client = new LightClient(nodesFrom(i), i, this::onList);
             clients.add(client);
             alive.add(address);
             client.publish(SERVICE, Set.of(address));
@@ -100,8 +100,8 @@ final class WatchedLists implements AutoCloseable {
         return turned;
     }
 
-    private void told(String service, Set<String> addresses) {
-        if (allAreThere && !addresses.containsAll(alive) && tooShort.size() < SHORT_LISTS_TOLD) {
+    private void onList(String service, Set<String> addresses) {
+        if (allAreThere && !addresses.containsAll(alive) && tooShort.size() < MAX_SHORT_LISTS_REPORTED) {
             Set<String> missing = new TreeSet<>(alive);
             missing.removeAll(addresses);
             tooShort.add(now + ": one of " + addresses.size() + " lacks " + missing);

@@ -66,7 +66,7 @@ class NamingServletTest {
         }
     };
 
-    private static final CallListener NOBODY = new CallListener() {
+    private static final CallListener NO_OP_LISTENER = new CallListener() {
         @Override
         public void answered(Access access, HttpCall call, Answer answer) {}
 
@@ -154,7 +154,7 @@ class NamingServletTest {
                 new NamingServlet(
                         routes(),
                         gate,
-                        new AuthFilter(ANYBODY, NOBODY, new CrossSiteCheck(List.of())),
+                        new AuthFilter(ANYBODY, NO_OP_LISTENER, new CrossSiteCheck(List.of())),
                         new BodyBudget(BODY_BYTES_MAX, 3 * 1024 * 1024)));
         servlet.setAsyncSupported(true);
         servlet.addMapping("/*");

@@ -77,7 +77,7 @@ class ForwardingTest {
         RaftConfig config = new RaftConfig(directory.resolve("raft"), "test", self, 0, 20_000, several);
         group = new Group(config, several, new GroupMembership(config, loop));
         StoreStateMachine machine = new StoreStateMachine(
-                new PersistentStore(), loop, change -> {}, new Nobody(), new DiskReserve(config.directory(), 0));
+                new PersistentStore(), loop, change -> {}, new NoOpEvents(), new DiskReserve(config.directory(), 0));
         GroupTransport transport = new GroupTransport(group.clients, PeerClients.socketAddress(self.raft()));
         transport.addMembers(List.of(self, other));
         member = RaftMember.open(config, machine, List.of(self, other), transport);
@@ -139,7 +139,7 @@ class ForwardingTest {
                 .hasMessageStartingWith("no leader");
     }
 
-    static final class Nobody implements StoreStateMachine.Events {
+    static final class NoOpEvents implements StoreStateMachine.Events {
         @Override
         public void leading() {}
 

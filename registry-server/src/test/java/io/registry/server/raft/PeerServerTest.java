@@ -141,7 +141,7 @@ class PeerServerTest {
             try (PeerClient client = new PeerClient(tap.address(), SECRET, null)) {
                 assertThat(client.call(1, QUESTION, PATIENCE_MILLIS)).isEqualTo(QUESTION);
             }
-            said = tap.said();
+            said = tap.captured();
         }
 
         try (Socket socket = connect()) {

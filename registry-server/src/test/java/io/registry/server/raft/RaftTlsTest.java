@@ -175,7 +175,7 @@ class RaftTlsTest {
         try (Tap tap = new Tap(address, threads)) {
             assertThat(ask(tap.address(), tlsUnlessOff(step))).isEqualTo(QUESTION);
 
-            String said = new String(tap.said(), StandardCharsets.ISO_8859_1);
+            String said = new String(tap.captured(), StandardCharsets.ISO_8859_1);
             assertThat(said.contains(QUESTION)).isEqualTo(!encrypted);
         }
     }

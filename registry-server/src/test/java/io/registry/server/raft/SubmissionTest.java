@@ -139,7 +139,7 @@ class SubmissionTest {
                 new PersistentStore(),
                 loop,
                 change -> {},
-                new ForwardingTest.Nobody(),
+                new ForwardingTest.NoOpEvents(),
                 new DiskReserve(config.directory(), 0));
         RaftMember member = RaftMember.open(config, machine, all, transport);
         opened.push(member);

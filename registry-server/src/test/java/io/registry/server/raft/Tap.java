@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class Tap implements Closeable {
 
     private final ServerSocket between = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-    private final CompletableFuture<byte[]> said;
+    private final CompletableFuture<byte[]> captured;
 
     Tap(InetSocketAddress server, ExecutorService threads) throws IOException {
-        said = CompletableFuture.supplyAsync(() -> passOn(server, threads), threads);
+        captured = CompletableFuture.supplyAsync(() -> passOn(server, threads), threads);
     }
 
     /** Returns where the caller has to call. */
@@ -30,8 +30,8 @@ final class Tap implements Closeable {
     }
 
     /** Waits until the connection is over, and returns what the caller has said on it. */
-    byte[] said() {
-        return said.join();
+    byte[] captured() {
+        return captured.join();
     }
 
     @Override

@@ -44,7 +44,7 @@ final class BeaterModel {
     private boolean alive;
     private boolean light;
     private boolean calling;
-    private boolean saidAll = true;
+    private boolean sentAll = true;
     private int deregistrationsLeft;
     private int life;
     private int calls;
@@ -84,7 +84,7 @@ final class BeaterModel {
 
     /** Returns whether its registration is confirmed and it has no pending change. */
     boolean isSettled() {
-        return alive && saidAll && !calling;
+        return alive && sentAll && !calling;
     }
 
     /** Records that its last registration was lost with a node before it was replicated. */
@@ -111,7 +111,7 @@ final class BeaterModel {
     void change(String newVersion) {
         if (alive) {
             version = newVersion;
-            saidAll = false;
+            sentAll = false;
             call();
         }
     }
@@ -143,7 +143,7 @@ final class BeaterModel {
                                 service,
                                 ip,
                                 PORT,
-                                full == null ? null : Said.instance(ip, PORT, full)),
+                                full == null ? null : ReportedList.instance(ip, PORT, full)),
                         outcome -> beaten(mine, outcome),
                         () -> alive && mine == life,
                         world.members().size());
@@ -159,7 +159,7 @@ final class BeaterModel {
         if (outcome == Outcome.DONE) {
             light = true;
         } else if (outcome == Outcome.REGISTER) {
-            saidAll = false;
+            sentAll = false;
             call();
         }
     }
@@ -171,11 +171,11 @@ final class BeaterModel {
         }
         int of = life;
         if (alive) {
-            if (!saidAll) {
-                String said = version;
+            if (!sentAll) {
+                String sent = version;
                 call(
-                        node -> node.register(CoreFixture.CALLER, service, Said.instance(ip, PORT, said)),
-                        outcome -> registered(of, said, outcome));
+                        node -> node.register(CoreFixture.CALLER, service, ReportedList.instance(ip, PORT, sent)),
+                        outcome -> registered(of, sent, outcome));
             }
         } else if (deregistrationsLeft > 0) {
             deregistrationsLeft--;
@@ -185,9 +185,9 @@ final class BeaterModel {
         }
     }
 
-    private void registered(int of, String said, Outcome outcome) {
-        if (alive && of == life && outcome == Outcome.DONE && said.equals(version)) {
-            saidAll = true;
+    private void registered(int of, String sent, Outcome outcome) {
+        if (alive && of == life && outcome == Outcome.DONE && sent.equals(version)) {
+            sentAll = true;
             contentLost = false;
             overtakable = world.loop().nowMillis() - failedMillis < LATE_MILLIS_MAX;
             world.checks().wanted(service, address());
@@ -273,8 +273,8 @@ final class BeaterModel {
         command.apply(entry.instances()).whenComplete((result, problem) -> {
             Outcome outcome = outcome(result, problem);
             noteFailure(outcome);
-            String said = name() + " " + outcome + (problem == null ? "" : " " + problem.getMessage());
-            world.trace().note(entry.id(), "call", said, Checksum.of(said));
+            String sent = name() + " " + outcome + (problem == null ? "" : " " + problem.getMessage());
+            world.trace().note(entry.id(), "call", sent, Checksum.of(sent));
             answerLater(entry, answer, outcome);
         });
     }

@@ -43,7 +43,7 @@ final class Link implements Pusher {
     private final Chance chance;
     private final int missesOfServer;
     private final int patience;
-    private final Map<ServiceKey, Said> latest = new LinkedHashMap<>();
+    private final Map<ServiceKey, ReportedList> latest = new LinkedHashMap<>();
     private long pushesArriveMillis;
     private boolean drained;
     private boolean blocked;
@@ -104,8 +104,8 @@ final class Link implements Pusher {
             return;
         }
         process.whenCurrent().thenCompose(current -> question.apply(process)).whenComplete((result, problem) -> {
-            if (result instanceof ServiceAnswer said) {
-                world.checks().said(this, said.service(), Said.of(said));
+            if (result instanceof ServiceAnswer reported) {
+                world.checks().listSent(this, reported.service(), ReportedList.of(reported));
             }
             answerLater(() -> answer.accept(result, problem));
         });
@@ -149,24 +149,24 @@ final class Link implements Pusher {
             world.objectsTo("an unexpected push: " + push);
             return;
         }
-        Said said = Said.of(service.answer());
+        ReportedList reported = ReportedList.of(service.answer());
         ServiceKey about = service.answer().service();
-        world.checks().said(this, about, said);
+        world.checks().listSent(this, about, reported);
         pushesArriveMillis = Math.max(pushesArriveMillis, world.loop().nowMillis() + hop());
         world.loop().after(pushesArriveMillis - world.loop().nowMillis(), () -> {
             if (isReachable() && client.uses(this)) {
-                pushed(push.id(), about, said);
+                pushed(push.id(), about, reported);
             }
         });
     }
 
-    private void pushed(long push, ServiceKey service, Said said) {
+    private void pushed(long push, ServiceKey service, ReportedList reported) {
         if (chance.odds(UNACKNOWLEDGED)) {
             return;
         }
         boolean taken = !chance.odds(REFUSED);
         if (taken) {
-            client.told(this, service, said);
+            client.onList(this, service, reported);
         }
         world.loop().after(hop(), () -> {
             if (isReachable()) {
@@ -181,8 +181,8 @@ final class Link implements Pusher {
 
     /** Records a list received on this link and returns the service's previous one. */
     @Nullable
-    Said arrived(ServiceKey service, Said said) {
-        return latest.put(service, said);
+    ReportedList arrived(ServiceKey service, ReportedList reported) {
+        return latest.put(service, reported);
     }
 
     /** The client reads nothing for a while. */

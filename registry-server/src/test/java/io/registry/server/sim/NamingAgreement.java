@@ -20,7 +20,7 @@ final class NamingAgreement {
 
     /** Returns what a node shows of a service: the version of each instance by its address. */
     static Map<String, String> shown(NodeProcess process, ServiceKey service) {
-        return Said.shown(process.core().local().services().viewOrAbsent(service));
+        return ReportedList.shown(process.core().local().services().viewOrAbsent(service));
     }
 
     /** Returns the first discrepancy, or null. */
@@ -45,7 +45,7 @@ final class NamingAgreement {
     private @Nullable String truth(Map<ServiceKey, Map<String, String>> truth) {
         for (SdkModel client : world.sdks()) {
             if (client.isAlive()) {
-                if (!client.hasSaidAll()) {
+                if (!client.hasSentAll()) {
                     return client.name() + " has not said all";
                 }
                 client.published()
@@ -106,9 +106,9 @@ final class NamingAgreement {
 
     private static @Nullable String ofConsumer(SdkModel client, Map<ServiceKey, Map<String, String>> truth) {
         for (ServiceKey service : client.subscribed()) {
-            Said told = client.told(service);
-            if (told == null || !told.instances().equals(of(truth, service))) {
-                return client.name() + " was last told of " + service.name() + " " + told + " (expected: "
+            ReportedList lastReceived = client.lastList(service);
+            if (lastReceived == null || !lastReceived.instances().equals(of(truth, service))) {
+                return client.name() + " was last told of " + service.name() + " " + lastReceived + " (expected: "
                         + of(truth, service) + ")";
             }
         }

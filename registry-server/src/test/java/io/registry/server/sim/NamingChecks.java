@@ -15,7 +15,7 @@ import java.util.Set;
 final class NamingChecks {
 
     /** How long an instance's removal may still be propagating after the instance is back. */
-    private static final long UNDER_WAY_MILLIS = 40_000;
+    private static final long IN_FLIGHT_MILLIS = 40_000;
 
     /** How long a confirmed deregistration may take to reach every node, allowing for one lost message. */
     private static final long GOODBYE_MILLIS = 5_000;
@@ -29,9 +29,9 @@ final class NamingChecks {
     private final Set<Wanted> established = new LinkedHashSet<>();
     private final Map<Wanted, Long> goneMillis = new LinkedHashMap<>();
     private final Map<Wanted, Long> deregisteredMillis = new LinkedHashMap<>();
-    private final Map<Spoken, Long> saidRevision = new LinkedHashMap<>();
-    private final Map<Spoken, Long> saidMillis = new LinkedHashMap<>();
-    private long said;
+    private final Map<Spoken, Long> sentRevision = new LinkedHashMap<>();
+    private final Map<Spoken, Long> sentMillis = new LinkedHashMap<>();
+    private long sentCount;
 
     NamingChecks(NamingWorld world) {
         this.world = world;
@@ -70,7 +70,7 @@ final class NamingChecks {
         for (Wanted each : wanted) {
             Long gone = goneMillis.get(each);
             if (!established.contains(each)
-                    && (gone == null || nowMillis - gone > UNDER_WAY_MILLIS)
+                    && (gone == null || nowMillis - gone > IN_FLIGHT_MILLIS)
                     && processes.stream()
                             .allMatch(process -> NamingAgreement.shown(process, each.service())
                                     .containsKey(each.address()))) {
@@ -80,70 +80,70 @@ final class NamingChecks {
     }
 
     /** A node answers or pushes. */
-    void said(Link link, ServiceKey service, Said said) {
-        this.said++;
+    void listSent(Link link, ServiceKey service, ReportedList reported) {
+        sentCount++;
         NodeProcess process = link.process();
         if (!process.hasLoaded()) {
             world.objectsTo(process.id() + " speaks before it has loaded what the others know: to " + link.id() + " of "
-                    + service.name() + ": " + said);
+                    + service.name() + ": " + reported);
         }
         Spoken spoken = new Spoken(link.id(), service);
-        long before = saidMillis.getOrDefault(spoken, 0L);
-        long revision = saidRevision.getOrDefault(spoken, 0L);
+        long before = sentMillis.getOrDefault(spoken, 0L);
+        long revision = sentRevision.getOrDefault(spoken, 0L);
         // Clients compare the times of one service, and drop a new list whose time is not above that of the last.
-        if (said.lastRefTime() < before + (said.revision() > revision ? 1 : 0)) {
-            world.objectsTo(process.id() + " goes back in time: to " + link.id() + " from " + before + " to " + said);
+        if (reported.lastRefTime() < before + (reported.revision() > revision ? 1 : 0)) {
+            world.objectsTo(process.id() + " goes back in time: to " + link.id() + " from " + before + " to " + reported);
         }
-        saidMillis.put(spoken, said.lastRefTime());
+        sentMillis.put(spoken, reported.lastRefTime());
         // A service that has gone since has no revision.
-        if (said.revision() < revision && said.revision() > 0) {
+        if (reported.revision() < revision && reported.revision() > 0) {
             world.objectsTo(process.id() + " says to " + link.id() + " of " + service.name()
-                    + " what is older than revision " + revision + ": " + said);
+                    + " what is older than revision " + revision + ": " + reported);
         }
-        saidRevision.put(spoken, Math.max(revision, said.revision()));
+        sentRevision.put(spoken, Math.max(revision, reported.revision()));
         if (world.plan().gentle()) {
-            nobodyIsMissing(link, service, said);
-            nobodyIsHeld(link, service, said);
+            checkNoInstanceIsMissing(link, service, reported);
+            checkNoRemovedInstanceIsListed(link, service, reported);
         }
     }
 
     /** Returns how many answers and pushes there were. */
-    long said() {
-        return said;
+    long sentCount() {
+        return sentCount;
     }
 
     /** A consumer receives a list. */
-    void arrived(Link link, ServiceKey service, Said said) {
-        Said before = link.arrived(service, said);
+    void arrived(Link link, ServiceKey service, ReportedList reported) {
+        ReportedList before = link.arrived(service, reported);
         if (before == null || world.plan().apart()) {
             return;
         }
-        boolean older = said.revision() < before.revision() && said.revision() > 0;
-        if (older || said.lastRefTime() < before.lastRefTime()) {
+        boolean older = reported.revision() < before.revision() && reported.revision() > 0;
+        if (older || reported.lastRefTime() < before.lastRefTime()) {
             world.objectsTo(link.id() + " is told of " + service.name() + " by "
-                    + link.process().id() + " what is older: " + said + " after " + before);
+                    + link.process().id() + " what is older: " + reported + " after " + before);
         }
     }
 
     /** Deregistered instances disappear quickly, however many deregister at once. */
-    private void nobodyIsHeld(Link link, ServiceKey service, Said said) {
+    private void checkNoRemovedInstanceIsListed(Link link, ServiceKey service, ReportedList reported) {
         deregisteredMillis.forEach((gone, atMillis) -> {
             if (gone.service().equals(service)
-                    && said.instances().containsKey(gone.address())
+                    && reported.instances().containsKey(gone.address())
                     && world.loop().nowMillis() - atMillis > GOODBYE_MILLIS) {
                 world.objectsTo(link.process().id() + " shows an instance that was deregistered, " + gone.address()
-                        + ": to " + link.id() + " of " + service.name() + ": " + said);
+                        + ": to " + link.id() + " of " + service.name() + ": " + reported);
             }
         });
     }
 
-    private void nobodyIsMissing(Link link, ServiceKey service, Said said) {
+    private void checkNoInstanceIsMissing(Link link, ServiceKey service, ReportedList reported) {
         for (Wanted each : established) {
             if (each.service().equals(service)) {
-                String version = said.instances().get(each.address());
+                String version = reported.instances().get(each.address());
                 if (version == null) {
                     world.objectsTo(link.process().id() + " leaves out an instance that was there all along, "
-                            + each.address() + ": to " + link.id() + " of " + service.name() + ": " + said);
+                            + each.address() + ": to " + link.id() + " of " + service.name() + ": " + reported);
                 }
             }
         }

@@ -98,7 +98,7 @@ final class NamingSimulation {
         settle(world);
         long settledMillis = world.loop().nowMillis() - quietMillis;
         return new Outcome(
-                world.trace().hash(), world.loop().happened(), world.checks().said(), settledMillis);
+                world.trace().hash(), world.loop().happened(), world.checks().sentCount(), settledMillis);
     }
 
     private static void pass(NamingWorld world, Duration time) {

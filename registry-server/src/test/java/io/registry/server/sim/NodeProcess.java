@@ -90,7 +90,7 @@ final class NodeProcess {
                         local.replicas());
         PeerCalls peers = new SimPeerCalls(world, this);
         Core.Dependencies around = new Core.Dependencies(
-                membership, peers, new NoLog(), () -> clock.monotonicMillis() * 1_000_000, new Nobody());
+                membership, peers, new NoLog(), () -> clock.monotonicMillis() * 1_000_000, new NoOpPushObserver());
         this.core = Core.over(local, node.id(), distro, around, world.make().push(), LIMITS);
         this.index = new FlawedListener(local.services(), world.flaws());
         local.replicas()
@@ -352,7 +352,7 @@ final class NodeProcess {
     }
 
     /** Discards metrics. */
-    private static final class Nobody implements PushObserver {
+    private static final class NoOpPushObserver implements PushObserver {
 
         @Override
         public void sent(long sinceChangeNanos, boolean empty) {}

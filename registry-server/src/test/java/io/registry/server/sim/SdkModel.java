@@ -50,7 +50,7 @@ final class SdkModel {
     private final boolean looksAtPushesOnly;
     private final SortedMap<ServiceKey, String> published = new TreeMap<>();
     private final SortedSet<ServiceKey> subscribed = new TreeSet<>();
-    private final Map<ServiceKey, Said> told = new LinkedHashMap<>();
+    private final Map<ServiceKey, ReportedList> lastReceived = new LinkedHashMap<>();
     private final Set<Todo> todo = new LinkedHashSet<>();
     private boolean alive;
     private @Nullable Link link;
@@ -95,8 +95,8 @@ final class SdkModel {
 
     /** Returns the last list received for a service, or null. */
     @Nullable
-    Said told(ServiceKey service) {
-        return told.get(service);
+    ReportedList lastList(ServiceKey service) {
+        return lastReceived.get(service);
     }
 
     @Nullable
@@ -105,7 +105,7 @@ final class SdkModel {
     }
 
     /** Returns whether the current node has confirmed all requests. */
-    boolean hasSaidAll() {
+    boolean hasSentAll() {
         return link != null && todo.isEmpty() && !calling;
     }
 
@@ -138,7 +138,7 @@ final class SdkModel {
 
     void unsubscribe(ServiceKey service) {
         subscribed.remove(service);
-        told.remove(service);
+        lastReceived.remove(service);
         say(About.SUBSCRIPTION, service);
     }
 
@@ -161,7 +161,7 @@ final class SdkModel {
         link = null;
         calling = false;
         todo.clear();
-        told.clear();
+        lastReceived.clear();
         published.keySet().forEach(service -> world.checks().unwanted(service, address()));
     }
 
@@ -192,14 +192,14 @@ final class SdkModel {
     }
 
     /** Receives a list. */
-    void told(Link by, ServiceKey service, Said said) {
+    void onList(Link by, ServiceKey service, ReportedList reported) {
         if (link != by) {
             return;
         }
-        world.checks().arrived(by, service, said);
+        world.checks().arrived(by, service, reported);
         if (subscribed.contains(service)) {
-            told.put(service, said);
-            world.trace().note(by.process().id(), "told", name + " " + service.name() + " " + said, said.sum());
+            lastReceived.put(service, reported);
+            world.trace().note(by.process().id(), "told", name + " " + service.name() + " " + reported, reported.sum());
         }
     }
 
@@ -273,14 +273,14 @@ final class SdkModel {
             case PUBLICATION ->
                 version == null
                         ? node.deregister(CoreFixture.CALLER, id, service)
-                        : node.register(CoreFixture.CALLER, id, service, Said.instance(ip, PORT, version));
+                        : node.register(CoreFixture.CALLER, id, service, ReportedList.instance(ip, PORT, version));
             case SUBSCRIPTION -> wanted ? node.subscribe(id, service, "") : node.unsubscribe(id, service, "");
             case QUERY -> CompletableFuture.completedFuture(node.query(id, service, "", false));
         };
     }
 
     private void answered(
-            Link on, Todo said, @Nullable String version, @Nullable Object result, @Nullable Throwable problem) {
+            Link on, Todo operation, @Nullable String version, @Nullable Object result, @Nullable Throwable problem) {
         if (link != on) {
             return;
         }
@@ -289,12 +289,12 @@ final class SdkModel {
             broken(on);
             return;
         }
-        if (said.about() == About.PUBLICATION && version != null && published.containsKey(said.service())) {
-            world.checks().wanted(said.service(), address());
+        if (operation.about() == About.PUBLICATION && version != null && published.containsKey(operation.service())) {
+            world.checks().wanted(operation.service(), address());
         }
-        boolean passedOver = said.about() == About.SUBSCRIPTION && said.again() && looksAtPushesOnly;
+        boolean passedOver = operation.about() == About.SUBSCRIPTION && operation.again() && looksAtPushesOnly;
         if (result instanceof ServiceAnswer answer && !passedOver) {
-            told(on, said.service(), Said.of(answer));
+            onList(on, operation.service(), ReportedList.of(answer));
         }
         call();
     }

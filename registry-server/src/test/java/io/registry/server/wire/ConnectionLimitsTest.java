@@ -51,7 +51,7 @@ class ConnectionLimitsTest {
     }
 
     @BeforeEach
-    void nobodyIsConnected() {
+    void noClientIsConnected() {
         Await.until(
                 "no connection",
                 SOON,

@@ -23,20 +23,20 @@ class IdentityTest {
     private final Http http;
     private final Naming client;
     private final Naming observer;
-    private final Doors doors;
+    private final Protocols protocols;
 
     IdentityTest(TestServer server) {
         http = new Http(server);
         client = Naming.on(server.port());
         observer = Naming.on(server.port());
-        doors = new Doors(server, new Random(1));
+        protocols = new Protocols(server, new Random(1));
     }
 
     @AfterEach
     void end() {
         client.close();
         observer.close();
-        doors.close();
+        protocols.close();
     }
 
     @Test
@@ -51,8 +51,8 @@ class IdentityTest {
                 "a/b")) {
             String service = Unique.name("address");
 
-            for (Map<String, Doors.Door> kind : List.of(doors.ephemeral(), doors.persistent())) {
-                kind.forEach((name, door) -> assertThat(door.register(registration(service, ip)))
+            for (Map<String, Protocols.Protocol> kind : List.of(protocols.ephemeral(), protocols.persistent())) {
+                kind.forEach((name, protocol) -> assertThat(protocol.register(registration(service, ip)))
                         .as("%s over %s", ip, name)
                         .contains(
                                 "Param 'ip' is illegal, it should be an IPv4 address, an IPv6 address or a host name"));
@@ -63,8 +63,8 @@ class IdentityTest {
                     .isEqualTo("ok");
             assertThat(client.deregister(service, ip, 80).resultCode()).isEqualTo(200);
         }
-        doors.ephemeral()
-                .forEach((name, door) -> assertThat(door.register(registration(Unique.name("address"), "")))
+        protocols.ephemeral()
+                .forEach((name, protocol) -> assertThat(protocol.register(registration(Unique.name("address"), "")))
                         .as(name)
                         .containsAnyOf(
                                 "Param 'ip' is required.", "Required parameter 'ip' type String is not present"));
@@ -98,8 +98,8 @@ class IdentityTest {
 
     @Test
     void aNameOfBlanksIsNone() {
-        doors.ephemeral()
-                .forEach((name, door) -> assertThat(door.register(registration("\u2003", "10.0.0.2")))
+        protocols.ephemeral()
+                .forEach((name, protocol) -> assertThat(protocol.register(registration("\u2003", "10.0.0.2")))
                         .as(name)
                         .isNotNull());
         assertThat(http.exchange("POST", "/v1/ns/instance", "serviceName", "\u2003", "ip", "10.0.0.2", "port", 80)

@@ -99,7 +99,7 @@ class MembershipIT {
         } finally {
             threads.shutdownNow();
         }
-        withoutALivingMajorityNobodyIsRemoved();
+        withoutALivingMajorityNoMemberIsRemoved();
     }
 
     @Test
@@ -147,7 +147,7 @@ class MembershipIT {
         removed.kill();
     }
 
-    private static void withoutALivingMajorityNobodyIsRemoved() {
+    private static void withoutALivingMajorityNoMemberIsRemoved() {
         String leads = leader(cluster.node(0));
         List<TestServer> others = cluster.nodes().stream()
                 .filter(node -> !node.address().equals(leads))

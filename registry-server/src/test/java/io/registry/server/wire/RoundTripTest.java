@@ -156,11 +156,11 @@ class RoundTripTest {
                     "serviceName",
                     service,
                     "metadata",
-                    Doors.ascii(JSON.writeValueAsString(metadata)),
+                    Protocols.ascii(JSON.writeValueAsString(metadata)),
                     "selector",
-                    Doors.ascii(JSON.writeValueAsString(Map.of("type", "label", "expression", expression))));
+                    Protocols.ascii(JSON.writeValueAsString(Map.of("type", "label", "expression", expression))));
 
-            String what = path + " " + Doors.ascii(metadata + " " + expression) + ": " + answer.body();
+            String what = path + " " + Protocols.ascii(metadata + " " + expression) + ": " + answer.body();
             assertThat(answer.statusCode()).as(what).isEqualTo(text ? 200 : 400);
             for (String other : paths) {
                 HttpResponse<String> shown = http.exchange("GET", other, "serviceName", service);
@@ -182,9 +182,9 @@ class RoundTripTest {
     private void run(long first, int seeds) {
         for (long seed : Seeds.of(first, seeds)) {
             Random random = new Random(seed);
-            try (Doors doors = new Doors(server, random);
+            try (Protocols protocols = new Protocols(server, random);
                     Naming observer = Naming.on(server.port())) {
-                new Episode(random, doors, observer, seed % 4 == 0).run();
+                new Episode(random, protocols, observer, seed % 4 == 0).run();
             } catch (AssertionError e) {
                 throw new AssertionError("-Dtests.texts.seed=" + seed + ": " + e.getMessage(), e);
             }
@@ -197,7 +197,7 @@ class RoundTripTest {
         private static final String ANCHOR = "127.3.0.200";
 
         private final Random random;
-        private final Map<String, Doors.Door> doors;
+        private final Map<String, Protocols.Protocol> protocols;
         private final Naming observer;
         private final boolean persistent;
         private final ServiceKey own = new ServiceKey("public", "DEFAULT_GROUP", Unique.name("texts") + "-");
@@ -207,9 +207,9 @@ class RoundTripTest {
 
         private Map<String, String> metadata = Map.of();
 
-        Episode(Random random, Doors doors, Naming observer, boolean persistent) {
+        Episode(Random random, Protocols protocols, Naming observer, boolean persistent) {
             this.random = random;
-            this.doors = persistent ? doors.persistent() : doors.ephemeral();
+            this.protocols = persistent ? protocols.persistent() : protocols.ephemeral();
             this.observer = observer;
             this.persistent = persistent;
         }
@@ -254,9 +254,9 @@ class RoundTripTest {
             Map<String, Boolean> taken = new TreeMap<>();
             ServiceKey key = own;
             int number = 0;
-            for (Map.Entry<String, Doors.Door> door : doors.entrySet()) {
+            for (Map.Entry<String, Protocols.Protocol> protocol : protocols.entrySet()) {
                 number++;
-                if (!takes(door.getKey(), changed)) {
+                if (!takes(protocol.getKey(), changed)) {
                     continue;
                 }
                 Map<String, String> written = new TreeMap<>(Map.of(
@@ -271,21 +271,21 @@ class RoundTripTest {
                         said(written, "namespaceId", "public"),
                         said(written, "groupName", "DEFAULT_GROUP"),
                         said(written, "serviceName", ""));
-                String refusal = door.getValue().register(written);
-                taken.put(door.getKey(), refusal == null);
-                String what = door.getKey() + " " + Doors.ascii(written.toString());
+                String refusal = protocol.getValue().register(written);
+                taken.put(protocol.getKey(), refusal == null);
+                String what = protocol.getKey() + " " + Protocols.ascii(written.toString());
                 if (refusal == null) {
-                    register(what, door.getKey(), key, written);
+                    register(what, protocol.getKey(), key, written);
                 } else {
                     checkReason(what, refusal, changed);
                 }
             }
-            String what = Doors.ascii(changed + " " + taken);
+            String what = Protocols.ascii(changed + " " + taken);
             assertThat(taken.values()).as(what).containsOnly(taken.containsValue(true));
             checkLists(what, key);
         }
 
-        private void register(String what, String door, ServiceKey key, Map<String, String> written) {
+        private void register(String what, String protocol, ServiceKey key, Map<String, String> written) {
             Shown shown;
             try {
                 BigDecimal weight = new BigDecimal(said(written, "weight", "1"));
@@ -302,22 +302,22 @@ class RoundTripTest {
                 throw new AssertionError("accepted, though it is none: " + what, e);
             }
             Map<String, Shown> hosts = expected.computeIfAbsent(key, unknown -> new TreeMap<>());
-            if (door.endsWith("beat")) {
+            if (protocol.endsWith("beat")) {
                 // Of what is registered it only says that it lives.
                 hosts.putIfAbsent(shown.ip() + " " + shown.port(), shown);
-            } else if (door.endsWith("InstanceRequest") && !persistent) {
-                hosts.put(door, shown);
+            } else if (protocol.endsWith("InstanceRequest") && !persistent) {
+                hosts.put(protocol, shown);
             } else {
                 hosts.put(shown.ip() + " " + shown.port(), shown);
             }
         }
 
-        private static boolean takes(String door, Map<String, String> changed) {
-            boolean form = door.startsWith("/") && !door.endsWith("beat");
+        private static boolean takes(String protocol, Map<String, String> changed) {
+            boolean form = protocol.startsWith("/") && !protocol.endsWith("beat");
             boolean pairs = changed.getOrDefault("metadata", "{").startsWith("k");
             return form
                     || !pairs
-                            && !(door.endsWith("beat")
+                            && !(protocol.endsWith("beat")
                                     && (changed.containsKey("enabled") || changed.containsKey("healthy")));
         }
 
@@ -357,7 +357,7 @@ class RoundTripTest {
                 metadata.put(RandomText.any(random), RandomText.any(random));
             }
             String text = JSON.writeValueAsString(metadata);
-            return random.nextBoolean() || !Names.isText(text) ? Doors.ascii(text) : text;
+            return random.nextBoolean() || !Names.isText(text) ? Protocols.ascii(text) : text;
         }
 
         /** Blanks around a value of a form are none of it, so there are none. */

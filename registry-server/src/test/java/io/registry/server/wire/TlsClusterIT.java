@@ -27,7 +27,7 @@ class TlsClusterIT {
     @Test
     void whatIsRegisteredReachesTheOthersOverConnectionsThatAreEncrypted() {
         try (TestCluster cluster = TestCluster.fork(3, options("required"))) {
-            assertHeardByAll("encrypted", cluster.node(0), cluster.nodes());
+            assertReachesAll("encrypted", cluster.node(0), cluster.nodes());
 
             assertEncrypted(cluster.nodes());
         }
@@ -44,7 +44,7 @@ class TlsClusterIT {
                     String[] options = step.equals("off") ? new String[0] : options(step);
                     members.set(i, cluster.changed(members.get(i), options));
                     members.get(i).restart();
-                    assertHeardByAll("at-" + step + "-" + i, members.get(i), members);
+                    assertReachesAll("at-" + step + "-" + i, members.get(i), members);
                 }
                 if (step.equals("required")) {
                     assertEncrypted(members);
@@ -69,7 +69,7 @@ class TlsClusterIT {
     }
 
     /** An ephemeral instance goes over the cluster port, a persistent one over the Raft port. */
-    private static void assertHeardByAll(String service, TestServer by, List<TestServer> members) {
+    private static void assertReachesAll(String service, TestServer by, List<TestServer> members) {
         String path = "/v1/ns/instance";
         new Http(by).send("POST", path, "serviceName", service, "ip", "10.0.0.1", "port", 80);
         new Http(by)

@@ -35,7 +35,7 @@ final class Estate implements AutoCloseable {
 
     private static final Duration BETWEEN_CALLS = Duration.ofMillis(10);
     private static final int CALLED_SERVICES = 4;
-    private static final int FAILURES_TOLD = 1000;
+    private static final int MAX_FAILURES_REPORTED = 1000;
 
     /**
      * An application and what it is for.
@@ -280,7 +280,7 @@ final class Estate implements AutoCloseable {
     /** What an application sees wrong after the same fault counts once. */
     private void fail(String who, String what) {
         String failure = now + ": " + who + " " + what;
-        if (failures.size() < FAILURES_TOLD && failures.putIfAbsent(now + ": " + who, failure) == null) {
+        if (failures.size() < MAX_FAILURES_REPORTED && failures.putIfAbsent(now + ": " + who, failure) == null) {
             System.out.println(Instant.now() + " FAILED " + failure);
         }
     }

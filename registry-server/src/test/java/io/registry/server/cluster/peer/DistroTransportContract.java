@@ -56,7 +56,7 @@ abstract class DistroTransportContract {
     abstract Node start(String id, long incarnation);
 
     /** Starts a node that is no member, and knows the members. */
-    abstract Node startStranger(String id);
+    abstract Node startNonMember(String id);
 
     /** Ends what is left. */
     abstract void stopAll();
@@ -180,17 +180,17 @@ abstract class DistroTransportContract {
     void aStrangerIsNotHeardAndHearsNothing() {
         Node one = start("one", 1);
         Node two = start("two", 1);
-        Node stranger = startStranger("stranger");
+        Node nonMember = startNonMember("stranger");
         awaitHearing(one, two);
 
         for (int i = 0; i < 50; i++) {
-            stranger.send(one.id(), ack(stranger, 1));
-            one.send(stranger.id(), ack(one, 1));
+            nonMember.send(one.id(), ack(nonMember, 1));
+            one.send(nonMember.id(), ack(one, 1));
             awaitArrival(two, one, 1_000 + i);
         }
 
-        assertThat(one.received()).noneMatch(message -> message.sender().equals(stranger.id()));
-        assertThat(stranger.received()).isEmpty();
+        assertThat(one.received()).noneMatch(message -> message.sender().equals(nonMember.id()));
+        assertThat(nonMember.received()).isEmpty();
     }
 
     /** Says something again and again, since any of it may be lost, until it is heard. */

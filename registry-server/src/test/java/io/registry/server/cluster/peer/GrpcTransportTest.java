@@ -11,8 +11,8 @@ class GrpcTransportTest extends DistroTransportContract {
     }
 
     @Override
-    Node startStranger(String id) {
-        return fixture.startStranger(fixture.config(id, 1));
+    Node startNonMember(String id) {
+        return fixture.startNonMember(fixture.config(id, 1));
     }
 
     @Override

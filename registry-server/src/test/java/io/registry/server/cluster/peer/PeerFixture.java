@@ -49,7 +49,7 @@ final class PeerFixture implements AutoCloseable {
     private final Over over;
     private final Map<NodeId, ClusterMember> addresses = new ConcurrentHashMap<>();
     private final List<TestNode> nodes = new CopyOnWriteArrayList<>();
-    private final List<TestNode> strangers = new CopyOnWriteArrayList<>();
+    private final List<TestNode> nonMembers = new CopyOnWriteArrayList<>();
 
     PeerFixture(Over over) {
         this.over = over;
@@ -92,15 +92,15 @@ final class PeerFixture implements AutoCloseable {
     }
 
     /** Starts a node that is a member for itself only. */
-    TestNode startStranger(PeerConfig config) {
-        return startStranger(config, null);
+    TestNode startNonMember(PeerConfig config) {
+        return startNonMember(config, null);
     }
 
     /** Starts a node that encrypts, and is a member for itself only. */
-    TestNode startStranger(PeerConfig config, @Nullable MemberTls tls) {
+    TestNode startNonMember(PeerConfig config, @Nullable MemberTls tls) {
         TestNode node = new TestNode(config, tls);
         nodes.forEach(other -> node.membership.add(other.member()));
-        strangers.add(node);
+        nonMembers.add(node);
         node.open();
         return node;
     }
@@ -108,7 +108,7 @@ final class PeerFixture implements AutoCloseable {
     @Override
     public void close() {
         nodes.forEach(TestNode::stop);
-        strangers.forEach(TestNode::stop);
+        nonMembers.forEach(TestNode::stop);
     }
 
     /** Who the members are, as the test says. */

@@ -59,7 +59,7 @@ class ListsOfEverythingTest {
     /** As long as a name may be, of characters that take three bytes. */
     private static final String LONG = "\u540d".repeat(500);
 
-    private static final PeerCalls NOBODY = (peer, command, deadline) -> {
+    private static final PeerCalls NO_PEERS = (peer, command, deadline) -> {
         throw new AssertionError("there is no other node");
     };
 
@@ -74,7 +74,7 @@ class ListsOfEverythingTest {
                 node.pushes,
                 new HttpSubscriptions(node.loop, node.time, node.pushes, (endpoint, ready) -> node.connect("http")),
                 alone,
-                NOBODY,
+                NO_PEERS,
                 Runnable::run);
         new PrometheusRoutes(node.services, 100_000).addTo(routes);
         new V1ServiceRoutes(
@@ -88,12 +88,12 @@ class ListsOfEverythingTest {
         new LoaderRoutes(node.clients, loads(), rebalancer()).addTo(routes);
         FormInstances forms = new FormInstances(node.operators.instances(), new Switches(node.store));
         new AdminInstanceRoutes(forms, node.operators.instances(), node.services).addTo(routes);
-        new VerifyRoutes(new ServiceRepair(node.loop, node.distro, node.services, alone, NOBODY), node.services)
+        new VerifyRoutes(new ServiceRepair(node.loop, node.distro, node.services, alone, NO_PEERS), node.services)
                 .addTo(routes);
     }
 
     private MemberLoads loads() {
-        return new MemberLoads(alone, NOBODY, node.clients, () -> true, () -> 0, () -> 0);
+        return new MemberLoads(alone, NO_PEERS, node.clients, () -> true, () -> 0, () -> 0);
     }
 
     private Rebalancer rebalancer() {

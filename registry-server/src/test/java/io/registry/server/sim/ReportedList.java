@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * @param revision the service's revision on the sending node; 0 if the service did not exist
  * @param instances each instance's version by address, marked if it is unhealthy
  */
-record Said(long revision, long lastRefTime, Map<String, String> instances) {
+record ReportedList(long revision, long lastRefTime, Map<String, String> instances) {
 
     private static final String VERSION = "version";
     private static final String UNHEALTHY = "!";
@@ -25,9 +25,9 @@ record Said(long revision, long lastRefTime, Map<String, String> instances) {
         return new Instance("", ip, port, 1, true, true, true, "DEFAULT", Map.of(VERSION, version));
     }
 
-    static Said of(ServiceAnswer answer) {
+    static ReportedList of(ServiceAnswer answer) {
         List<InstanceBytes> shown = answer.payload().shown().instances();
-        return new Said(
+        return new ReportedList(
                 answer.payload().revision(),
                 answer.lastRefTime(),
                 versions(shown.stream().map(InstanceBytes::instance).toList()));

@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
  * All ways by which an instance comes in. Each takes the same texts, by the names that they have in a form, and writes
  * them in its own way: in an address, a form, or JSON, as a text or as the bare number or truth word that it spells.
  */
-final class Doors implements AutoCloseable {
+final class Protocols implements AutoCloseable {
 
     /** What a form says; a beat leaves out what it has no place for. */
     static final List<String> OF_SERVICE = List.of("namespaceId", "groupName", "serviceName");
@@ -34,17 +34,17 @@ final class Doors implements AutoCloseable {
     private final Http http;
     private final Random random;
     private final List<Naming> clients = new ArrayList<>();
-    private final Map<String, Door> ephemeral = new LinkedHashMap<>();
-    private final Map<String, Door> persistent = new LinkedHashMap<>();
+    private final Map<String, Protocol> ephemeral = new LinkedHashMap<>();
+    private final Map<String, Protocol> persistent = new LinkedHashMap<>();
 
     /** One way in. */
-    interface Door {
+    interface Protocol {
         /** Registers an instance and returns null, or why it was refused. */
         @Nullable
         String register(Map<String, String> written);
     }
 
-    Doors(TestServer server, Random random) {
+    Protocols(TestServer server, Random random) {
         this.http = new Http(server);
         this.random = random;
         for (String path :
@@ -71,12 +71,12 @@ final class Doors implements AutoCloseable {
     }
 
     /** Returns the ways of instances that live as long as their clients are heard, by their names. */
-    Map<String, Door> ephemeral() {
+    Map<String, Protocol> ephemeral() {
         return ephemeral;
     }
 
     /** Returns the ways of instances that stay, by their names. */
-    Map<String, Door> persistent() {
+    Map<String, Protocol> persistent() {
         return persistent;
     }
 
