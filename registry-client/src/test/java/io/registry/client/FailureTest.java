@@ -69,7 +69,7 @@ class FailureTest {
     }
 
     @Test
-    void whoReachesNoServerIsToldWhy() {
+    void aCallerThatReachesNoServerGetsTheReason() {
         try (NamingService naming = client("127.0.0.1:1", SHORT).build()) {
             Await.until(
                     "told",
@@ -81,7 +81,7 @@ class FailureTest {
 
     @Test
     @Timeout(30)
-    void nobodyWaitsForConsumersThatNobodyCanAsk() {
+    void leavingDoesNotWaitForConsumersThatCannotBeQueried() {
         try (NamingService naming = client("127.0.0.1:1", SHORT).build()) {
             failure(() -> naming.registerInstance("s", "10.0.0.1", 80));
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class FuzzyWatchTest extends WithStubServer {
 
     @Test
-    void aWatcherWhoseExecutorFailsCostsNobodyElseTheEvent() {
+    void aWatcherWhoseExecutorFailsDoesNotCostOthersTheEvent() {
         FuzzyWatcher deaf = new FuzzyWatcher() {
             @Override
             public void onEvent(FuzzyWatchEvent event) {

@@ -140,7 +140,7 @@ class HttpBeatTest {
     }
 
     @Test
-    void beatsAreLightAsLongAsTheServerSaysSo() {
+    void beatsAreLightAsLongAsTheServerAllowsIt() {
         beats = number -> switch (number) {
             case 1 -> beat(10_200, 100, null);
             case 2, 3 -> beat(10_200, 100, true);
@@ -368,7 +368,7 @@ class HttpBeatTest {
     }
 
     @Test
-    void whoeverWaitsForAListIsLetGoWithTheSubscription() {
+    void aCallerWaitingForAListIsReleasedWhenTheSubscriptionEnds() {
         CountDownLatch held = new CountDownLatch(1);
         others = call -> {
             await(held);

@@ -176,7 +176,7 @@ class HttpServersTest {
     }
 
     @Test
-    void whoeverWaitsForWhatMatchesIsLetGoWithTheWatch() throws IOException {
+    void aCallerWaitingForMatchesIsReleasedWhenTheWatchEnds() throws IOException {
         CompletableFuture<Set<ServiceKey>> closed;
         try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
                 NamingService naming = RegistryClient.builder()

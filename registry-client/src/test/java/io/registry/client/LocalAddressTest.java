@@ -58,7 +58,7 @@ class LocalAddressTest {
     }
 
     @Test
-    void aRegistryOnThisMachineSaysNothingOfTheNetwork() {
+    void aRegistryOnThisMachineProvesNothingAboutTheNetwork() {
         assertThat(towards(Map.of("one", "127.0.0.1"), "10.2.0.7")).isEqualTo("10.2.0.7");
         assertThat(towards(Map.of("one", "127.0.0.1"))).isEqualTo("127.0.0.1");
         assertThat(LocalAddress.towards("127.0.0.1:8848")).isEqualTo(LocalAddress.find());

@@ -162,7 +162,7 @@ class LoginTest {
 
     @ParameterizedTest
     @EnumSource
-    void aRefusalThatALoginMendsIsNotTold(Transport transport) {
+    void aRefusalThatALoginFixesIsNotReported(Transport transport) {
         try (NamingService naming = client(transport).build()) {
             naming.registerInstance("s", ONE);
             pass(Duration.ofMillis(5_200));

@@ -208,7 +208,7 @@ class RefusalTest {
     }
 
     @Test
-    void whoeverComesWhileAnotherIsRefusedIsNotRefusedWithHim() throws Exception {
+    void aCallArrivingWhileAnotherIsRefusedIsNotRefusedWithIt() throws Exception {
         CountDownLatch answered = new CountDownLatch(1);
         server.answer(request -> {
             if (!request.type().endsWith("InstanceRequest")
@@ -263,7 +263,7 @@ class RefusalTest {
     }
 
     @Test
-    void whatNobodyFollowsIsNotMissedAlthoughTheServerRefusesToForgetIt() {
+    void anUnfollowedServiceIsNotMissedAlthoughTheServerRefusesToUnsubscribe() {
         ServiceListener listener = into(new CopyOnWriteArrayList<>());
         naming.subscribe("s", listener);
         refused = "SubscribeServiceRequest";

@@ -109,7 +109,7 @@ class ScriptedServerTest extends WithStubServer {
     }
 
     @Test
-    void whatIsDeregisteredWithoutAConnectionIsSaidOnTheNextOne() {
+    void aDeregistrationWithoutAConnectionIsSentOnTheNextOne() {
         naming.registerInstance("s", ONE.ip(), 80);
         naming.registerInstance("s", TWO.ip(), 80);
         naming.registerInstance("stays", ONE.ip(), 80);
@@ -289,7 +289,7 @@ class ScriptedServerTest extends WithStubServer {
     }
 
     @Test
-    void whatNobodyWaitsForAnyMoreIsNotAsked() {
+    void aQueryThatIsNoLongerAwaitedIsNotSent() {
         server.answer(request -> Answers.error(PayloadError.NOT_READY, "starting"));
         try (NamingService hasty =
                 client(server.address()).requestTimeout(Duration.ofSeconds(1)).build()) {

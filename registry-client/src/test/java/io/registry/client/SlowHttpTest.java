@@ -95,7 +95,7 @@ class SlowHttpTest {
     }
 
     @Test
-    void questionsThatNobodyWaitsForAreNotAsked() {
+    void queriesWithoutAWaitingCallerAreNotSent() {
         Instance persistent = Instance.builder("10.0.0.1", 80).ephemeral(false).build();
         CompletableFuture<?> first = call(() -> proxy.query(service("first")));
         List<CompletableFuture<?>> givenUp = List.of(
@@ -163,7 +163,7 @@ class SlowHttpTest {
     }
 
     @Test
-    void aRefusedChangeEndsNoInstanceWhoseFirstRefusalNobodyWaitedFor() {
+    void aRefusedChangeEndsNoInstanceWhoseFirstRefusalWasNotAwaited() {
         Instance instance = Instance.of("10.0.0.1", 80);
         call(() -> proxy.register(this, service("s"), instance)).cancel(false);
         answer(403, "not yet");
@@ -181,7 +181,7 @@ class SlowHttpTest {
     }
 
     @Test
-    void whatSomebodyElseHasRegisteredSinceIsNotWithdrawnAgain() {
+    void whatAnotherCallerHasRegisteredSinceIsNotWithdrawnAgain() {
         Instance instance = Instance.of("10.0.0.1", 80);
         begin(() -> proxy.register(this, service("s"), instance));
         answer("ok");
@@ -197,7 +197,7 @@ class SlowHttpTest {
     }
 
     @Test
-    void whatSomebodyElseHasRegisteredTooStaysAsHeWantsIt() {
+    void whatAnotherCallerHasRegisteredTooKeepsThatRegistration() {
         Instance light = Instance.builder("10.0.0.1", 80).weight(1).build();
         Instance heavy = Instance.builder("10.0.0.1", 80).weight(7).build();
         begin(() -> proxy.register(this, service("s"), light));

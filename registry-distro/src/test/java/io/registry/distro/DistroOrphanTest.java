@@ -169,7 +169,7 @@ class DistroOrphanTest {
     }
 
     @Test
-    void whatThisNodeHadGivenUpAndIsHandedBackGoesUnlessItIsHeard() {
+    void aRecordGivenUpAndHandedBackExpiresUnlessItIsRenewed() {
         a.register(BEAT, ClientKind.BEAT);
         DistroRecord<Parts> own = a.record(BEAT);
         Version later =

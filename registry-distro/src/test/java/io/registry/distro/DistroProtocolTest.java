@@ -29,7 +29,7 @@ class DistroProtocolTest {
     private final DistroProtocol<String, Parts> node = a.node;
 
     @Test
-    void aPublicationIsOwnedStampedAndTold() {
+    void aPublicationIsOwnedVersionedAndReported() {
         assertThat(node.publish(LINK, ClientKind.CONNECTION, UP, ORDERS)).isTrue();
 
         DistroRecord<Parts> record = a.record(LINK);
@@ -157,7 +157,7 @@ class DistroProtocolTest {
     }
 
     @Test
-    void aLapseKeepsTheTimesAndRaisesTheCount() {
+    void aHeartbeatTimeoutKeepsTheTimesAndRaisesTheCount() {
         a.register(BEAT, ClientKind.BEAT);
         Version registered = a.stamp(BEAT);
         a.time.pass(Duration.ofSeconds(15));
@@ -183,7 +183,7 @@ class DistroProtocolTest {
     }
 
     @Test
-    void aBeatThatRevivesKeepsWhenItWasTold() {
+    void aBeatThatRevivesKeepsTheContentTime() {
         a.register(BEAT, ClientKind.BEAT);
         Version registered = a.stamp(BEAT);
         node.heartbeatTimedOut(BEAT, DOWN, ORDERS);
@@ -322,7 +322,7 @@ class DistroProtocolTest {
     }
 
     @Test
-    void aListenerMayWriteWhileItIsTold() {
+    void aListenerMayWriteWhileItIsNotified() {
         DistroFixture world = new DistroFixture();
         ClientId other = new ClientId("other");
         List<ClientId> order = new ArrayList<>();

@@ -53,7 +53,7 @@ class SimulationAblationTest {
     }
 
     @Test
-    void whatIsUnderWayIsRepairedNeedlesslyWithoutBusyBuckets() {
+    void changesInFlightAreRepairedNeedlesslyWithoutBusyBuckets() {
         long with = needlessRepairs(Protocols.REAL);
 
         assertThat(needlessRepairs(without(Rule.BUSY_BUCKETS))).isGreaterThan(with * 3 / 2);
@@ -68,7 +68,7 @@ class SimulationAblationTest {
     }
 
     @Test
-    void anInstanceVanishesThatNobodyDefends() {
+    void anInstanceVanishesWithoutDefence() {
         bothWays(Rule.DEFENCE, SimulationAblationTest::anInstanceBrieflySendsHeartbeatsToTheOtherSide);
     }
 
@@ -103,17 +103,17 @@ class SimulationAblationTest {
     }
 
     @Test
-    void aNodeThatStartsLacksWhatNobodySpeaksForWithoutBeingToldOfIt() {
+    void aStartingNodeLacksOrphansUnlessTheyAreSentToIt() {
         bothWays(Rule.ORPHANS_TO_LOADING, SimulationAblationTest::aNodeStartsWhileAnotherIsDown);
     }
 
     @Test
-    void aNodeThatStartsLacksWhatIsAboutToBeAnOrphanWithoutBeingToldOfIt() {
+    void aStartingNodeLacksImminentOrphansUnlessTheyAreSentToIt() {
         bothWays(Rule.ORPHANS_TO_LOADING, SimulationAblationTest::aNodeStartsWhenAnotherHasJustDied);
     }
 
     @Test
-    void whatAnOwnerDoesNotListStaysWhereThatSaysNothing() {
+    void whatAnOwnerDoesNotListStaysWithoutTheOmissionRule() {
         bothWays(Rule.OMISSION, SimulationAblationTest::aConnectionClosesDuringALongPartition);
     }
 

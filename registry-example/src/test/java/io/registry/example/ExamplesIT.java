@@ -75,7 +75,7 @@ class ExamplesIT extends WithServer {
     }
 
     @Test
-    void aServerThatIsNotThereIsSaid() {
+    void aMissingServerIsReported() {
         try (Child program = start("RegisterAndSubscribe", "--server", "127.0.0.1:1")) {
             assertThat(program.awaitEnd()).as(program.output()).isEqualTo(1);
             assertThat(program.output()).contains("UNREACHABLE", "Is a server running there?");
@@ -83,7 +83,7 @@ class ExamplesIT extends WithServer {
     }
 
     @Test
-    void aWrongOptionIsSaid() {
+    void aWrongOptionIsReported() {
         try (Child program = start("RegisterAndSubscribe", "--sevrer", "127.0.0.1:1")) {
             assertThat(program.awaitEnd()).as(program.output()).isEqualTo(2);
             assertThat(program.output()).contains("--sevrer", "--server");

@@ -39,7 +39,7 @@ class LoadGeneratorIT extends WithServer {
     }
 
     @Test
-    void aNumberOutOfItsBoundsIsSaid() {
+    void aNumberOutOfItsBoundsIsReported() {
         try (Child program = start("LoadGenerator", "--clients", "0")) {
             assertThat(program.awaitEnd()).as(program.output()).isEqualTo(2);
             assertThat(program.output()).contains("--clients: 0 (expected: 1..1000)");

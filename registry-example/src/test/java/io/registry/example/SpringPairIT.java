@@ -40,7 +40,7 @@ class SpringPairIT {
     }
 
     @Test
-    void anApplicationThatIsNotThereIsSaid() {
+    void aMissingApplicationIsReported() {
         try (Child program = start("Greeter", "Greter")) {
             assertThat(program.awaitEnd()).as(program.output()).isEqualTo(2);
             assertThat(program.output()).contains("application: Greter (expected: Greeter or Visitor)");

@@ -52,7 +52,7 @@ class FailingClientTest {
     }
 
     @Test
-    void anErrorIsToldAndAskingGoesOnAndTheClientIsGivenBack() {
+    void anErrorIsReportedAndAskingGoesOnAndTheClientIsGivenBack() {
         failures.add(new NoClassDefFoundError("of-the-client"));
         ManagedChannel channel = channel();
         try (Greeter greeter = Greeter.start("a")) {

@@ -147,7 +147,7 @@ class ResolverIT {
     }
 
     @Test
-    void whereNobodyIsACallFailsAndOneThatWaitsIsServedLater() {
+    void withoutInstancesACallFailsAndOneThatWaitsIsServedLater() {
         ManagedChannel channel = channel("registry:///" + service);
 
         assertThatThrownBy(() -> call(channel)).isInstanceOfSatisfying(StatusRuntimeException.class, e -> {

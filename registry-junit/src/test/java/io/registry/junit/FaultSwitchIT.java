@@ -90,7 +90,7 @@ class FaultSwitchIT {
     }
 
     @Test
-    void whoeverAsksTheSilentRegistryIsNotToldOfItsEnd() throws Exception {
+    void aCallerOfTheSilentRegistryDoesNotNoticeItsEnd() throws Exception {
         registry.silence();
         CompletableFuture<HttpResponse<String>> answer = ask();
 
@@ -145,7 +145,7 @@ class FaultSwitchIT {
     }
 
     @Test
-    void aFaultThatCannotBeIsSaid() {
+    void anImpossibleFaultIsReported() {
         assertThatThrownBy(registry::start)
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("runs as process " + registry.pid());

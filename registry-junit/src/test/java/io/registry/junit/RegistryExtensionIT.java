@@ -64,7 +64,7 @@ class RegistryExtensionIT {
 
     /** Of classes that run at once: JUnit says after all to the first as well, though it has no registry. */
     @Test
-    void whoseStartHasFailedEndsNobodyElsesRegistry() {
+    void aFailedStartEndsNoOtherRegistry() {
         try (RegistryExtension shared = RegistryExtension.create()) {
             String jar = System.getProperty(ServerJar.PROPERTY);
             System.setProperty(ServerJar.PROPERTY, "missing.jar");

@@ -67,7 +67,7 @@ class RegistryIT {
     }
 
     @Test
-    void aStartThatFailsSaysWhy() {
+    void aFailedStartReportsTheReason() {
         assertThatThrownBy(() -> Registry.started("--registry.limits.batch=many"))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("ended with status 1")

@@ -92,7 +92,7 @@ class StarterIT {
     }
 
     @Test
-    void whoeverStopsHasLeftWhenItsPortCloses() {
+    void aStoppingApplicationHasLeftWhenItsPortCloses() {
         ConfigurableApplicationContext first = start();
         ConfigurableApplicationContext second = start();
         DiscoveryClient client = start("--registry.registration.enabled=false").getBean(DiscoveryClient.class);
@@ -124,7 +124,7 @@ class StarterIT {
     }
 
     @Test
-    void healthSaysWhatIsRegistered() {
+    void healthReportsWhatIsRegistered() {
         RegistryHealthIndicator health = start().getBean(RegistryHealthIndicator.class);
 
         assertThat(Objects.requireNonNull(health.health()).getStatus()).isEqualTo(Status.UP);
@@ -143,7 +143,7 @@ class StarterIT {
     }
 
     @Test
-    void anApplicationStartsWithoutItsRegistryAndSaysSo() {
+    void anApplicationStartsWithoutItsRegistryAndReportsIt() {
         ConfigurableApplicationContext alone = start("--registry.client.server-addr=127.0.0.1:1");
 
         RegistryHealthIndicator health = alone.getBean(RegistryHealthIndicator.class);

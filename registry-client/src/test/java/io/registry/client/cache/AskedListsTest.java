@@ -50,7 +50,7 @@ class AskedListsTest {
     }
 
     @Test
-    void aNewServerTakesNobodyAwayWhoWasThereAMomentAgo() {
+    void aNewServerRemovesNoRecentlyListedInstance() {
         ask(newServer(), "orders", "10.0.0.1", "10.0.0.2");
         time.pass(30_000);
 
@@ -58,7 +58,7 @@ class AskedListsTest {
     }
 
     @Test
-    void whomNobodyMentionsIsGoneAfterAWhileThoughEachAnswerIsOfANewServer() {
+    void anUnlistedInstanceExpiresThoughEachAnswerIsOfANewServer() {
         ask(newServer(), "orders", "10.0.0.1", "10.0.0.2");
         for (int i = 0; i < 7; i++) {
             time.pass(10_000);

@@ -115,7 +115,7 @@ class DiskCacheTest {
     }
 
     @Test
-    void whatNobodyFollowsGetsOldAndGoes() throws IOException {
+    void anUnfollowedServiceExpires() throws IOException {
         DiskCache cache = cache("127.0.0.1:8848");
         Path followed = written(cache, "followed");
         Path left = written(cache, "left");

@@ -88,7 +88,7 @@ class ServiceCacheTest {
     }
 
     @Test
-    void aServerThatWasHeardTwiceOnlyIsStillNew() {
+    void aServerThatAnsweredOnlyTwiceIsStillNew() {
         time.pass(7_500);
         first.accepted();
         first.messageReceived();
@@ -97,7 +97,7 @@ class ServiceCacheTest {
     }
 
     @Test
-    void aNewConnectionAddsAndTakesNobodyAway() {
+    void aNewConnectionAddsInstancesAndRemovesNone() {
         cache.applyUpdate(first, service(5, "10.0.0.1", "10.0.0.2"), false);
         ListSource second = second();
 
@@ -194,7 +194,7 @@ class ServiceCacheTest {
     }
 
     @Test
-    void aServerWhoseClockIsSetBackIsHeardAllTheSame() {
+    void aServerWhoseClockIsSetBackIsStillAccepted() {
         cache.applyUpdate(first, service(7_200_000, "10.0.0.1"), false);
         cache.applyUpdate(first, service(3_600_000, "10.0.0.2"), false);
 

@@ -37,7 +37,7 @@ class ChangeNotifierTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"has no thread", "is full", "drops it"})
-    void aListenerIsToldTheLastListAlthoughItsExecutorOnceFailed(String failure) {
+    void aListenerReceivesTheLastListAlthoughItsExecutorOnceFailed(String failure) {
         notifier.add(
                 this,
                 ORDERS,

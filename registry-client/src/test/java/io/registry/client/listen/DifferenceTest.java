@@ -24,7 +24,7 @@ class DifferenceTest {
     }
 
     @Test
-    void differencesAreTold() {
+    void differencesAreReported() {
         List<Instance> before = List.of(weighing(1, 1), weighing(2, 1), weighing(3, 1), weighing(4, 1));
         List<Instance> now = List.of(weighing(1, 1), weighing(3, 5), weighing(9, 1), weighing(4, 1));
 

@@ -102,20 +102,20 @@ class NativeImageMetadataTest {
     }
 
     @Test
-    void whatGrpcLooksUpIsTold() throws Exception {
+    void whatGrpcLooksUpIsDeclared() throws Exception {
         ReflectConfig config = ReflectConfig.read();
 
         assertThat(ofGrpc()).isNotEmpty().allMatch(config::covers);
     }
 
     @Test
-    void whatIsToldIsThere() throws Exception {
+    void everyDeclaredEntryExists() throws Exception {
         assertThat(ReflectConfig.read().missing()).isEmpty();
     }
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void nothingIsToldThatIsNotLookedUp() throws Exception {
+    void nothingIsDeclaredThatIsNotLookedUp() throws Exception {
         assertThat(ReflectConfig.read().unused(ofGrpc())).isEmpty();
     }
 

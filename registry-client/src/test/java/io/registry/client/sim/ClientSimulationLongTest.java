@@ -11,7 +11,7 @@ class ClientSimulationLongTest {
     private static final long COUNT = Long.getLong("sim.count", 100_000);
 
     @Test
-    void nobodyGoesDeafAndNobodyForgets() {
+    void noClientMissesUpdatesOrLosesRegistrations() {
         ClientSimulationTest.run(FIRST, COUNT);
     }
 }

@@ -18,7 +18,7 @@ class ClientSimulationTest {
     private static final long COUNT = Long.getLong("sim.count", 2_000);
 
     @Test
-    void nobodyGoesDeafAndNobodyForgets() {
+    void noClientMissesUpdatesOrLosesRegistrations() {
         run(FIRST, COUNT);
     }
 

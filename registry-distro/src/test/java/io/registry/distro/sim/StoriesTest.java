@@ -59,7 +59,7 @@ class StoriesTest {
     }
 
     @Test
-    void anInstanceHeardOnOneSideOnlyStaysThroughAPartition() {
+    void anInstanceRenewedOnOneSideOnlyStaysThroughAPartition() {
         Scenario story = Scenario.of(3).beats("y", "b").after(10);
 
         story.partition("a | b c").after(50).heal().settles();
@@ -190,7 +190,7 @@ class StoriesTest {
     }
 
     @Test
-    void aNodeThatLeavesTakesNobodyWithIt() {
+    void aNodeThatLeavesRemovesNoInstance() {
         Scenario story =
                 Scenario.of(3).connect("x", "a", "orders").beats("y", "b").after(6);
 
@@ -207,7 +207,7 @@ class StoriesTest {
     /** Its clients stay for the shortest time, have just given it up after the second, and are elsewhere after the others. */
     @ParameterizedTest
     @ValueSource(ints = {4, 12, 20, 45, 300})
-    void aNodeThatStoodStillTakesNobodyWithIt(int seconds) {
+    void aNodeThatWasFrozenRemovesNoInstance(int seconds) {
         Scenario still = Scenario.of(3).connect("x", "a", "orders").after(1);
         still.moves("x", "b").freezes("a", seconds).neverWithout("x", seconds + 70);
         assertThat(still.settles()).isLessThan(5);

@@ -268,7 +268,7 @@ class PayloadDecoderTest {
     }
 
     @Test
-    void typesThatNoClientMaySendAreTold() {
+    void typesThatNoClientMaySendAreRecognized() {
         assertThat(PayloadTypes.kindOf("InstanceRequest")).isEqualTo(PayloadTypes.Kind.UNARY);
         assertThat(PayloadTypes.kindOf("instanceRequest")).isEqualTo(PayloadTypes.Kind.UNKNOWN);
         assertThat(PayloadTypes.kindOf("ConnectionSetupRequest")).isEqualTo(PayloadTypes.Kind.SETUP);

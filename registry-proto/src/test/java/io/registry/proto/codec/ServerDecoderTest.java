@@ -57,7 +57,7 @@ class ServerDecoderTest {
     }
 
     @Test
-    void pushIsReadWithAllThatItSays() throws Exception {
+    void pushIsReadWithAllItsFields() throws Exception {
         WireService service = read(push(host("10.0.0.1", "1.0"), host("10.0.0.2", "2.5")), HostList.EMPTY);
 
         assertThat(service.name()).isEqualTo("s");

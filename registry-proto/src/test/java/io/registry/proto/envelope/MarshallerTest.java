@@ -111,7 +111,7 @@ class MarshallerTest {
     }
 
     @Test
-    void aMalformedMessageSaysSoAndDoesNotThrowIntoGrpc() {
+    void aMalformedMessageIsMarkedAndDoesNotThrowIntoGrpc() {
         refused(new ByteArrayInputStream(new byte[] {0x12, 0x7f}));
     }
 

@@ -69,7 +69,7 @@ class TidyTest {
     }
 
     @Test
-    void everyPackageSaysWhatItIsFor() {
+    void everyPackageDocumentsItsPurpose() {
         List<String> silent = new ArrayList<>();
         Set<Path> packages = new TreeSet<>();
         for (Path file : files(".java")) {

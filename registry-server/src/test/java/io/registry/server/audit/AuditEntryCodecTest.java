@@ -35,7 +35,7 @@ class AuditEntryCodecTest {
             3);
 
     @Test
-    void anEntryIsReadAsItWasWrittenAndAsTheSchemaSays() throws InvalidProtocolBufferException {
+    void anEntryRoundTripsAndMatchesTheSchema() throws InvalidProtocolBufferException {
         byte[] frame = frame(FULL);
 
         assertThat(AuditEntryCodec.entry(ByteBuffer.wrap(frame), 0, frame.length))

@@ -158,7 +158,7 @@ class AuditLogTest {
     }
 
     @Test
-    void whatDoesNotFitIntoTheQueueIsCountedAndSaid() throws InterruptedException {
+    void whatDoesNotFitIntoTheQueueIsCountedAndReported() throws InterruptedException {
         AuditLog recorder = started(16 << 20);
         CountDownLatch over = new CountDownLatch(1);
         var unused = thread.submit(() -> {
@@ -260,7 +260,7 @@ class AuditLogTest {
     }
 
     @Test
-    void whoeverAsksWhileTheDiskHangsWaitsForTheSame() {
+    void callersShareOneWaitWhileTheDiskHangs() {
         AuditLog recorder = started(1 << 20);
         CountDownLatch over = new CountDownLatch(1);
         var unused = thread.submit(() -> {
@@ -364,7 +364,7 @@ class AuditLogTest {
     }
 
     @Test
-    void whereTheDirectoryCannotBeMadeNothingIsRecordedAndNobodyNotices() throws IOException {
+    void whereTheDirectoryCannotBeMadeNothingIsRecordedAndNoCallerNotices() throws IOException {
         directory = Files.writeString(directory.resolve("file"), "in the way");
         AuditLog recorder = started(1 << 20);
         recorder.accept(came(ORDERS, instance("10.0.0.1"), "lost", OPS));
@@ -397,7 +397,7 @@ class AuditLogTest {
     }
 
     @Test
-    void aRecorderThatIsOffSaysSo() {
+    void aDisabledAuditLogReportsThatItIsOff() {
         AuditLog recorder =
                 new AuditLog(new AuditConfig(false, directory.resolve("flight"), 1 << 20, 0), wallMillis::get, thread);
         recorder.start("test");

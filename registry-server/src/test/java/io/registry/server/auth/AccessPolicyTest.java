@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class AccessPolicyTest {
 
     @Test
-    void whereThereAreNoAccountsNobodyMayDoAnything() {
+    void withoutAccountsEverythingIsDenied() {
         AccessPolicy policy = new AccessPolicy(
                 new PersistentStore(),
                 credentials -> Authenticator.Identity.of(Principal.user("bob")),

@@ -73,7 +73,7 @@ class AccountOperatorTest {
     }
 
     @Test
-    void ofTwoWhoCreateOneUserOneIsToldThatItIsThere() {
+    void ofTwoCallersCreatingOneUserOneLearnsThatItExists() {
         CompletionStage<Void> first = accounts.create("alice", "of the first");
         CompletionStage<Void> second = accounts.create("alice", "of the second");
 
@@ -106,7 +106,7 @@ class AccountOperatorTest {
     }
 
     @Test
-    void aRoleThatNobodyHasAnyMoreIsGivenNothing() {
+    void aRoleWithoutUsersIsGrantedNothing() {
         log.become(LateLog.Manner.AT_ONCE);
         accounts.bind("single", "bob");
         log.become(LateLog.Manner.WAITING);

@@ -99,7 +99,7 @@ class AdminBootstrapTest {
 
     /** An output that is kept is no place for a password. */
     @Test
-    void whereTheOutputIsALogItSaysOnlyWhichFileHasThePassword() throws IOException {
+    void whereTheOutputIsALogItOnlyNamesThePasswordFile() throws IOException {
         Path file = directory.resolve("admin-password");
 
         assertThat(new AdminBootstrap(store, log, passwords, new Secrets(), "", false, () -> 1_000, shown::add, file)

@@ -41,7 +41,7 @@ class DenialReportTest {
     }
 
     @Test
-    void whoIsToldToWaitIsOneLineHoweverLong() {
+    void rateLimitDenialsShareOneLineWhateverTheDelay() {
         Resource orders = new Resource("public", "g", "orders");
         for (int i = 1; i <= 6; i++) {
             report.add(Principal.ANONYMOUS, "10.0.0.1", Rule.REGISTER, orders, "too often, try again in " + i + " s");

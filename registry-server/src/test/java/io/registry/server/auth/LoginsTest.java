@@ -100,7 +100,7 @@ class LoginsTest {
     }
 
     @Test
-    void anErrorWhileOneIsComparedLeavesNobodyWaiting() throws InterruptedException {
+    void anErrorDuringAComparisonLeavesNoCallerWaiting() throws InterruptedException {
         passwords.gate = new CountDownLatch(1);
         passwords.broken = true;
         CompletableFuture<Account> login =
@@ -162,7 +162,7 @@ class LoginsTest {
 
     /** An address that has no attempt left takes none of those that a name has. */
     @Test
-    void anAddressThatHasToWaitKeepsNobodyElseWaiting() {
+    void anAddressThatHasToWaitDelaysNoOther() {
         for (int i = 0; i < 50; i++) {
             assertThat(logins.account("nobody" + i, "guess", "10.0.0.1")).isNull();
         }
@@ -178,7 +178,7 @@ class LoginsTest {
 
     /** A process that was given a wrong one says it again and again. */
     @Test
-    void theSameWrongPasswordIsComparedOnceAndKeepsNobodyWaiting() {
+    void theSameWrongPasswordIsComparedOnceAndDelaysNoCaller() {
         for (int i = 0; i < 200; i++) {
             assertThat(logins.account("nacos", "nacos", "10.0.0.1")).isNull();
             assertThat(logins.account("nobody", "nacos", "10.0.0.1")).isNull();

@@ -81,7 +81,7 @@ class AccessMatrixTest {
         }
 
         @Test
-        void everyMappingAsksWhatTheTableSays() throws IOException {
+        void everyMappingRequiresWhatTheTableSpecifies() throws IOException {
             Map<String, Row> table = AccessTable.read("access/mappings.txt");
             Map<String, String> wrong = new TreeMap<>();
             List<String> mappings = new ArrayList<>();
@@ -103,7 +103,7 @@ class AccessMatrixTest {
         }
 
         @Test
-        void everyTypeOfRequestAsksWhatTheTableSays() throws IOException {
+        void everyRequestTypeRequiresWhatTheTableSpecifies() throws IOException {
             Map<String, Row> table = AccessTable.read("access/payloads.txt");
             Map<String, String> wrong = new TreeMap<>();
             Set<String> types = new LinkedHashSet<>(types(RequestPayload.class));
@@ -163,7 +163,7 @@ class AccessMatrixTest {
         }
 
         @Test
-        void figuresAskForAnyUserWhereTheyAreNotOpenAndHealthForNobody() {
+        void metricsRequireAnyUserWhereTheyAreNotOpenAndHealthRequiresNoLogin() {
             Map<String, String> wrong = new TreeMap<>();
             findWrong(
                     Row.of(mode == Mode.REQUIRED ? "account" : "open", "-", "-"),

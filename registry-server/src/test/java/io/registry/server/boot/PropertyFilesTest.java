@@ -55,7 +55,7 @@ class PropertyFilesTest {
 
     /** It stays what it was: the value may be the name of a directory or the secret of a cluster. */
     @Test
-    void aValueInUtf8WithoutAMarkIsTold(@TempDir Path directory) throws IOException {
+    void aValueInUtf8WithoutAMarkCausesAWarning(@TempDir Path directory) throws IOException {
         Files.writeString(directory.resolve("application.properties"), "registry.cluster.name=b\u00fccher\n");
 
         Settings settings = settings(directory.toUri());

@@ -181,7 +181,7 @@ class RegistryPropertiesTest {
     }
 
     @Test
-    void theFileBesideTheDataSaysWhereMembersAreUnlessSomethingElseDoes(@TempDir Path directory) throws IOException {
+    void theFileBesideTheDataLocatesMembersUnlessSomethingElseDoes(@TempDir Path directory) throws IOException {
         Files.writeString(directory.resolve("cluster.conf"), "127.0.0.1\nb:2848\n");
         Map<String, String> given =
                 Map.of("registry.data-dir", directory.toString(), "registry.cluster.secret", "0123456789abcdef");
@@ -334,7 +334,7 @@ class RegistryPropertiesTest {
     }
 
     @Test
-    void figuresAreOpenOnLoopbackOnlyUnlessSaid() {
+    void metricsAreOpenOnLoopbackOnlyUnlessConfigured() {
         Map<String, String> beyond = Map.of("server.address", "0.0.0.0", "registry.access.clients", "required");
         Map<String, String> said = new HashMap<>(beyond);
         said.put("registry.access.metrics", "open");
@@ -345,7 +345,7 @@ class RegistryPropertiesTest {
     }
 
     @Test
-    void theModeSaysWhoLogsInAndClientsAloneAsBeforeIt() {
+    void theModeDecidesWhoLogsInAndTheClientsSettingAloneWorksAsBefore() {
         AccessConfig.Login open = AccessConfig.Login.OPEN;
         AccessConfig.Login required = AccessConfig.Login.REQUIRED;
 
@@ -372,7 +372,7 @@ class RegistryPropertiesTest {
 
     /** Machines that build and deploy have variables for registries of other kinds. */
     @Test
-    void anUnknownVariableIsToldWithoutItsValueAndStopsNothing() {
+    void anUnknownVariableIsReportedWithoutItsValueAndStopsNothing() {
         Settings settings = variables(Map.of(
                 "REGISTRY_URL", "https://registry.example.org",
                 "REGISTRY_USER", "ci",
@@ -389,7 +389,7 @@ class RegistryPropertiesTest {
     }
 
     @Test
-    void whatLooksLikeAMistypedSettingIsTold() {
+    void whatLooksLikeAMistypedSettingIsReported() {
         StandardEnvironment environment = new StandardEnvironment();
         environment.getPropertySources().remove(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME);
         environment

@@ -79,7 +79,7 @@ class MemberFileTest {
     }
 
     @Test
-    void anAddressThatIsThereTwiceCountsOnceAndIsToldOnce() throws IOException {
+    void aDuplicateAddressCountsOnceAndIsReportedOnce() throws IOException {
         Files.writeString(file, "10.0.0.1\n10.0.0.2\n10.0.0.1:8848\n");
 
         try (LogCapture log = LogCapture.of(MemberFile.class)) {

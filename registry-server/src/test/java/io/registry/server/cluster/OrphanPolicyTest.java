@@ -88,7 +88,7 @@ class OrphanPolicyTest {
     }
 
     @Test
-    void whoeverPublishesSomethingElseIsNoSuccessor() {
+    void aClientThatPublishesSomethingElseIsNoSuccessor() {
         drainOneThatPublishesBoth();
         Receiver other = core.connect("other");
         core.operators.connections().register(CoreFixture.CALLER, other.client, ORDERS, instance("10.0.0.2", 80));
@@ -125,7 +125,7 @@ class OrphanPolicyTest {
     }
 
     @Test
-    void whoeverDeregistersItsOwnMeansNoOrphan() {
+    void aClientThatDeregistersItsOwnInstanceRemovesNoOrphan() {
         drainOneThatPublishesBoth();
         Receiver other = core.connect("other");
         core.operators.connections().register(CoreFixture.CALLER, other.client, ORDERS, instance("10.0.0.2", 80));

@@ -89,7 +89,7 @@ class PeerCommandCodecTest {
 
     @ParameterizedTest
     @MethodSource("commands")
-    void aCommandIsReadAsItWasWrittenAndAsTheSchemaSays(PeerCommand command) throws InvalidProtocolBufferException {
+    void aCommandRoundTripsAndMatchesTheSchema(PeerCommand command) throws InvalidProtocolBufferException {
         byte[] bytes = PeerCommandCodec.encode(command);
 
         assertThat(PeerCommandCodec.command(bytes)).isEqualTo(command);
@@ -98,7 +98,7 @@ class PeerCommandCodecTest {
 
     @ParameterizedTest
     @MethodSource("replies")
-    void aReplyIsReadAsItWasWrittenAndAsTheSchemaSays(PeerReply reply) throws InvalidProtocolBufferException {
+    void aReplyRoundTripsAndMatchesTheSchema(PeerReply reply) throws InvalidProtocolBufferException {
         byte[] bytes = PeerCommandCodec.encode(reply);
 
         assertThat(PeerCommandCodec.reply(bytes)).isEqualTo(reply);

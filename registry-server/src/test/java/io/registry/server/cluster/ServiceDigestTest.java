@@ -72,7 +72,7 @@ class ServiceDigestTest {
     }
 
     @Test
-    void whatIsSaidOfOtherServicesAndWhenItWasSaidDoesNotCount() {
+    void otherServicesAndTimestampsDoNotCount() {
         DistroRecord<ClientData> heardAgain = record("c2", "n2", 7, publication("10.0.0.2", "blue"));
         ClientData elsewhere = ClientData.EMPTY.with(OTHER, publication("10.0.0.9", "blue"));
         DistroRecord<ClientData> apart = new DistroRecord<>(

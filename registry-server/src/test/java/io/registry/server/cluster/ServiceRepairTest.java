@@ -122,7 +122,7 @@ class ServiceRepairTest {
     }
 
     @Test
-    void aMemberThatCannotBeAskedIsSaidAndTheOthersAreRepaired() {
+    void anUnreachableMemberIsReportedAndTheOthersAreRepaired() {
         loseNews();
         publish(1, FIRST, 80);
         trio.cutOff.add(N3);
@@ -139,7 +139,7 @@ class ServiceRepairTest {
     }
 
     @Test
-    void whatCannotBeRepairedIsStillSaidAfterwards() {
+    void whatCannotBeRepairedIsStillReportedAfterwards() {
         publish(1, FIRST, 80);
         trio.time.advance(Duration.ofSeconds(1));
         loseNews();
@@ -159,7 +159,7 @@ class ServiceRepairTest {
     }
 
     @Test
-    void aNodeThatStandsAloneHasNobodyToAsk() {
+    void aStandaloneNodeHasNoMemberToAsk() {
         ServiceRepair repair = new ServiceRepair(
                 trio.node(1).loop,
                 trio.node(1).distro,

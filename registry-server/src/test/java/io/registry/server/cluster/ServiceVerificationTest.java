@@ -34,7 +34,7 @@ class ServiceVerificationTest {
     }
 
     @Test
-    void theGreaterStampCountsWhoeverOwnsIt() {
+    void theGreaterVersionCountsRegardlessOfItsOwner() {
         ServiceVerification found =
                 found(told(N1, entry(N1, 5, 1)), told(N2, entry(N2, 6, 1)), told(N3, entry(N1, 5, 1)));
 
@@ -44,7 +44,7 @@ class ServiceVerificationTest {
     }
 
     @Test
-    void thatNobodySpeaksForARecordIsNoDifference() {
+    void aRecordWithoutALiveOwnerIsNoDifference() {
         Entry spoken = entry(N1, 5, 1);
         Entry orphan = new Entry(spoken.client(), N1, 1, spoken.version(), 1, 1, true);
 

@@ -165,7 +165,7 @@ abstract class ClientContract extends EndingContract {
     }
 
     @Test
-    void listenerIsToldOfEveryChange() {
+    void listenerIsNotifiedOfEveryChange() {
         String service = newService();
         Host host = Host.of("10.1.1.1", 8080);
         consumer().subscribe(GROUP, service, "", service);
@@ -198,7 +198,7 @@ abstract class ClientContract extends EndingContract {
     }
 
     @Test
-    void listenerOfAClusterIsToldOfThatClusterOnly() {
+    void listenerOfAClusterIsNotifiedOfThatClusterOnly() {
         String service = newService();
         consumer().subscribe(GROUP, service, "c1", service + "-c1");
         consumer().subscribe(GROUP, service, "c2", service + "-c2");
@@ -218,7 +218,7 @@ abstract class ClientContract extends EndingContract {
     }
 
     @Test
-    void listenerIsToldOfWhatWasAlreadyThere() {
+    void listenerIsNotifiedOfExistingInstances() {
         String service = newService();
         Host host = Host.of("10.1.1.1", 8080);
         provider().register(GROUP, service, host);
@@ -229,7 +229,7 @@ abstract class ClientContract extends EndingContract {
     }
 
     @Test
-    void listenerIsToldTheDifferences() {
+    void listenerReceivesTheDifferences() {
         assumeTrue(version().tellsDifferences());
         String service = newService();
         Host host = Host.of("10.1.1.1", 8080);

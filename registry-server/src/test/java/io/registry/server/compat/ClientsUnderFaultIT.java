@@ -51,7 +51,7 @@ class ClientsUnderFaultIT {
     }
 
     @Test
-    void faultsStrikeByChance() {
+    void faultsStrikeAtRandom() {
         long seed = Long.getLong("tests.fault.seed", 2);
         try (FaultProgram program = new FaultProgram(cluster, seed, kinds(cluster.addresses()))) {
             program.run(Duration.ofMinutes(Integer.getInteger("tests.fault.client-minutes", 5)));

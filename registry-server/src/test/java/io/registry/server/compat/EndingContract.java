@@ -154,7 +154,7 @@ abstract class EndingContract extends VersionedClients {
     }
 
     @Test
-    void cutConsumerIsToldWhatItMissed() {
+    void cutConsumerReceivesWhatItMissed() {
         String service = newService();
         String group = "fuzzy-" + service;
         Host host = Host.of("10.1.1.1", 8080);
@@ -183,7 +183,7 @@ abstract class EndingContract extends VersionedClients {
     }
 
     @Test
-    void cutConsumerIsToldThatTheLastInstanceLeft() {
+    void cutConsumerIsNotifiedThatTheLastInstanceLeft() {
         String service = newService();
         Host host = Host.of("10.1.1.1", 8080);
         provider().register(GROUP, service, host);

@@ -96,7 +96,7 @@ class NodeClientIT {
     }
 
     @Test
-    void listenerIsToldOfEveryChangeUntilItIsTakenAway() {
+    void listenerIsNotifiedOfEveryChangeUntilItIsRemoved() {
         consumer.subscribe(GROUP, service, "", service);
 
         provider.register(GROUP, service, HOST);

@@ -103,7 +103,7 @@ class ProblemWatchTest {
     }
 
     @Test
-    void ofManyThatAreAlikeSomeAreToldAndTheOthersCounted() {
+    void ofManySimilarProblemsSomeAreListedAndTheOthersCounted() {
         for (int i = 0; i < 1000; i++) {
             wrong.add(problem(Kind.UNHEALTHY, Severity.NOTICE, "service " + i));
         }

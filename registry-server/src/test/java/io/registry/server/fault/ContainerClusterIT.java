@@ -63,7 +63,7 @@ class ContainerClusterIT {
     }
 
     @Test
-    void oneOfThreeContainersStandsStillAndHasEverythingWhenItGoesOn() {
+    void oneOfThreeContainersFreezesAndHasEverythingWhenItResumes() {
         write("before", 0);
         awaitShown("before", 0, 1, 2);
         pause(1, true);

@@ -30,7 +30,7 @@ class FaultIT {
 
     @Test
     @Tag("long")
-    void nobodyIsLeftOutHoweverLongANodeStandsStill() {
+    void noInstanceIsMissingHoweverLongANodeIsFrozen() {
         try (TestCluster cluster = TestCluster.forkApart(3);
                 WatchedLists lists = new WatchedLists(cluster)) {
             int node = 0;
@@ -42,7 +42,7 @@ class FaultIT {
     }
 
     @Test
-    void allIsWholeAgainAfterANodeWasKilledAndAnotherOneWasCutOffOrStoodStill() {
+    void theClusterRecoversAfterANodeWasKilledAndAnotherWasCutOffOrFrozen() {
         try (TestCluster cluster = TestCluster.forkBreakable(3, LONGER_LEASE)) {
             noInstanceIsMissingAfterANodeFroze(cluster);
             try (FaultProgram program = new FaultProgram(cluster, 1, FaultProgram.ownKinds(cluster, 1, 2))) {
@@ -57,7 +57,7 @@ class FaultIT {
 
     @Test
     @Tag("long")
-    void allIsWholeAgainAfterManyFaultsByChance() {
+    void theClusterRecoversAfterManyRandomFaults() {
         long seed = Long.getLong("tests.fault.seed", 1);
         int minutes = Integer.getInteger("tests.fault.minutes", 10);
         System.out.println("faults by chance: -Dtests.fault.seed=" + seed + " -Dtests.fault.minutes=" + minutes);

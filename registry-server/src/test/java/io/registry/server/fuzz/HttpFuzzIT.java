@@ -99,7 +99,7 @@ class HttpFuzzIT {
     }
 
     @Test
-    void connectionsThatStallAreClosedAndHoldNobodyUp() throws IOException {
+    void connectionsThatStallAreClosedAndBlockNoOther() throws IOException {
         List<RawConnection> stalled = new ArrayList<>();
         try {
             for (int i = 0; i < 150; i++) {
@@ -127,7 +127,7 @@ class HttpFuzzIT {
     }
 
     @Test
-    void clientsThatNeverReadHoldNobodyUp() throws IOException {
+    void clientsThatNeverReadBlockNoOther() throws IOException {
         for (int i = 0; i < 200; i++) {
             String query = "serviceName=unread&ip=10.98.0." + i + "&port=80";
             assertThat(exchange("POST", "/v1/ns/instance?" + query).body()).isEqualTo("ok");

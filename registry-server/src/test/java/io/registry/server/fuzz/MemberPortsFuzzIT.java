@@ -57,19 +57,19 @@ class MemberPortsFuzzIT {
     }
 
     @Test
-    void s08AndS09StrangersGetNothing() throws Exception {
+    void s08AndS09UnauthenticatedCallersGetNothing() throws Exception {
         run(Long.getLong("tests.fuzz.seed", 1), 1);
     }
 
     @Test
     @Tag("long")
-    void strangersGetNothingForLong() throws Exception {
+    void unauthenticatedCallersGetNothingInALongRun() throws Exception {
         run(Long.getLong("tests.fuzz.seed", 1000), Integer.getInteger("tests.fuzz.seeds", 20));
     }
 
     @Test
     @Tag("long")
-    void strangersThatSayNothingAreClosedAndKeepNobodyOut() throws Exception {
+    void silentUnauthenticatedConnectionsAreClosedAndKeepNoMemberOut() throws Exception {
         for (int port : List.of(raftPort(), clusterPort())) {
             List<RawConnection> silent = new ArrayList<>();
             try {

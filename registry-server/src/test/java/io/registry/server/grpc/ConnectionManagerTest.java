@@ -26,7 +26,7 @@ class ConnectionManagerTest {
     }
 
     @Test
-    void clientThatDoesNotNegotiateIsToldNothing() {
+    void clientThatDoesNotNegotiateIsSentNothing() {
         GrpcFixture node = new GrpcFixture(GrpcConfig.Limits.DEFAULTS);
         Connection connection = node.open();
         GrpcFixture.Stream stream = node.stream(connection);
@@ -138,7 +138,7 @@ class ConnectionManagerTest {
     }
 
     @Test
-    void instancesOfAClientThatWasToldToMoveStayAMoment() {
+    void instancesOfAClientThatWasAskedToMoveStayAMoment() {
         GrpcFixture node = new GrpcFixture(GrpcConfig.Limits.DEFAULTS);
         GrpcFixture.Client client = registered(node);
 

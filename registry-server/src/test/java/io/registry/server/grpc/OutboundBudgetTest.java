@@ -104,7 +104,7 @@ class OutboundBudgetTest {
     }
 
     @Test
-    void shortListsAreToldWhileThereIsNoRoomForLongOnes() {
+    void shortListsAreSentWhileThereIsNoRoomForLongOnes() {
         subscriber(true);
         advance(5);
         assertThat(node.manager.outbound().hasRoom()).isFalse();
@@ -121,7 +121,7 @@ class OutboundBudgetTest {
     }
 
     @Test
-    void whoNeedsNoRoomAnyMoreKeepsNobodyWaiting() {
+    void aClientThatNeedsNoRoomAnyMoreDelaysNoOther() {
         GrpcFixture.Client slow = subscriber(true);
         advance(1);
         List<GrpcFixture.Client> brief = new ArrayList<>();
@@ -145,7 +145,7 @@ class OutboundBudgetTest {
     }
 
     @Test
-    void whoFailsWhenToldCostsNobodyTheTurn() {
+    void aWaiterThatFailsWhenNotifiedCostsNoOtherItsTurn() {
         OutboundBudget budget = new OutboundBudget(1);
         List<String> told = new ArrayList<>();
         budget.take(1);

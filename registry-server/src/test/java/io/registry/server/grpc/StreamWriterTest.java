@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class StreamWriterTest {
 
     @Test
-    void whoWaitsUntilAllIsWrittenIsToldWhereAStreamHasNoMemory() {
+    void aCallerWaitingForAllWritesIsNotifiedWhenAStreamHasNoMemory() {
         GrpcFixture node = new GrpcFixture(GrpcFixture.limits(10, 10, 10, 10));
         FakeCall call = new FakeCall(node.open());
         call.full = true;

@@ -140,7 +140,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void whatCouldNotBeSaidForWhateverReasonIsSaidLater() {
+    void aResultThatCouldNotBeProposedForAnyReasonIsProposedLater() {
         put(orders, "10.0.0.1", false);
         broken = true;
         pass(20);
@@ -244,7 +244,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void aResultThatCouldNotBeKeptIsSaidAgain() {
+    void aResultThatCouldNotBeStoredIsProposedAgain() {
         leader = false;
         result = HealthProbe.Result.REFUSED;
         put(orders, "10.0.0.1", true);

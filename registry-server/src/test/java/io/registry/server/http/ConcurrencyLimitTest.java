@@ -62,7 +62,7 @@ class ConcurrencyLimitTest {
     }
 
     @Test
-    void whoseTurnDoesNotComeIsToldToTryAgain() throws Exception {
+    void aCallThatGetsNoTurnIsAskedToRetry() throws Exception {
         ConcurrencyLimit few = new ConcurrencyLimit(Duration.ZERO);
         List<Future<Answer>> answers = List.of(
                 threads.submit(() -> few.answer(this::slowly, CALL)),

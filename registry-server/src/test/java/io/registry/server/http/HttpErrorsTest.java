@@ -39,7 +39,7 @@ class HttpErrorsTest {
     }
 
     @Test
-    void aLimitAndTooMuchAtOnceAreToldApart() {
+    void aLimitAndTooMuchAtOnceAreDistinguished() {
         String limit = "services of this node: 3 (expected: fewer than 3 to add one)";
         String queue = "commands waiting: 16 (expected: fewer; try again later)";
 

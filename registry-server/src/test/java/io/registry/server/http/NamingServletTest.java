@@ -335,7 +335,7 @@ class NamingServletTest {
     }
 
     @Test
-    void bodiesThatStallAndAnswersThatNobodyReadsHoldNoThread() throws Exception {
+    void stalledBodiesAndUnreadAnswersHoldNoThread() throws Exception {
         List<Socket> sockets = new ArrayList<>();
         try {
             for (int i = 0; i < 10; i++) {
@@ -366,7 +366,7 @@ class NamingServletTest {
     }
 
     @Test
-    void bodiesUnderWayHaveABoundTogether() throws Exception {
+    void bodiesInFlightShareOneBound() throws Exception {
         String most = "a=" + "1".repeat(1_800_000);
         Socket[] first = {unfinished(most)};
         // Until the first has been read so far, there is room for the second, which may even take the room of the

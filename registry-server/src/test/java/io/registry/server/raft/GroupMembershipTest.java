@@ -86,7 +86,7 @@ class GroupMembershipTest {
     }
 
     @Test
-    void listenersAreToldOfChangesInATurnOfTheLoop() throws Exception {
+    void listenersAreNotifiedOfChangesInATurnOfTheLoop() throws Exception {
         GroupMembership membership = membership();
         List<List<ClusterMember>> told = new CopyOnWriteArrayList<>();
         membership.listen(members -> {

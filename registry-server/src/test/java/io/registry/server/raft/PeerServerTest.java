@@ -76,7 +76,7 @@ class PeerServerTest {
                 "registry-raft-2\n0123456789abcdef",
                 ""
             })
-    void whoeverElseSpeaksIsToldNothing(String words) throws IOException {
+    void aCallerWithAnotherProtocolReceivesNothing(String words) throws IOException {
         try (Socket socket = connect()) {
             socket.getOutputStream().write(words.getBytes(StandardCharsets.ISO_8859_1));
             socket.shutdownOutput();
@@ -157,7 +157,7 @@ class PeerServerTest {
     /** As one whose machine has gone: nothing is read, and nobody hangs up. */
     @Test
     @Tag("long")
-    void aMemberThatReadsNothingMoreHoldsNobodyForMinutes() throws IOException {
+    void aMemberThatStopsReadingBlocksNoCallerForMinutes() throws IOException {
         CountDownLatch over = new CountDownLatch(1);
         PeerServer deaf = new PeerServer(SECRET, null, (kind, question) -> await(over), threads);
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

@@ -122,7 +122,7 @@ class RaftTlsTest {
     }
 
     @Test
-    void whoIsCalledWithTlsAndSpeaksNoneIsNotTold() throws IOException {
+    void aTlsCallToAMemberWithoutTlsFails() throws IOException {
         InetSocketAddress address = serve(null);
 
         assertThatThrownBy(() -> ask(address, tls(Step.PREFERRED, own)))
@@ -169,7 +169,7 @@ class RaftTlsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void whoListensReadsWhatIsSaidOnlyWithoutTls(boolean encrypted) throws IOException {
+    void anEavesdropperReadsTheTrafficOnlyWithoutTls(boolean encrypted) throws IOException {
         Step step = encrypted ? Step.REQUIRED : Step.OPTIONAL;
         InetSocketAddress address = serve(tlsUnlessOff(step));
         try (Tap tap = new Tap(address, threads)) {

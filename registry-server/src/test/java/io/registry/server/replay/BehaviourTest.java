@@ -50,7 +50,7 @@ class BehaviourTest {
     @Test
     @Tag("long")
     @DisplayName("TIM-01 without beats an instance turns unhealthy after 15 s and is gone after 30 s")
-    void lapsesWithTheDefaultLimits() {
+    void timesOutWithTheDefaultLimits() {
         long registered = System.nanoTime();
         register("tim01", "10.11.0.1", "");
 
@@ -63,7 +63,7 @@ class BehaviourTest {
 
     @Test
     @DisplayName("TIM-02 limits of its own, given as metadata, are followed")
-    void lapsesWithLimitsOfItsOwn() {
+    void timesOutWithLimitsOfItsOwn() {
         long registered = System.nanoTime();
         register("tim02", "10.11.0.2", "{" + SHORT_LIMITS + "}");
 
@@ -76,7 +76,7 @@ class BehaviourTest {
 
     @Test
     @DisplayName("TIM-03 enableClientBeat=true keeps an instance that never beats")
-    void staysWithoutBeatsWhenItsMetadataSaysSo() {
+    void staysWithoutBeatsWhenItsMetadataAsksForIt() {
         register("tim03", "10.11.0.3", "{\"enableClientBeat\":\"true\"," + SHORT_LIMITS + "}");
         register("tim03-other", "10.11.0.3", "{" + SHORT_LIMITS + "}");
 
@@ -91,7 +91,7 @@ class BehaviourTest {
 
     @Test
     @DisplayName("TIM-04 enableClientBeat=false changes nothing")
-    void lapsesWhenItsMetadataAsksForNothingElse() {
+    void timesOutWhenItsMetadataAsksForNothingElse() {
         register("tim04", "10.11.0.4", "{\"enableClientBeat\":\"false\"," + SHORT_LIMITS + "}");
 
         Await.until("unhealthy", Duration.ofSeconds(5), () -> health("tim04").equals("unhealthy"));

@@ -114,7 +114,7 @@ class SdkHttpTest {
     }
 
     @Test
-    void subscriberPollsAndIsTold() {
+    void subscriberPollsAndIsNotified() {
         String service = Unique.name("http");
         List<String> told = new CopyOnWriteArrayList<>();
         try (NamingService naming = client(server.address());

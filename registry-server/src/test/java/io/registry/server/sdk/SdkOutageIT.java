@@ -72,7 +72,7 @@ class SdkOutageIT {
     }
 
     @Test
-    void everythingIsBackAfterAServerWasKilledAndNobodySawItGone() {
+    void everythingIsBackAfterAServerWasKilledAndNoConsumerSawItGone() {
         try (NamingService provider = client(server.address());
                 NamingService consumer = client(server.address())) {
             String prefix = newService() + "-";
@@ -193,7 +193,7 @@ class SdkOutageIT {
     }
 
     @Test
-    void consumerIsToldWhatChangedDuringItsOutageAndNothingElse() {
+    void consumerReceivesWhatChangedDuringItsOutageAndNothingElse() {
         String service = newService();
         try (CutProxy proxy = CutProxy.to(server.port());
                 NamingService consumer = client(proxy.address());

@@ -139,7 +139,7 @@ class SdkTest {
     }
 
     @Test
-    void listenerIsToldTheListAndTheDifference() {
+    void listenerReceivesTheListAndTheDifference() {
         String service = Unique.name("sdk");
         List<String> told = new CopyOnWriteArrayList<>();
         naming.subscribe(
@@ -161,7 +161,7 @@ class SdkTest {
     }
 
     @Test
-    void throwingListenerHarmsNobody() {
+    void throwingListenerHarmsNoOther() {
         String service = Unique.name("sdk");
         List<String> told = new CopyOnWriteArrayList<>();
         naming.subscribe(service, change -> {
@@ -205,7 +205,7 @@ class SdkTest {
     }
 
     @Test
-    void malformedArgumentsAreRefusedAtTheDoor() {
+    void malformedArgumentsAreRefusedByValidation() {
         assertThatThrownBy(() -> naming.registerInstance("has blank", "10.1.1.1", 80))
                 .hasMessageContaining("serviceName");
         assertThatThrownBy(() -> naming.registerInstance("a", "10.1.1.1", 70_000))

@@ -20,19 +20,19 @@ class NamingSimulationTest {
 
     /** Whatever goes wrong: once the network is whole and quiet, everybody was last told what is so. */
     @Test
-    void whatAConsumerWasToldLastIsTheTruth() {
+    void theLastListThatAConsumerReceivedIsCorrect() {
         assertNoObjection(Kind.WILD, COUNT);
     }
 
     /** Where no node is lost without warning, nobody is ever shown a list without an instance that was there all along. */
     @Test
-    void nobodyWhoIsThereIsLeftOut() {
+    void noLiveInstanceIsMissing() {
         assertNoObjection(Kind.GENTLE, COUNT);
     }
 
     /** Nor where nodes stand still, for a second or for minutes. */
     @Test
-    void nobodyIsLeftOutWhenANodeStandsStill() {
+    void noInstanceIsMissingWhenANodeFreezes() {
         // Such runs are long.
         assertNoObjection(Kind.STILL, Math.max(1, COUNT / 5));
     }

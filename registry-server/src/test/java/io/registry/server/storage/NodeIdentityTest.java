@@ -87,7 +87,7 @@ class NodeIdentityTest {
     }
 
     @Test
-    void aCopyIsRefusedUntilAnOperatorSaysThatItWasMoved() throws IOException {
+    void aCopyIsRefusedUntilAnOperatorConfirmsThatItWasMoved() throws IOException {
         Path directory = parent.resolve("data");
         NodeId id;
         try (NodeIdentity node = NodeIdentity.take(directory, false)) {

@@ -69,7 +69,7 @@ class SenderTest {
     }
 
     @Test
-    void whoFindsNoRoomIsToldOnceThereIsSome() {
+    void aSubscriberThatFindsNoRoomIsNotifiedOnceThereIsSome() {
         Runnable ready = () -> done.add("ready");
         sender.submit(100, () -> {});
         assertThat(sender.isReady(ready)).isFalse();

@@ -118,7 +118,7 @@ class AuditIT {
     }
 
     @Test
-    void whatOperatorsDoIsRecordedWithWhatTheySaid() {
+    void whatOperatorsDoIsRecordedWithWhatTheySent() {
         http.send("POST", "/v3/admin/ns/service", "serviceName", "operated");
         http.send("PUT", "/v1/ns/operator/switches", "entry", "pushCacheMillis", "value", 12_000);
         http.send("PUT", "/v1/ns/operator/switches", "entry", "pushCacheMillis", "value", 10_000);

@@ -122,7 +122,7 @@ class BrowserTest {
                 "GET /nacos/v1/ns/instance/list?serviceName={}|\"",
                 "GET /%00",
             })
-    void everyAnswerSaysWhatBrowsersMayDoWithIt(String line) throws IOException {
+    void everyAnswerDeclaresWhatBrowsersMayDoWithIt(String line) throws IOException {
         assertThat(send(line, "Host: localhost"))
                 .contains(
                         "\r\nContent-Security-Policy: default-src 'self'\r\n",

@@ -43,7 +43,7 @@ class ChangePushWireTest {
     }
 
     @Test
-    void aChangeOfALargeServiceIsToldInATwentiethOfTheBytesAndTheEndIsTheSame(TestServer server) {
+    void aChangeOfALargeServiceIsSentInATwentiethOfTheBytesAndTheEndIsTheSame(TestServer server) {
         String service = Unique.name("large");
         List<NamingService> parts = new ArrayList<>();
         try (CutProxy ours = CutProxy.to(server.port());

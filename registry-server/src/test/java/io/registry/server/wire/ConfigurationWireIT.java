@@ -101,7 +101,7 @@ class ConfigurationWireIT {
     }
 
     @Test
-    void aListenerOnAnotherMemberIsToldOfEachChangeByTheNameThatItUses() {
+    void aListenerOnAnotherMemberIsNotifiedOfEachChangeByTheNameThatItUses() {
         try (SdkConnection listener = SdkConnection.register(cluster.node(1).port());
                 SdkConnection writer = SdkConnection.register(cluster.node(2).port())) {
             assertThat(listen(listener, "heard", "public", "").body().path("changedConfigs"))
@@ -135,7 +135,7 @@ class ConfigurationWireIT {
     }
 
     @Test
-    void whoDoesNotAcknowledgeIsToldAgainAndKeepsItsConnection() {
+    void aClientThatDoesNotAcknowledgeIsNotifiedAgainAndKeepsItsConnection() {
         try (SdkConnection listener = SdkConnection.register(cluster.node(0).port());
                 SdkConnection writer = SdkConnection.register(cluster.node(0).port())) {
             List<Message> told = new ArrayList<>();

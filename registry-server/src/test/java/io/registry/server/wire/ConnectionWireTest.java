@@ -171,7 +171,7 @@ class ConnectionWireTest {
     }
 
     @Test
-    void c13WhatASetupSaysBeyondTheKnownIsAccepted() {
+    void c13UnknownFieldsOfASetupAreAccepted() {
         SdkConnection connection = opened(SdkConnection.open(port));
         connection.check();
         connection.setup("""

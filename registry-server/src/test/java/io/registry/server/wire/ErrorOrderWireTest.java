@@ -48,7 +48,7 @@ class ErrorOrderWireTest {
     }
 
     @Test
-    void anUnregisteredConnectionIsToldSoBeforeItsBodyIsRead() {
+    void anUnregisteredConnectionIsRejectedBeforeItsBodyIsRead() {
         refused("ErrorResponse", 301, fresh.request("InstanceRequest", "not json"));
     }
 

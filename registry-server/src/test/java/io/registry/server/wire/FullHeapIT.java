@@ -17,7 +17,7 @@ class FullHeapIT {
     private static final int OUT_OF_MEMORY = 3;
 
     @Test
-    void theServerEndsAndSaysWhy() {
+    void theServerEndsAndReportsTheReason() {
         try (TestServer server = TestServer.forkWithHeap(128);
                 Naming client = Naming.on(server.port())) {
             List<Map<String, Object>> instances = IntStream.range(0, 1_000)

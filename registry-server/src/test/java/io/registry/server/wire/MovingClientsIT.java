@@ -84,7 +84,7 @@ class MovingClientsIT {
     }
 
     @Test
-    void clientsSpreadOverAMemberThatComesBackAndNobodyMissesAnInstance() {
+    void clientsSpreadOverAMemberThatComesBackAndNoneMissesAnInstance() {
         TestServer away = cluster.node(2);
         away.stop();
         publish(60, Transport.GRPC);
@@ -104,7 +104,7 @@ class MovingClientsIT {
     }
 
     @Test
-    void membersAreRestartedOneAfterAnotherAndNobodyMissesAnInstance() {
+    void membersAreRestartedOneAfterAnotherAndNoClientMissesAnInstance() {
         publish(12, Transport.GRPC);
         publish(12, Transport.HTTP);
         follow(6);

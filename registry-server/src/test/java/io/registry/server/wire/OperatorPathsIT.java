@@ -94,7 +94,7 @@ class OperatorPathsIT {
     }
 
     @Test
-    void aConsoleSetsWhatIsSaidAboutAnInstance() {
+    void aConsoleSetsTheAttributesOfAnInstance() {
         assertThat(http.send(
                         "PUT",
                         "/v3/console/ns/instance",

@@ -215,7 +215,7 @@ class PeoplesRequestsTest {
             POST /v1/auth/login?username=unknown&password=secret                             | 403 | No user of this registry has this name and password
             POST /v3/auth/user/login?username=Nacos&password=nacos                           | 403 | No user of this registry has this name and password
             """)
-    void aRefusalSaysWhatAndWhy(String request, int status, String why) {
+    void aRefusalNamesItsSubjectAndReason(String request, int status, String why) {
         done("POST /v1/ns/instance?serviceName=known" + AT);
 
         HttpResponse<String> answer = call(request);

@@ -39,7 +39,7 @@ class ProblemsIT {
     }
 
     @Test
-    void whoCallsWrongAndWhatIsIllIsSaidByAllMembers() {
+    void allMembersReportMisbehavingCallersAndUnhealthyServices() {
         Http asked = new Http(cluster.node(0));
         Http other = new Http(cluster.node(1));
         try (SdkConnection deaf = SdkConnection.register(cluster.node(2).port())) {

@@ -165,7 +165,7 @@ class ReplicationIT {
     }
 
     @Test
-    void acknowledgedCallsOverHttpShowWhereTheyWereMadeWhoeverIsResponsible() {
+    void acknowledgedCallsOverHttpShowWhereTheyWereMadeWhicheverMemberIsResponsible() {
         for (int port = 1; port <= 12; port++) {
             TestServer asked = cluster.node(port % 3);
             instance(asked, "POST", port);

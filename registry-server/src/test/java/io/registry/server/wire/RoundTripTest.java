@@ -140,7 +140,7 @@ class RoundTripTest {
 
     /** Half a character can be sent by an escape of JSON, in every parameter that holds some. */
     @Test
-    void whatIsSaidOfAServiceComesBackToo() {
+    void theSettingsOfAServiceComeBackToo() {
         Random random = new Random(Long.getLong("tests.texts.seed", 1));
         List<String> paths = List.of("/v1/ns/service", "/v2/ns/service", "/v3/admin/ns/service");
         for (int round = 0; round < 30; round++) {

@@ -49,7 +49,7 @@ class SecurityTest {
     }
 
     @Test
-    void s01AndS05NoHeaderButThoseOfALoginSaysWhoCalls() {
+    void s01AndS05OnlyLoginHeadersIdentifyTheCaller() {
         for (Map.Entry<String, String> header : Map.of(
                         "User-Agent", "Nacos-Server",
                         "serverIdentity", "security",
@@ -94,7 +94,7 @@ class SecurityTest {
     }
 
     @Test
-    void s06TheFirstAdministratorIsThereAndNobodyHasThePasswordThatEverybodyTries() {
+    void s06TheFirstAdministratorExistsAndNoUserHasTheWellKnownPassword() {
         assertThat(post("/v1/auth/users/admin?password=mine-mine").body())
                 .isEqualTo("{\"code\":409,\"message\":null,\"data\":\"have admin user cannot use it\"}");
         // 429 where another test has tried too many.
@@ -210,7 +210,7 @@ class SecurityTest {
                 "/actuator/prometheus/",
                 "/actuator/%70rometheus",
             })
-    void s17NoFormOfAPathGoesRoundTheDoor(String path) throws IOException {
+    void s17NoFormOfAPathBypassesAuthorization(String path) throws IOException {
         String answer = raw("GET /nacos" + path + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
 
         assertThat(answer).startsWith("HTTP/1.1 40").doesNotContain("pageItems").doesNotContain("registry_services");
@@ -243,7 +243,7 @@ class SecurityTest {
 
     /** Whatever address a caller names: pushes go to the one that it calls from. */
     @Test
-    void s20NobodyIsPushedToWhoHasNotAsked() throws IOException {
+    void s20NoClientGetsPushesThatItDidNotRequest() throws IOException {
         try (DatagramSocket victim = new DatagramSocket(0, InetAddress.getByName("127.0.0.2"))) {
             victim.setSoTimeout(1_500);
             new Http(server).send("POST", "/v1/ns/instance", "serviceName", "aimed", "ip", "10.0.0.1", "port", 80);
@@ -259,7 +259,7 @@ class SecurityTest {
     }
 
     @Test
-    void s20NobodySubscribesWhoMayNot() {
+    void s20NoClientSubscribesWithoutPermission() {
         HttpResponse<String> list = get(LIST + "&udpPort=9999", "User-Agent", "Nacos-Java-Client:v1.4.6");
 
         assertRefused(list, "user not found!");

@@ -59,7 +59,7 @@ class SlowReaderIT {
     }
 
     @Test
-    void manyClientsThatDoNotReadEndAndTheOthersAreToldMeanwhile() {
+    void manyClientsThatDoNotReadEndAndTheOthersGetPushesMeanwhile() {
         // What clients have not taken may take a quarter of the heap.
         try (TestServer server = TestServer.forkWithHeap(200);
                 Naming heavy = Naming.on(server.port());

@@ -35,7 +35,7 @@ class TlsClusterIT {
 
     /** Member by member from no TLS to nothing else, as the documentation has it, and back. */
     @Test
-    void aRunningClusterIsChangedOverAndEveryMemberIsHeardAfterEachStep() {
+    void aRunningClusterIsChangedOverAndEveryMemberReplicatesAfterEachStep() {
         try (TestCluster cluster = TestCluster.fork(3)) {
             List<TestServer> members = new ArrayList<>(cluster.nodes());
             for (String step : List.of("optional", "preferred", "required", "preferred", "optional", "off")) {

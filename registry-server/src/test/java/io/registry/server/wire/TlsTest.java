@@ -102,7 +102,7 @@ class TlsTest {
     }
 
     @Test
-    void aServerThatNobodyHasCertifiedIsNotTalkedTo() {
+    void anUncertifiedServerIsNotTalkedTo() {
         try (NamingService trusting = sdk().tls(true).build()) {
             assertThatThrownBy(() -> trusting.registerInstance("never", "10.0.0.1", 80))
                     .isInstanceOf(RegistryException.class);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class EstateIT {
 
     @Test
-    void callsFindSomebodyWhileTheRegistryStandsStillOrIsKilled() {
+    void callsFindAnInstanceWhileTheRegistryIsFrozenOrKilled() {
         try (Estate estate = new Estate(2, 1)) {
             estate.suffer(Fault.STOPPED, Duration.ofSeconds(2));
             estate.suffer(Fault.KILLED, Duration.ofSeconds(1));
@@ -24,7 +24,7 @@ class EstateIT {
 
     @Test
     @Tag("long")
-    void callsFindSomebodyWhateverHappensToTheRegistry() {
+    void callsFindAnInstanceWhateverHappensToTheRegistry() {
         long seed = Long.getLong("tests.estate.seed", System.nanoTime());
         int minutes = Integer.getInteger("tests.estate.minutes", 60);
         System.out.println("by chance: -Dtests.estate.seed=" + seed + " -Dtests.estate.minutes=" + minutes);

@@ -168,7 +168,7 @@ class DistroCodecTest {
     }
 
     @Test
-    void aKindThatNobodyKnowsIsRefused() {
+    void anUnknownKindIsRefused() {
         assertThatThrownBy(() -> decode(new byte[] {6 << 3 | 2, 0}))
                 .isInstanceOf(MalformedMessageException.class)
                 .hasMessage("kind of message: 6 (expected: 1..5)");

@@ -112,7 +112,7 @@ abstract class DistroTransportContract {
     }
 
     @Test
-    void aMessageToNobodyIsLost() {
+    void aMessageToAnUnknownPeerIsLost() {
         Node one = start("one", 1);
 
         assertThatCode(() -> one.send(new NodeId("nobody"), ack(one, 1))).doesNotThrowAnyException();
@@ -146,7 +146,7 @@ abstract class DistroTransportContract {
     }
 
     @Test
-    void aPeerThatTakesNothingHoldsNobodyElseUp() {
+    void aPeerThatTakesNothingBlocksNoOther() {
         Node one = start("one", 1);
         Node two = start("two", 1);
         Node three = start("three", 1);
@@ -162,7 +162,7 @@ abstract class DistroTransportContract {
     }
 
     @Test
-    void aPeerThatStartsAgainIsHeardAndHears() {
+    void aRestartedPeerSendsAndReceives() {
         Node one = start("one", 1);
         Node two = start("two", 1);
         awaitHearing(one, two);
@@ -177,7 +177,7 @@ abstract class DistroTransportContract {
     }
 
     @Test
-    void aStrangerIsNotHeardAndHearsNothing() {
+    void aNonMemberNeitherDeliversNorReceivesMessages() {
         Node one = start("one", 1);
         Node two = start("two", 1);
         Node nonMember = startNonMember("stranger");

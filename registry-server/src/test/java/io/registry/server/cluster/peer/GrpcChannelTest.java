@@ -57,7 +57,7 @@ class GrpcChannelTest extends PeerChannelContract {
     }
 
     @Test
-    void nobodyWaitsForAStrangerThatSaysNothing() throws IOException {
+    void aSilentUnauthenticatedConnectionIsNotWaitedFor() throws IOException {
         TestNode one = fixture.start(fixture.config("one", 1));
         List<Socket> silent = new ArrayList<>();
         try {

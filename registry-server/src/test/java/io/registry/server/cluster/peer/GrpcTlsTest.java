@@ -66,7 +66,7 @@ class GrpcTlsTest {
     }
 
     @Test
-    void whoShowsNothingIsNotHeardThoughItKnowsTheSecret() throws IOException {
+    void aPeerWithoutACertificateIsRefusedThoughItKnowsTheSecret() throws IOException {
         MemberTls required = tls(Step.REQUIRED, own);
         TestNode one = fixture.start(fixture.config("one", 1), required);
         TestNode two = fixture.start(fixture.config("two", 1), tls(Step.OPTIONAL, own));
@@ -98,7 +98,7 @@ class GrpcTlsTest {
     /** A port that looks at the first byte waits no longer for it than one that does not. */
     @ParameterizedTest
     @EnumSource(names = {"OPTIONAL", "REQUIRED"})
-    void nobodyWaitsForAStrangerThatSaysNothing(Step step) throws IOException {
+    void aSilentUnauthenticatedConnectionIsNotWaitedFor(Step step) throws IOException {
         TestNode one = fixture.start(fixture.config("one", 1), tls(step, own));
         List<Socket> silent = new ArrayList<>();
         try {

@@ -59,7 +59,7 @@ class HttpChannelTest extends PeerChannelContract {
 
     /** Whether it was its request or the answer that got lost, the same request comes again. */
     @Test
-    void whatIsSaidWhileConnectionsBreakIsHeardOnceAndInOrder() {
+    void messagesSentWhileConnectionsBreakArriveOnceAndInOrder() {
         TestNode one = fixture.start(fixture.config("one", 1));
         TestNode two = fixture.start(fixture.config("two", 1));
         try (CutProxy proxy = behindProxy(one, two)) {
@@ -105,7 +105,7 @@ class HttpChannelTest extends PeerChannelContract {
     /** Its streams come from the same requests, which are there all the time. */
     @Test
     @Tag("long")
-    void aStreamOnWhichNothingIsSaidStays() {
+    void anIdleStreamStaysOpen() {
         TestNode one = fixture.start(fixture.config("one", 1));
         TestNode two = fixture.start(fixture.config("two", 1));
         awaitHearing(one, two);

@@ -163,7 +163,7 @@ class HttpStrangersTest {
     }
 
     @Test
-    void aStrangerIsHeardOutForSoLongOnly() throws Exception {
+    void anUnauthenticatedStreamTimesOut() throws Exception {
         HttpResponse<byte[]> opened = open(frames(hello("registry")));
         String stream = opened.headers().firstValue("Registry-Stream").orElseThrow();
 
@@ -173,7 +173,7 @@ class HttpStrangersTest {
 
     @Test
     @Tag("long")
-    void manyStrangersKeepNoMemberOut() {
+    void manyUnauthenticatedCallersKeepNoMemberOut() {
         List<CompletableFuture<HttpResponse<byte[]>>> answers = new ArrayList<>();
         for (int i = 0; i < PeerFixture.LIMITS.sockets() * 4; i++) {
             answers.add(begin(request().header("Registry-Say", "1").PUT(ofAll(frames(hello("registry"))))));

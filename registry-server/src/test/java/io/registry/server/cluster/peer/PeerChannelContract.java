@@ -84,7 +84,7 @@ abstract class PeerChannelContract {
     }
 
     @Test
-    void whoIsNoMemberAnyMoreIsHeardNoMore() {
+    void messagesOfAFormerMemberAreNoLongerReceived() {
         TestNode one = fixture.start(fixture.config("one", 1));
         TestNode two = fixture.start(fixture.config("two", 1));
         awaitHearing(two, one);
@@ -167,7 +167,7 @@ abstract class PeerChannelContract {
 
     /** Its sender finds out which record is to blame, and goes on without it. */
     @Test
-    void whoCannotReadAMessageSaysSo() {
+    void aReceiverReportsAnUnreadableMessage() {
         TestNode one = fixture.start(fixture.config("one", 1));
         TestNode two = fixture.start(fixture.config("two", 1));
         awaitHearing(one, two);
@@ -181,7 +181,7 @@ abstract class PeerChannelContract {
     }
 
     @Test
-    void whoHasAMessageThatIsTooLongIsTold() {
+    void anOversizedMessageIsReportedToItsSender() {
         TestNode one = fixture.start(fixture.config("one", 1));
         TestNode two = fixture.start(fixture.config("two", 1));
         awaitHearing(one, two);

@@ -143,7 +143,7 @@ class BeatTest {
     }
 
     @Test
-    void aBeatUnderWayDoesNotBringADeregisteredInstanceBack() {
+    void aBeatInFlightDoesNotBringADeregisteredInstanceBack() {
         register(instance("10.0.0.1", 80));
         core.operators.instances().deregister(CoreFixture.CALLER, orders, CoreFixture.at("10.0.0.1", 80));
 
@@ -165,7 +165,7 @@ class BeatTest {
 
     /** As servers took it that had no rule for addresses, and as other members may still send it. */
     @Test
-    void anAddressThatCouldNotBeRegisteredAnyMoreIsShownAndHeardAndCanBeRemoved() {
+    void anAddressThatCouldNotBeRegisteredAnyMoreIsShownAndRenewedAndCanBeRemoved() {
         Instance odd = instance("127.0.0.1:80#true|", 80);
         ClientId client = HeartbeatIds.of(orders, odd.ip(), odd.port());
         NodeId node = new NodeId("n1");

@@ -45,7 +45,7 @@ class HeartbeatIdsTest {
     }
 
     @Test
-    void idsThatAreKeptAndToldToOtherMembersStayAsTheyAre() {
+    void idsThatAreStoredAndSentToOtherMembersStayAsTheyAre() {
         assertThat(HeartbeatIds.of(new ServiceKey("public", "DEFAULT_GROUP", "orders"), "10.0.0.1", 80))
                 .isEqualTo(new ClientId("10.0.0.1:80#true|public@@DEFAULT_GROUP@@orders"));
     }

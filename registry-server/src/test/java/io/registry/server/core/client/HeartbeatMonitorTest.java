@@ -29,7 +29,7 @@ class HeartbeatMonitorTest {
     private int looks;
 
     @Test
-    void oneThatFailsKeepsNobodyElseAliveAndIsTriedAgain() {
+    void oneThatFailsKeepsNoOtherAliveAndIsRetried() {
         monitor.setListener(new Silence());
         for (int port = 1; port <= 4; port++) {
             monitor.registered(HeartbeatIds.of(orders, "127.0.0.1", port), orders, "127.0.0.1", port);

@@ -26,7 +26,7 @@ class ReadinessTest {
     }
 
     @Test
-    void aNodeWhoseLoopStandsStillSendsClientsAwayUntilItGoesOn() throws Exception {
+    void aNodeWhoseLoopIsStalledSendsClientsAwayUntilItResumes() throws Exception {
         readiness.follow(loop, new Clock(), () -> false, () -> {});
         readiness.enter(Readiness.Phase.UP);
         assertThat(readiness.isReady()).isTrue();

@@ -98,7 +98,7 @@ class RegistryLoopTest {
     }
 
     @Test
-    void whoeverWaitsForATurnThatMeetsAnErrorIsAnswered() {
+    void aCallerWaitingForATurnThatMeetsAnErrorIsAnswered() {
         CompletableFuture<String> answer = loop.call(() -> {
             throw new StackOverflowError("on purpose");
         });
@@ -148,7 +148,7 @@ class RegistryLoopTest {
     }
 
     @Test
-    void nobodyOutsideATurnPassesTheAssertion() {
+    void theAssertionFailsOutsideATurn() {
         assertThatThrownBy(loop::assertInLoop).isInstanceOf(IllegalStateException.class);
         loop.call(() -> {
                     loop.assertInLoop();

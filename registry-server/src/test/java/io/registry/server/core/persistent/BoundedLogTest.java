@@ -72,7 +72,7 @@ class BoundedLogTest {
     }
 
     @Test
-    void changesThatAreUnderWayCount() {
+    void changesInFlightCount() {
         log.become(LateLog.Manner.WAITING);
         bounded.propose(describe("one", 60_000));
 

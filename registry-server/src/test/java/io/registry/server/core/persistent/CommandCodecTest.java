@@ -97,7 +97,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void aKindThatNobodyKnowsIsRefused() {
+    void anUnknownKindIsRefused() {
         MessageWriter out = new MessageWriter();
         out.int64(1, 1);
         out.message(99, Codec.PAIR, Map.entry("a", "b"));
@@ -109,7 +109,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void aFieldThatNobodyKnowsIsRefused() {
+    void anUnknownFieldIsRefused() {
         MessageWriter out = new MessageWriter();
         out.int64(1, 1);
         out.message(

@@ -54,7 +54,7 @@ class StateCodecTest {
     }
 
     @Test
-    void aRestoredStoreSaysWhatHasChanged() {
+    void aRestoredStoreReportsWhatHasChanged() {
         PersistentStore store = applied(1, 500);
         PersistentState before = store.state();
         PersistentState other = applied(2, 500).state();

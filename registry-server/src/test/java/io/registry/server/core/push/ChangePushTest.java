@@ -201,7 +201,7 @@ class ChangePushTest {
     }
 
     @Test
-    void oneChangeOfManyIsToldAlone() {
+    void oneChangeOfManyIsPushedAlone() {
         List<Instance> all = many(ENOUGH);
         publish(publisher, all);
         subscribe("");
@@ -221,7 +221,7 @@ class ChangePushTest {
     }
 
     @Test
-    void whoDoesNotSayThatItUnderstandsIsToldTheWhole() {
+    void aClientThatDoesNotAnnounceSupportGetsTheFullList() {
         subscriber.changes = false;
         List<Instance> all = many(ENOUGH);
         publish(publisher, all);
@@ -234,7 +234,7 @@ class ChangePushTest {
     }
 
     @Test
-    void aShortListAndOneThatIsMostlyNewAreToldWhole() {
+    void aShortListAndOneThatIsMostlyNewArePushedInFull() {
         publish(publisher, many(3));
         subscribe("");
         publish(publisher, many(4));
@@ -274,7 +274,7 @@ class ChangePushTest {
     }
 
     @Test
-    void whoHasNotAcknowledgedIsToldTheWhole() {
+    void aClientThatHasNotAcknowledgedGetsTheFullList() {
         List<Instance> all = many(ENOUGH);
         publish(publisher, all);
         subscribe("");
@@ -287,7 +287,7 @@ class ChangePushTest {
     }
 
     @Test
-    void whoTakesNoMoreIsToldTheWholeWhenItDoes() {
+    void aBlockedClientGetsTheFullListWhenItReadsAgain() {
         List<Instance> all = many(ENOUGH);
         publish(publisher, all);
         subscribe("");
@@ -303,7 +303,7 @@ class ChangePushTest {
     }
 
     @Test
-    void thatAllSaidGoodbyeIsToldApartFromTheirLoss() {
+    void deregistrationOfAllInstancesIsDistinguishedFromTheirLoss() {
         publish(publisher, many(2));
         subscribe("");
         core.operators.connections().deregister(CoreFixture.CALLER, publisher.client, orders);

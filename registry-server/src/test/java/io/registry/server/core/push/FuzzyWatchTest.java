@@ -62,7 +62,7 @@ class FuzzyWatchTest {
     }
 
     @Test
-    void aServiceThatComesAndGoesIsTold() {
+    void aServiceThatComesAndGoesIsPushed() {
         watch(true, List.of());
         core.time.advance(Duration.ofMillis(100));
         watcher.pushes.clear();
@@ -77,7 +77,7 @@ class FuzzyWatchTest {
     }
 
     @Test
-    void aClientThatComesBackIsToldTheDifference() {
+    void aClientThatComesBackReceivesTheDifference() {
         publish("orders");
         watch(false, List.of("public@@DEFAULT_GROUP@@gone"));
         core.time.advance(Duration.ofMillis(100));
@@ -113,7 +113,7 @@ class FuzzyWatchTest {
     }
 
     @Test
-    void whatCannotBeRepeatedIsToldWhenTheClientTakesMore() {
+    void whatCannotBeRepeatedIsSentWhenTheClientTakesMore() {
         watch(true, List.of());
         core.time.advance(Duration.ofMillis(100));
         acknowledge(0);

@@ -51,7 +51,7 @@ class PushServiceTest {
     }
 
     @Test
-    void changesGatherAfterAPushAndOnlyTheNewestStateIsTold() {
+    void changesGatherAfterAPushAndOnlyTheNewestStateIsSent() {
         subscribe();
         core.time.advance(Duration.ofSeconds(1));
 
@@ -124,7 +124,7 @@ class PushServiceTest {
     }
 
     @Test
-    void thatNobodyIsThereIsPushedToANewSubscriberLate() {
+    void anEmptyListIsPushedToANewSubscriberLate() {
         subscribe();
         core.time.advance(Duration.ofSeconds(5));
         assertThat(subscriber.pushes).isEmpty();
@@ -140,7 +140,7 @@ class PushServiceTest {
 
     /** A service that has gone has no revision; what was said of it before is old all the same. */
     @Test
-    void thatNobodyIsThereIsPushedThoughTheServiceHasGoneMeanwhile() {
+    void anEmptyListIsPushedThoughTheServiceHasGoneMeanwhile() {
         publish(1);
         core.operators.connections().deregister(CoreFixture.CALLER, publisher.client, orders);
         subscribe();
@@ -153,7 +153,7 @@ class PushServiceTest {
     }
 
     @Test
-    void thatNobodyIsThereIsNotPushedWhenSomebodyCame() {
+    void anEmptyListIsNotPushedWhenAnInstanceHasRegistered() {
         subscribe();
         core.time.advance(Duration.ofSeconds(3));
         publish(1);
@@ -194,7 +194,7 @@ class PushServiceTest {
     }
 
     @Test
-    void aSubscriberThatTakesNoMoreIsToldTheNewestStateWhenItDoes() {
+    void aBlockedSubscriberGetsTheNewestStateWhenItReadsAgain() {
         subscribe();
         core.time.advance(Duration.ofSeconds(1));
         subscriber.ready = false;
@@ -280,7 +280,7 @@ class PushServiceTest {
     }
 
     @Test
-    void whatChangesWhilePushesAreSwitchedOffIsToldWhenTheyAreOnAgain() {
+    void changesWhilePushesAreOffAreSentWhenTheyAreOnAgain() {
         subscribe();
         core.time.advance(Duration.ofSeconds(7));
         acknowledge(true);
@@ -298,7 +298,7 @@ class PushServiceTest {
     }
 
     @Test
-    void nothingIsToldAfterTheEndOfASubscription() {
+    void nothingIsPushedAfterTheEndOfASubscription() {
         subscribe();
         core.time.advance(Duration.ofSeconds(1));
         core.operators.connections().unsubscribe(subscriber.client, orders, "");

@@ -59,7 +59,7 @@ class SlowReaderTest {
     }
 
     @Test
-    void whoReadsSlowlyIsToldAllAndEachServiceIsLookedAtOnce() {
+    void aSlowReaderReceivesEverythingAndEachServiceIsLookedAtOnce() {
         int services = 3_000;
         ConnectionOperator connections = core.operators.connections();
         connections.connected(

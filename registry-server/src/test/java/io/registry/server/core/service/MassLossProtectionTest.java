@@ -233,7 +233,7 @@ class MassLossProtectionTest extends Publishers {
     }
 
     @Test
-    void whatNobodyComesBackForAfterARestartIsLost() {
+    void whatNoClientReclaimsAfterARestartIsLost() {
         register(10);
         List<SavedRecord<ClientData>> kept = new ArrayList<>();
         Duration lease = DistroConfig.defaults().ownerLease();
@@ -273,7 +273,7 @@ class MassLossProtectionTest extends Publishers {
     }
 
     @Test
-    void otherNodesAreToldWhetherAConnectionThatEndedHadDeregisteredAll() {
+    void otherNodesLearnWhetherAConnectionThatEndedHadDeregisteredAll() {
         register(2);
         deregister(0, 1);
         lose(1, 2);
@@ -343,7 +343,7 @@ class MassLossProtectionTest extends Publishers {
     }
 
     @Test
-    void whoeverDeregistersWhatIsHeldIsSaid() {
+    void theCallerThatDeregistersARetainedInstanceIsReported() {
         List<RegistryEvent.LossReleased> letGo = letGo(core);
         Origin overHttp = Origin.of(Origin.Protocol.HTTP, "10.0.0.7");
         Origin overGrpc = Origin.of(Origin.Protocol.GRPC, "10.0.0.8");
@@ -421,7 +421,7 @@ class MassLossProtectionTest extends Publishers {
     }
 
     @Test
-    void whatIsPublishedAgainIsNotSaidToGo() {
+    void aRepublishedInstanceIsNotReportedAsReleased() {
         List<RegistryEvent.LossReleased> letGo = letGo(core);
         register(10);
         lose(0, 6);

@@ -127,7 +127,7 @@ class OverrideTest {
     }
 
     @Test
-    void whatIsSetForAnAddressOrAServiceWaitsForWhoeverComes() {
+    void aSettingForAnAddressOrAServiceAppliesToLaterInstances() {
         set(OverrideTarget.WHOLE_SERVICE, new InstancePatch(null, null, Map.of("zone", "a")), 0);
         set(ADDRESS, new InstancePatch(7.0, null, null), 0);
         core.time.advance(Duration.ofDays(2));

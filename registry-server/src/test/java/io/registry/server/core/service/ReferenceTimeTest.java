@@ -36,7 +36,7 @@ class ReferenceTimeTest {
     }
 
     @Test
-    void aClientFromANodeWhoseClockIsAheadIsToldNoEarlierTime() {
+    void aClientFromANodeWhoseClockIsAheadGetsNoEarlierTime() {
         // The other node says that it is 9000, and answers a client 900 ms later.
         time.follow(9_000);
         wallMillis += 900;
@@ -65,7 +65,7 @@ class ReferenceTimeTest {
     }
 
     @Test
-    void whatIsNewOfAServiceIsLaterThanAllThatWasSaidOfItBefore() {
+    void aNewStateOfAServiceIsLaterThanAllThatWereSentBefore() {
         CoreFixture core = new CoreFixture();
         CoreFixture.Receiver client = core.connect("client");
         ServiceKey orders = CoreFixture.service("orders");

@@ -141,7 +141,7 @@ class RetainedLossEndTest extends Publishers {
     }
 
     @Test
-    void whatIsLostDuringAHoldIsHeldWithTheRestAndTellsNobody() {
+    void aLossDuringProtectionIsRetainedWithTheRestWithoutNotification() {
         register(12);
         Receiver consumer = core.connect("consumer");
         core.operators.connections().subscribe(consumer.client, orders, "");

@@ -65,7 +65,7 @@ class TwoKindsTest {
     }
 
     @Test
-    void whoeverSaysTheKindRemovesWhatIsHiddenOrNotSeenYet() {
+    void aCallerThatNamesTheKindRemovesWhatIsHiddenOrNotSeenYet() {
         InstanceOperator instances = core.operators.instances();
         instances
                 .register(CoreFixture.CALLER, orders, instance("10.0.0.1", 80))
@@ -104,7 +104,7 @@ class TwoKindsTest {
     }
 
     @Test
-    void subscribersAreToldOfTheKindThatCounts() {
+    void subscribersAreNotifiedOfTheKindThatCounts() {
         publish(orders);
         CoreFixture.Receiver consumer = core.connect("consumer");
         var unused = core.operators.connections().subscribe(consumer.client, orders, "");

@@ -71,7 +71,7 @@ class ConfigPollsTest {
     }
 
     @Test
-    void whatIsKnownOtherwiseIsToldAtOnce() {
+    void aPollWithOutdatedContentIsAnsweredAtOnce() {
         member.publish("a");
 
         assertThat(body(poll(absent("a") + absent("b")))).isEqualTo("a%02G%01\n");
@@ -92,7 +92,7 @@ class ConfigPollsTest {
     }
 
     @Test
-    void aRefusalIsToldAfterAPauseAndAStopWaitsForNobody() {
+    void aRefusalIsSentAfterAPauseAndAStopWaitsForNoPoll() {
         CompletableFuture<Answer> refused = polls.refused(Answer.OK).toCompletableFuture();
         CompletableFuture<Answer> held = poll(absent("a"));
         assertThat(refused).as("CR-12, CR-15").isNotDone();

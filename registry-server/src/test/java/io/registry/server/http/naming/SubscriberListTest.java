@@ -194,7 +194,7 @@ class SubscriberListTest {
     }
 
     @Test
-    void whatIsToldAtOnceIsBoundedInBytes() {
+    void oneAnswerIsBoundedInBytes() {
         String app = "x".repeat(1_000_000);
         Subscriptions all = new Subscriptions(
                 Stream.of("a", "b", "c")

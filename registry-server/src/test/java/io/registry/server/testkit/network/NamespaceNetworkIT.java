@@ -46,7 +46,7 @@ class NamespaceNetworkIT {
     }
 
     @Test
-    void unpluggedHostIsReachedByNobodyUntilItIsHealed() {
+    void unpluggedHostIsUnreachableUntilItIsHealed() {
         assertThat(reaches(first)).isTrue();
 
         network.unplug(0);
