@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whoever finds a failure in a log sees which call of the application it was, and what it came of. */
+/** A logged failure shows the application's call and the cause. */
 class FailureTest {
 
     private static final Duration SHORT = Duration.ofMillis(500);

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The client's side of beats, and of persistent instances over HTTP, with a server that does what a test says. */
+/** The client's side of heartbeats, and of persistent instances over HTTP, with a scripted server. */
 class HttpBeatTest {
 
     /** A call as it came: method, path, decoded query, and decoded body. */

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Logging in, and lists of servers, with HTTP servers that do what a test says. */
+/** Logging in, and lists of servers, with scripted HTTP servers. */
 class HttpServersTest {
 
     @TempDir

@@ -55,7 +55,7 @@ class LoginTest {
     private final AtomicInteger refusals = new AtomicInteger();
     private final CountDownLatch held = new CountDownLatch(1);
 
-    /** The token that is taken, and given to whoever logs in. */
+    /** The token that is accepted, and returned by every login. */
     private volatile String token = "T1";
 
     /** Whether a server is there at all. */

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A refusal is no last word, and harms nobody but whoever is told. */
+/** A refusal is not final, and affects only the refused caller. */
 class RefusalTest {
 
     private static final ServiceKey SERVICE = new ServiceKey("public", "DEFAULT_GROUP", "s");

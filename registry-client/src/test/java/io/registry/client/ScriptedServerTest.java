@@ -492,7 +492,7 @@ class ScriptedServerTest extends WithStubServer {
         Await.until("nobody", () -> told.contains(List.of()));
     }
 
-    /** Follows the service, and returns what the listener is told, as it is. */
+    /** Follows the service, and returns what the listener receives, unchanged. */
     private List<List<String>> follow() {
         List<List<String>> told = Collections.synchronizedList(new ArrayList<>());
         naming.subscribe("s", change -> told.add(addresses(change.instances())));

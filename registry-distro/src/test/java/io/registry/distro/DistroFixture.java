@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One node with virtual time, and everything that its listener was told. */
+/** One node with virtual time, and all notifications that its listener received. */
 final class DistroFixture {
 
     static final NodeId A = new NodeId("a");
@@ -98,7 +98,7 @@ final class DistroFixture {
                 records.stream().map(each -> new SavedRecord<>(each, lease)).toList());
     }
 
-    /** The other node says something of a record; returns whether that changed what is known. */
+    /** Delivers a record from the other node; returns whether that changed the local state. */
     boolean receive(DistroRecord<Parts> record) {
         if (!started) {
             restore(List.of(), Duration.ZERO);

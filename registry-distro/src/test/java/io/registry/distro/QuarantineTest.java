@@ -37,13 +37,13 @@ class QuarantineTest {
 
     /** How a message that cannot be taken comes to its end. */
     private enum Way {
-        /** The peer says that it cannot read it. */
+        /** The peer reports that it cannot read it. */
         SAID(1),
         /** It cannot even be sent. */
         UNSENDABLE(1),
-        /** It cannot even be made: the data of the record fails whoever looks at it. */
+        /** It cannot even be made: every access to the record's data fails. */
         UNMADE(1),
-        /** An older peer drops it and says nothing. */
+        /** An older peer drops it silently. */
         SILENT(60);
 
         private final int seconds;

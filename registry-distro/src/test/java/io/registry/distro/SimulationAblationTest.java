@@ -143,7 +143,7 @@ class SimulationAblationTest {
                 .heal()
                 .after(10);
 
-        // The owner gives up what it cannot hear, and nobody else does.
+        // Only the owner gives up a client whose heartbeats it misses.
         assertThat(story.count(Anomalies.Kind.BEAT_GAPS)).as("beat gaps").isEqualTo(1);
         story.settles();
     }
@@ -233,7 +233,7 @@ class SimulationAblationTest {
         assertThat(story.shown("c")).containsExactly("x");
     }
 
-    /** A digest or two are missing, and nobody takes it for down yet. */
+    /** A digest or two are missing, and no node considers it down yet. */
     private static void aNodeStartsWhenAnotherHasJustDied(Protocols protocols) {
         Scenario story = story(protocols).connect("x", "a", "orders").after(1);
 
@@ -261,7 +261,7 @@ class SimulationAblationTest {
         story.moves("x", "b").freezes("a", 12).neverWithout("x", 30);
     }
 
-    /** The end of its old connection is heard before the new one is, since that one's node is slow to tell. */
+    /** The end of its old connection arrives before the new one does, since the new one's node replicates slowly. */
     private static void aClientMovesWhileAnotherNodeIsFrozen(Protocols protocols) {
         Scenario story = story(protocols).connect("x", "b", "orders").after(1);
 

@@ -103,7 +103,7 @@ class ArchitectureTest {
         module.rule().check(module.classes());
     }
 
-    /** So a rule that sees nothing is noticed, and a permission that nobody needs. */
+    /** This detects a rule that matches nothing, and an unused permission. */
     @ParameterizedTest
     @MethodSource("modules")
     void namesAllOfThese(Module module) {

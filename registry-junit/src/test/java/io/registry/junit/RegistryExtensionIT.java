@@ -62,7 +62,7 @@ class RegistryExtensionIT {
                 .isNull();
     }
 
-    /** Of classes that run at once: JUnit says after all to the first as well, though it has no registry. */
+    /** Of classes that run at once: JUnit calls afterAll for the first as well, though it has no registry. */
     @Test
     void aFailedStartEndsNoOtherRegistry() {
         try (RegistryExtension shared = RegistryExtension.create()) {

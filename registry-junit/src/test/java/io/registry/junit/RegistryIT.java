@@ -85,7 +85,7 @@ class RegistryIT {
         }
     }
 
-    /** A build that is aborted gives nobody the time to end anything. */
+    /** An aborted build leaves no time to stop anything. */
     @Test
     void theServerEndsWithTheProcessThatIsKilled() throws IOException {
         Process tests = new ProcessBuilder(

@@ -37,7 +37,7 @@ final class Applications {
         this.server = server;
     }
 
-    /** One that says its port. */
+    /** An application that reports its port. */
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
     @RestController
@@ -55,7 +55,7 @@ final class Applications {
         }
     }
 
-    /** Starts one that says its port. */
+    /** Starts an application that reports its port. */
     ConfigurableApplicationContext start(String... arguments) {
         return start(Application.class, WebApplicationType.SERVLET, arguments);
     }

@@ -1,4 +1,4 @@
-/** What listeners are told. */
+/** What listeners receive. */
 @NullMarked
 package io.registry.client.listen;
 

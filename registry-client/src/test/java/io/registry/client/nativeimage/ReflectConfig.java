@@ -50,7 +50,7 @@ final class ReflectConfig {
         };
     }
 
-    /** Returns what is told of things that are not there. */
+    /** Returns the declared entries that do not exist. */
     List<String> missing() {
         List<String> missing = new ArrayList<>();
         entries.forEach((name, entry) -> {

@@ -1,4 +1,4 @@
-/** What a native image has to be told about the client, held against what the client really looks up. */
+/** Compares the client's native image metadata with what the client really looks up. */
 @NullMarked
 package io.registry.client.nativeimage;
 

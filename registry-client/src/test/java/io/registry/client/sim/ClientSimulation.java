@@ -27,7 +27,7 @@ public final class ClientSimulation {
     /** After which more time everybody knows it: over HTTP with the next question, and when the server is believed. */
     private static final long NOTIFY_MILLIS = 18_000;
 
-    /** How long nobody vanishes for whom no server with experience has said that he is gone. */
+    /** How long an instance stays listed unless an established server has reported it as gone. */
     private static final long EVIDENCE_MILLIS = 30_000;
 
     /** As long as a server is new to clients, without the time in which it tells them what it knows. */
@@ -88,7 +88,7 @@ public final class ClientSimulation {
     }
 
     /**
-     * Runs what a seed says.
+     * Runs the scenario of a seed.
      *
      * @return what was objected to; null for nothing
      */
@@ -96,7 +96,7 @@ public final class ClientSimulation {
         return run(seed, ClientTimeouts.ORDINARY);
     }
 
-    /** Runs what a seed says, with clients that have non-default timeouts. */
+    /** Runs the scenario of a seed, with clients that have non-default timeouts. */
     static @Nullable String run(long seed, ClientTimeouts timeouts) {
         ClientSimulation world = new ClientSimulation(seed, timeouts);
         String objection;
@@ -160,7 +160,7 @@ public final class ClientSimulation {
         time.after(1_000, this::sweep);
     }
 
-    /** Lets some time pass, and sees whether anybody has lost somebody who lives. */
+    /** Lets some time pass, and checks that no consumer has lost a live instance. */
     private @Nullable String step() {
         time.pass(STEP_MILLIS);
         for (SimApplication provider : applications) {

@@ -9,8 +9,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whatever happens to the servers, no client loses somebody who lives, and soon after everything is registered and everybody
- * knows. One seed gives one run; {@code -Dsim.first} and {@code -Dsim.count} say which.
+ * Whatever happens to the servers, no client loses a live instance, and soon afterwards everything is registered and
+ * all consumers know it. One seed gives one run; {@code -Dsim.first} and {@code -Dsim.count} select the seeds.
  */
 class ClientSimulationTest {
 

@@ -9,7 +9,10 @@ import io.registry.proto.payload.RequestPayload;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Who may do what: tokens end, keys change, rights are taken away and given back, and at times nobody is let in. */
+/**
+ * Simulated access control: tokens expire, keys change, rights are revoked and restored, and at times every login
+ * fails.
+ */
 final class SimAccess {
 
     /** A refusal that is not about rights, over either protocol. */

@@ -28,7 +28,9 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** One application: it registers, changes its mind, follows others, and believes what the SDK says of refusals. */
+/**
+ * One application: it registers, changes its registrations, subscribes, and trusts the refusals that the SDK reports.
+ */
 final class SimApplication {
 
     /** What the SDK promises to have taken back. */
@@ -60,7 +62,7 @@ final class SimApplication {
     private long calledMillis;
     private @Nullable String complaint;
 
-    /** What a listener was told last. */
+    /** A listener that records its last notification. */
     final class RecordingListener implements ServiceListener {
 
         private final ServiceKey service;
@@ -155,7 +157,7 @@ final class SimApplication {
         return ip;
     }
 
-    /** Returns what is to be registered, as far as the application has heard. */
+    /** Returns what should be registered, as far as the application knows. */
     Map<ServiceKey, Instance> wanted() {
         return wanted;
     }
@@ -166,12 +168,12 @@ final class SimApplication {
         return wanted.containsKey(service) && (last == null || time.nowMillis() - last > millis);
     }
 
-    /** Returns what the listeners have been told. */
+    /** Returns the listeners by service. */
     Map<ServiceKey, RecordingListener> listeners() {
         return listeners;
     }
 
-    /** Returns whether a call is under way, so that nobody knows yet what is wanted. */
+    /** Returns whether a call is in flight, so that the wanted state is not known yet. */
     boolean isBusy() {
         return busy;
     }
@@ -207,7 +209,7 @@ final class SimApplication {
         }
     }
 
-    /** Nobody hears of a token that has ended: that is for the client to mend. */
+    /** An expired token never reaches the application: the client renews it. */
     private void failed(RegistryException e) {
         if (e.code() == ErrorCode.FORBIDDEN && isWellSince.test(calledMillis)) {
             complaint = ip + " was refused, though it has the right";
@@ -252,7 +254,7 @@ final class SimApplication {
             } catch (RegistryException e) {
                 failed(e);
                 note("leaves", service, e.code());
-                // It is not wanted any more, whatever any server says.
+                // It is not wanted any more, whatever a server answers.
             }
         }
     }
@@ -295,7 +297,7 @@ final class SimApplication {
             naming.getAllInstances(service.name(), service.group(), List.of(), chance.odds(0.5));
         } catch (RegistryException e) {
             failed(e);
-            // Whoever asks during trouble is told so.
+            // A query during a fault may fail.
         }
     }
 

@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection over gRPC. What is sent arrives later, in order and once, unless the server is cut off: then it is lost, and the
- * connection breaks when the network is whole again.
+ * One gRPC connection. Messages arrive later, in order and once, unless the server is cut off: then they are lost, and
+ * the connection breaks when the network heals.
  */
 final class SimChannel extends ManagedChannel {
 
@@ -57,7 +57,7 @@ final class SimChannel extends ManagedChannel {
         return over && !lost;
     }
 
-    /** Says that the other end has gone, or is not reached. */
+    /** Signals that the other end has gone or is unreachable. */
     void broken() {
         toClient(() -> calls().forEach(call -> call.end(Status.UNAVAILABLE)));
     }
@@ -94,7 +94,7 @@ final class SimChannel extends ManagedChannel {
         client.after(Duration.ofMillis(toClientMillis - time.nowMillis()), arrival);
     }
 
-    /** Says that the network is whole again. */
+    /** Signals that the network has healed. */
     void reconnected() {
         if (lost) {
             lost = false;

@@ -15,16 +15,18 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 /**
- * What the servers of a cluster know, all of them at once: who publishes what, who may, and who is told. How they replicate is
- * simulated elsewhere.
+ * The shared state of all servers of a cluster: publishers, permissions and subscribers. Replication is simulated
+ * elsewhere.
  */
 final class SimRegistry {
 
     /** How the servers of a make differ, as far as clients notice. */
     enum Make {
-        /** Of this project: says at once what has changed, and what it knows of goodbyes; names its process over HTTP. */
+        /** This project's server: pushes changes at once, reports deregistrations, and names its process over HTTP. */
         OURS(50, true),
-        /** Pushes the whole some time after a subscription and after each change, even if it knows nobody yet. */
+        /**
+         * Pushes the full list some time after a subscription and after each change, even if it knows no instance yet.
+         */
         NACOS(500, false);
 
         final long pushMillis;
@@ -58,10 +60,10 @@ final class SimRegistry {
     private long revision;
 
     /**
-     * Makes a registry that knows nobody.
+     * Makes an empty registry.
      *
-     * @param missing is told of each instance that comes, just before: until now it was missing
-     * @param gone is told of each instance of a service that changes, for it may be missing now
+     * @param missing is notified just before an instance is added: until now it was missing
+     * @param gone is notified of each instance of a service that changes, since it may be missing now
      */
     SimRegistry(
             SimLoop time,
@@ -107,7 +109,7 @@ final class SimRegistry {
         }
     }
 
-    /** Takes what somebody publishes from now on; nothing where the list is empty. */
+    /** Replaces what a client publishes; an empty list removes it. */
     void publish(ServiceKey service, Object publisher, List<Instance> instances, boolean goodbye) {
         List<Instance> before = instances(service);
         for (Instance instance : instances) {
@@ -136,14 +138,14 @@ final class SimRegistry {
         }
     }
 
-    /** Returns whether nobody is there because all have said so. */
+    /** Returns whether the service is empty because all its instances deregistered. */
     boolean isEmptyOnPurpose(ServiceKey service) {
         return make.careful
                 && allDeregistered.contains(service)
                 && instances(service).isEmpty();
     }
 
-    /** Ends what somebody publishes. */
+    /** Removes what a client publishes. */
     void forget(Object publisher) {
         for (ServiceKey service : List.copyOf(publications.keySet())) {
             if (publications.getOrDefault(service, Map.of()).containsKey(publisher)) {
@@ -153,7 +155,7 @@ final class SimRegistry {
         beats.remove(publisher);
     }
 
-    /** Takes note of a beat; returns false where nobody knows of the instance. */
+    /** Records a heartbeat; returns false if the instance is unknown. */
     boolean beat(ServiceKey service, Object publisher) {
         if (!publications.getOrDefault(service, Map.of()).containsKey(publisher)) {
             return false;
@@ -171,7 +173,7 @@ final class SimRegistry {
         }
     }
 
-    /** Says that no server was there for a while: silence proves nothing to careful ones. */
+    /** Records that no server ran for a while: careful servers do not count that time as missed heartbeats. */
     void wasAway() {
         if (make.careful) {
             beats.replaceAll((publisher, millis) -> time.nowMillis());

@@ -102,13 +102,13 @@ public final class SimRuntime implements ClientRuntime {
         return task -> process.after(0, task);
     }
 
-    /** Says that nobody uses it any more. What goes on all the same is counted as {@link #due}. */
+    /** Marks it as unused. Tasks that still run are counted as {@link #due}. */
     @Override
     public void close() {
         closed = true;
     }
 
-    /** Returns whether nobody uses it any more. */
+    /** Returns whether it is no longer used. */
     public boolean isClosed() {
         return closed;
     }

@@ -36,7 +36,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** One server, as far as clients notice: it answers, refuses, stands still, dies and comes back. */
+/** One server as clients see it: it answers, refuses, freezes, dies and comes back. */
 final class SimServer {
 
     private static final int BEAT_UNKNOWN = 20_404;
@@ -217,7 +217,7 @@ final class SimServer {
             }
         }
 
-        /** Pushes a service to whoever has subscribed. */
+        /** Pushes a service to its subscribers. */
         void show(ServiceKey service) {
             syncWatch();
             if (!over && subscribed.contains(service)) {

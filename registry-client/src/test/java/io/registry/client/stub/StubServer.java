@@ -76,22 +76,22 @@ public final class StubServer implements AutoCloseable {
         return "127.0.0.1:" + port();
     }
 
-    /** Says that no set-up ack is announced or sent, as old servers do. */
+    /** Makes the server neither announce nor send a set-up ack, like old servers. */
     public void withoutNegotiation() {
         negotiating = false;
     }
 
-    /** Says that every client is told to go elsewhere as soon as it is connected. */
+    /** Makes the server redirect every client as soon as it is connected. */
     public void sendEveryoneAway() {
         sendingAway = true;
     }
 
-    /** Says what the server announces. */
+    /** Sets what the server announces. */
     public void abilities(Map<String, Boolean> value) {
         abilities = value;
     }
 
-    /** Says what is answered; null for the ordinary success. */
+    /** Sets the answer; null for the ordinary success. */
     public void answer(Function<Envelope, @Nullable OutboundEnvelope> value) {
         script = value;
     }

@@ -1,4 +1,4 @@
-/** A server of the gRPC protocol that does what a test says. */
+/** A gRPC server that tests can script. */
 @NullMarked
 package io.registry.client.stub;
 

@@ -39,7 +39,7 @@ class ProcessClockTest {
         assertThat(clock.monotonicMillis()).isGreaterThanOrEqualTo(before);
     }
 
-    /** It measures durations with a clock that stands still, too. */
+    /** It measures durations with a clock that stops, too. */
     @Test
     void aMachineThatWasSuspendedIsKnownByItsWallClock() {
         clock.start(timers);

@@ -13,8 +13,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How often something happened that nobody wants, and how much was sent. What is promised never to happen is no anomaly
- * but a {@link Violation}; these are the rest, to be seen and compared.
+ * Counts undesirable events and the traffic sent. What is promised never to happen is no anomaly but a
+ * {@link Violation}; these are the rest, to be seen and compared.
  */
 public final class Anomalies {
 
@@ -22,9 +22,9 @@ public final class Anomalies {
     public enum Kind {
         /** A beating instance that was there vanished from a node that serves. */
         BEAT_GAPS,
-        /** A deregistered instance appeared on a node that serves, by a word that nobody has withdrawn. */
+        /** A deregistered instance appeared on a serving node, through a write that no node has withdrawn. */
         DEREGISTERED_RETURNED,
-        /** It appeared on a node to which the withdrawal, that another one knows, was still under way. */
+        /** It appeared on a node while the withdrawal, which another node knows, was still in flight to it. */
         DEREGISTERED_LATE,
         /** What an instance registered last was lost in the end to something that it had registered before. */
         STALE_CONTENT,

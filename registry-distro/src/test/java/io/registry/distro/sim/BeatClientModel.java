@@ -59,7 +59,7 @@ public final class BeatClientModel {
         return alive;
     }
 
-    /** Returns whether it has been there, has been told so, and has nothing new to say. */
+    /** Returns whether it has registered, has the acknowledgement, and has nothing new to send. */
     boolean isSettled() {
         return alive && sentAll && !calling;
     }
@@ -74,7 +74,7 @@ public final class BeatClientModel {
         contentLost = true;
     }
 
-    /** Returns whether what it registered last was lost: nobody but itself knows it, and nobody asks. */
+    /** Returns whether its last registration was lost: no node knows it, and none asks for it. */
     boolean isContentLost() {
         return contentLost;
     }
@@ -84,7 +84,7 @@ public final class BeatClientModel {
         return goneSinceMillis;
     }
 
-    /** Returns whether it is gone by its own word, and a node has said that it heard it. */
+    /** Returns whether it has deregistered and a node has acknowledged that. */
     boolean isDeregistered() {
         return deregistered;
     }
@@ -124,7 +124,7 @@ public final class BeatClientModel {
         }
     }
 
-    /** Deregisters; a beat may be under way. */
+    /** Deregisters; a heartbeat may be in flight. */
     public void deregister() {
         if (alive) {
             die();
@@ -133,7 +133,7 @@ public final class BeatClientModel {
         }
     }
 
-    /** Lets one more beat be under way, whether it runs or not. */
+    /** Sends one more heartbeat, whether the client runs or not. */
     void beatOnceMore() {
         send(beats -> beats.beat(id, content), answer -> {});
     }
@@ -160,7 +160,7 @@ public final class BeatClientModel {
         }
     }
 
-    /** Says what is to be said, if nothing is being said. */
+    /** Sends the pending request, unless a call is in flight. */
     private void call() {
         if (calling) {
             return;

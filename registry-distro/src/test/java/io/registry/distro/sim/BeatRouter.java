@@ -5,7 +5,7 @@ import io.registry.distro.sim.engine.SimProcess;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Brings what a client says about an instance to the node that is responsible for it: one hop, never two. */
+/** Routes a client's request about an instance to the responsible node: one hop, never two. */
 final class BeatRouter {
 
     /** After this, a node that is asked does nothing any more, and one that asks has answered that it could not. */

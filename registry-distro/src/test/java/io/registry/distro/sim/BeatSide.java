@@ -145,7 +145,7 @@ final class BeatSide {
         return BeatAnswer.DONE;
     }
 
-    /** Notes that a client was heard now. */
+    /** Records a sign of life from a client. */
     private Watched watch(ClientId client) {
         Watched entry = watched.computeIfAbsent(client, each -> new Watched());
         entry.lastMillis = clock.monotonicMillis();

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Checks {
 
-    /** What is under way when a connection closes has arrived after this, or never does. */
+    /** Messages in flight when a connection closes have arrived after this time, or never do. */
     private static final long IN_FLIGHT_MILLIS = 10_000;
 
     /** How much longer than the lease a client may stay: until its owner counts as down, and the next look. */

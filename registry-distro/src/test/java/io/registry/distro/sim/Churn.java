@@ -4,7 +4,7 @@ import io.registry.distro.sim.engine.Chance;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Makes the clients of a plan, and lets them come, go and change as often as its mischief says. */
+/** Makes the clients of a plan, and lets them come, go and change at the rates of its {@link Mischief}. */
 final class Churn {
 
     private static final int SERVICES_MAX = 6;

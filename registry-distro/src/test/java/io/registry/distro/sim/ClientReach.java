@@ -33,7 +33,7 @@ public final class ClientReach {
         sides.put(client, side);
     }
 
-    /** Lets a client reach nobody. */
+    /** Cuts a client off from all nodes. */
     public void cut(String client) {
         cut.add(client);
     }

@@ -11,7 +11,7 @@ final class Connection {
     private static final long TICK_MILLIS = 3_000;
     private static final int MISSES_OF_CLIENT = 2;
 
-    /** Where the connection stands and nobody answers, three health checks fail: after 9 to 12 s. */
+    /** If the connection stays open without answers, three health checks fail: after 9 to 12 s. */
     private static final int UNANSWERED_MAX = 4;
 
     private final SimWorld world;

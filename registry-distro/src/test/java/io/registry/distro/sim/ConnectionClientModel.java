@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client with an SDK: it publishes over a connection, says one thing after another, and when the connection is lost
- * it opens a new one, elsewhere, within three seconds, and says all of it again.
+ * A client with an SDK: it publishes over a connection, one request at a time. When the connection is lost it connects
+ * to another node within three seconds and sends everything again.
  */
 public final class ConnectionClientModel {
 
@@ -76,7 +76,7 @@ public final class ConnectionClientModel {
         home = node;
     }
 
-    /** Starts it, with nothing to say unless it was told before. */
+    /** Starts it; it publishes only what was set before. */
     public void start() {
         if (!alive) {
             alive = true;
@@ -163,7 +163,7 @@ public final class ConnectionClientModel {
         call();
     }
 
-    /** Says some of what is unsaid; one call at a time, as one after the other on one stream. */
+    /** Sends some of the pending changes; one call at a time, in order, as on one stream. */
     private void call() {
         Connection on = connection;
         if (on == null || calling || unsaid.isEmpty()) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Lets things go wrong, as often as the world's mischief says, until it is told to stop. */
+/** Injects faults at the rates of the world's {@link Mischief}, until it is stopped. */
 public final class Faults {
 
     private static final int MEMBERS_MAX = 6;

@@ -16,13 +16,13 @@ import io.registry.distro.sim.engine.Weather;
  * @param partitions per minute
  * @param oneWayCuts how often one direction of one link fails, per minute
  * @param clogs how often what is sent on a link arrives late and at once, per minute
- * @param pauses how often a whole process stands still for some seconds, per minute
+ * @param pauses how often a whole process freezes for some seconds, per minute
  * @param jumps of a wall clock, per minute
  * @param clientCuts how often a client reaches no node for a while, per minute
  * @param resets how often a node asks some of its connections to go elsewhere, per minute
  * @param memberChanges how often a node is added or removed for good, per minute
  * @param changesPerSecond how often some client does something else
- * @param standstills how often a process, or its whole machine, stands still for a second to five minutes, per minute; one
+ * @param standstills how often a process, or its whole machine, freezes for a second to five minutes, per minute; one
  *     at a time
  */
 public record Mischief(
@@ -44,7 +44,7 @@ public record Mischief(
         double changesPerSecond,
         double standstills) {
 
-    /** Nothing goes wrong, and nobody changes anything. */
+    /** No faults, and no client changes anything. */
     public static final Mischief NONE = new Mischief(0, 0, 5, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     /** As bad as it gets. */

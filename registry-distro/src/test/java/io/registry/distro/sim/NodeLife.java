@@ -27,9 +27,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process of a node, from its start to its end: the protocol, the connections that it holds, and what it does about
- * beats. Whatever reaches it comes through {@link #turn}, so that a process which is over does nothing any more, and
- * one that stands still does it later.
+ * One process of a node, from its start to its end: the protocol, its connections, and its heartbeat handling. All
+ * input comes through {@link #turn}, so that an ended process does nothing, and a frozen one does it later.
  */
 public final class NodeLife implements DistroListener<String, Parts> {
 
@@ -121,7 +120,7 @@ public final class NodeLife implements DistroListener<String, Parts> {
         return process.isOver();
     }
 
-    /** Returns whether it serves. One that stands still is not asked, or it would notice that time goes on. */
+    /** Returns whether it serves. A frozen process is not asked, or it would notice that time goes on. */
     public boolean isReady() {
         return !process.isOver() && !isStandingStill() && protocol.isReady() && !protocol.isBehind();
     }
@@ -141,13 +140,13 @@ public final class NodeLife implements DistroListener<String, Parts> {
         process.turn(task);
     }
 
-    /** Stands still for a while. */
+    /** Freezes the process for a while. */
     void pause(long millis) {
         world.trace().note(id(), "still", "for " + millis + " ms", millis);
         process.pause(millis);
     }
 
-    /** Stands still for a while, and its monotonic clock with it. */
+    /** Freezes the process and its monotonic clock for a while. */
     void suspend(long millis) {
         if (!process.isStandingStill()) {
             machine.suspended(millis);
@@ -155,7 +154,7 @@ public final class NodeLife implements DistroListener<String, Parts> {
         }
     }
 
-    /** Returns whether it stands still. */
+    /** Returns whether it is frozen. */
     boolean isStandingStill() {
         return process.isStandingStill();
     }
@@ -237,7 +236,7 @@ public final class NodeLife implements DistroListener<String, Parts> {
         connections.values().stream().limit(count).toList().forEach(Connection::reset);
     }
 
-    /** Stops in order: says so, sends the connections elsewhere in small groups, and is over soon after. */
+    /** Stops gracefully: announces it, migrates the connections in small groups, and ends soon after. */
     void leave(Runnable whenOver) {
         if (leaving) {
             return;
@@ -293,7 +292,7 @@ public final class NodeLife implements DistroListener<String, Parts> {
         world.trace().note(id(), "ready", "incarnation " + incarnation, incarnation);
     }
 
-    /** Takes note of what a check says every second. */
+    /** Records the result of a check every second. */
     void audit() {
         checks.audit();
     }

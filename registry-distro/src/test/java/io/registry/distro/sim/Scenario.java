@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A story told step by step: nodes called a, b, c and so on, clients with names, and no fault but those that are told. */
+/** A step-by-step scenario: nodes called a, b, c and so on, named clients, and only the scripted faults. */
 public final class Scenario {
 
     private static final int SETTLE_SECONDS = 60;
@@ -209,7 +209,7 @@ public final class Scenario {
         return this;
     }
 
-    /** A node's process stands still for so many seconds, from now on. */
+    /** Freezes a node's process for so many seconds, from now on. */
     public Scenario freezes(String node, int seconds) {
         node(node).pause(seconds * 1000L);
         return this;

@@ -23,15 +23,15 @@ public final class Simulation {
     }
 
     /**
-     * Runs what a seed says.
+     * Runs the scenario of a seed.
      *
-     * @throws Violation if anything happens that must not; its message says how to have it happen again
+     * @throws Violation if an invariant fails; the message explains how to reproduce it
      */
     public Outcome run(long seed) {
         return run(seed, Plan.drawn(new Chance(seed).of("plan")));
     }
 
-    /** Runs what a seed says, and returns all that happened and holds a word, and what was objected to, if anything. */
+    /** Runs the scenario of a seed, and returns all events that contain a word, and the violation, if any. */
     public String story(long seed, String word) {
         SimWorld world = new SimWorld(seed, Plan.drawn(new Chance(seed).of("plan")), protocols);
         world.trace().keepAll();
@@ -92,8 +92,8 @@ public final class Simulation {
     }
 
     /**
-     * Where clocks are wrong, of two registrations that were made apart the earlier can win, and nobody left who knows of
-     * the other: that is not promised, and counted. Everything else must be as it should.
+     * With wrong clocks the earlier of two independent registrations can win, with no node left that knows the other.
+     * No guarantee covers that, so it is only counted. Everything else must be correct.
      */
     private static boolean isSettledButForContent(SimWorld world) {
         if (world.plan().mischief().skewMillis() == 0) {

@@ -217,7 +217,7 @@ class StoriesTest {
         assertThat(suspended.settles()).isLessThan(5);
     }
 
-    /** What it did not hear of its clients, nobody did: they are not silent for that. */
+    /** No node received the heartbeats that it missed: its clients have not timed out. */
     @Test
     void anInstanceThatBeatsIsNotSilentForANodeThatStoodStill() {
         Scenario story = Scenario.of(3).beats("y", "b").after(10);
@@ -253,7 +253,7 @@ class StoriesTest {
         assertThat(story.settles()).isZero();
     }
 
-    /** Its clients are heard on the other side, and it cannot know. */
+    /** Its clients' heartbeats arrive on the other side, and it cannot know. */
     @Test
     void aNodeThatSeesNoMajorityKeepsItsOwnInstances() {
         Scenario story = Scenario.of(3).beats("y", "a").after(10);

@@ -35,7 +35,7 @@ public interface Troubled {
         /** Has the process stand still for a while. No effect where none runs. */
         void pause(long millis);
 
-        /** Suspends the machine for a while: the process stands still, and so does its monotonic clock. */
+        /** Suspends the machine for a while: the process and its monotonic clock freeze. */
         void suspend(long millis);
 
         /** Has the process ask some of its connections to go elsewhere. No effect where none runs. */

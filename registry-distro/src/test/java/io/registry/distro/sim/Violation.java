@@ -5,12 +5,12 @@ public final class Violation extends AssertionError {
 
     private static final long serialVersionUID = 1;
 
-    /** Says what has happened. */
+    /** Describes what has happened. */
     public Violation(String what) {
         super(what);
     }
 
-    /** Says what has happened, and what made it happen. */
+    /** Describes what has happened, and its cause. */
     public Violation(String what, Throwable cause) {
         super(what, cause);
     }

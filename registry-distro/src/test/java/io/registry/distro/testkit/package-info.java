@@ -1,4 +1,4 @@
-/** What the tests of replication share: time that moves when told to, and data that is a small map. */
+/** Shared by the tests of replication: manually advanced time, and data that is a small map. */
 @NullMarked
 package io.registry.distro.testkit;
 

@@ -137,7 +137,7 @@ class MarshallerTest {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** A stream like those that gRPC hands over, and longer than what it announces only where a test says so. */
+    /** A stream like those that gRPC hands over; longer than it announces only if a test asks for that. */
     private static final class KnownStream extends InputStream implements KnownLength {
 
         private final byte[] bytes;

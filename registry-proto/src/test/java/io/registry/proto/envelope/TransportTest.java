@@ -130,7 +130,7 @@ class TransportTest {
         return new String(envelope.array(), envelope.offset(), envelope.length(), StandardCharsets.UTF_8);
     }
 
-    /** Says what it heard, a number of times. */
+    /** Echoes what it received, a number of times. */
     private static final class Echo extends ServerCall.Listener<Envelope> {
 
         private final ServerCall<Envelope, OutboundEnvelope> call;

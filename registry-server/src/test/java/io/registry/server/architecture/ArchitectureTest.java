@@ -57,9 +57,8 @@ class ArchitectureTest {
     private static final Set<String> MAKE_THREADS = Set.of(SERVER + "boot.NodeThreads");
 
     /**
-     * The ids of a node and of a namespace, which are made once and kept; the id that follows from the name of a cluster,
-     * which only looks like one made by chance; what makes each connection between members one of its kind; passwords and
-     * keys.
+     * The ids of a node and of a namespace, which are made once and kept; the id derived from the name of a cluster,
+     * which only looks random; what makes each connection between members unique; passwords and keys.
      */
     private static final Set<String> ROLL_DICE = Set.of(
             SERVER + "storage.NodeIdentity",

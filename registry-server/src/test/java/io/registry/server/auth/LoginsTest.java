@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who is compared with what, and who has to wait; with a clock and a hash that stand still until they are told to go on. */
+/** Which passwords are compared, and which callers must wait; the test controls the clock and the hash. */
 class LoginsTest {
 
     private static final Duration MAX_WAIT = Duration.ofSeconds(20);
@@ -36,7 +36,7 @@ class LoginsTest {
     private final Secrets secrets = new Secrets();
     private Logins logins;
 
-    /** Says that a password has the hash that is made of it, when it may. */
+    /** Reports that a password matches the hash made of it, once the test allows it. */
     private static final class SlowPasswords implements Passwords {
 
         private final AtomicInteger compared = new AtomicInteger();
@@ -176,7 +176,7 @@ class LoginsTest {
         assertThat(logins.account("nacos", "guess", "10.0.0.1")).isNull();
     }
 
-    /** A process that was given a wrong one says it again and again. */
+    /** A process that was given a wrong one keeps sending it. */
     @Test
     void theSameWrongPasswordIsComparedOnceAndDelaysNoCaller() {
         for (int i = 0; i < 200; i++) {

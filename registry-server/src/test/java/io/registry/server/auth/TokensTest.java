@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** For how long tokens are taken, by a clock that goes as it is told. */
+/** How long tokens are accepted, with a manually advanced clock. */
 class TokensTest {
 
     private static final Duration LIFE = Duration.ofHours(1);

@@ -1,4 +1,4 @@
-/** Tests of who is known by what, with clocks that go as they are told. */
+/** Tests of authentication, with manually advanced clocks. */
 @NullMarked
 package io.registry.server.auth;
 

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Who may do what: every mapping and every type of request that the server has, as it says itself, by every kind of caller and
- * about services of every width, against a table of what each asks. What is in no row of the table fails.
+ * Checks every mapping and request type that the server declares against a table of required permissions, for every
+ * kind of caller and every scope of services. Anything without a row in the table fails.
  */
 class AccessMatrixTest {
 
@@ -109,7 +109,7 @@ class AccessMatrixTest {
             Set<String> types = new LinkedHashSet<>(types(RequestPayload.class));
             types.addAll(new GrpcCounters().requests().keySet());
             for (Caller caller : server.callers()) {
-                // Each has a connection of its own: one that is used by somebody who may not do what goes on for it,
+                // Each has a connection of its own: one that is used by a caller who may not do what goes on for it,
                 // ends.
                 try (SdkConnection connection = SdkConnection.openAt("127.0.0.1", server.grpcPort())) {
                     connection.check();

@@ -79,7 +79,7 @@ final class AccessServer implements AutoCloseable {
         unknown("foreign key", SignedToken.byAnotherKey("nacos"), "Invalid signature");
         unknown("no algorithm", SignedToken.unsigned("nacos"), "unsupported signature algorithm");
         user(admin, "stranger", "", null);
-        // Each verb by itself, over everything: whoever has one may not do what asks for another.
+        // Each verb by itself, over everything: a user with one verb may not do what requires another.
         for (String verb : EVERY_VERB) {
             user(admin, verb, verb, new Grant(new Services("*", "*", "*"), Set.of(verb)));
         }

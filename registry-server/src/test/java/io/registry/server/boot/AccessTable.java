@@ -11,13 +11,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a table says that calls ask of their callers, and what follows from it for each of these. A line is {@code name | need
- * verb scope}, where words of its own may follow: another scope is that of a call which names nothing, and a number is the
- * status, or over gRPC the error, that whoever is let in is answered with, where it is meant to be just that.
+ * A table of what calls require of their callers, and the expected result for each caller. A line is
+ * {@code name | need verb scope}, optionally followed by more words: another scope is that of a call which names
+ * nothing, and a number is the exact status, or over gRPC the error, that an admitted caller receives.
  */
 final class AccessTable {
 
-    /** What someone is told who is known and may not do what they ask for. */
+    /** The message for an authenticated caller that lacks the permission. */
     static final String DENIED = "authorization failed!";
 
     private static final String ANY = "*";
@@ -25,7 +25,7 @@ final class AccessTable {
     private AccessTable() {}
 
     /**
-     * Services, each part by its name or {@code *}: what a call is about, and what somebody has been granted.
+     * Services, each part by its name or {@code *}: what a call is about, and what a user has been granted.
      *
      * @param service the bare name
      */
@@ -50,7 +50,7 @@ final class AccessTable {
     enum Mode {
         /** Everybody. */
         REQUIRED("--registry.access.mode=required", "open"),
-        /** All but clients, and whoever reads figures. */
+        /** All but clients and readers of metrics. */
         CLIENTS_OPEN("--registry.access.clients=open", "open client login"),
         /** Those alone who look after accounts, members and the node. */
         OPEN("--registry.access.mode=open", "open client login operator user caretaker");
@@ -79,7 +79,7 @@ final class AccessTable {
      * Someone who calls.
      *
      * @param token null for none
-     * @param refusal what they are told wherever someone has to log in; null for who is known
+     * @param refusal the message wherever a login is required; null for an authenticated caller
      * @param grant null for who has none
      */
     record Caller(
@@ -144,7 +144,7 @@ final class AccessTable {
             return this == NOTHING ? "" : parameters + "&ip=10.0.0.1&port=80";
         }
 
-        /** Returns a path with its free segments as this says them. */
+        /** Returns a path with its free segments filled in for this addressing. */
         String path(String pattern) {
             return pattern.endsWith("{**}")
                     ? pattern.replace("{**}", "history")
@@ -183,7 +183,7 @@ final class AccessTable {
      * @param scope what a call is about: service, name (in whatever group), group, namespace, named (the namespace where one
      *     is named, and all where none is) or all, or - for nothing
      * @param bareScope the same of a call that names nothing
-     * @param status of the answer to whoever is let in; 0 for any that is no failure of the server
+     * @param status of the answer to an admitted caller; 0 for any that is no failure of the server
      */
     record Row(String need, String verb, String scope, String bareScope, int status) {
 

@@ -9,7 +9,7 @@ import java.util.HexFormat;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Tokens that nobody has issued. */
+/** Tokens that no server has issued. */
 final class SignedToken {
 
     private static final byte[] SECRET = "a key of the tests that is long enough".getBytes(StandardCharsets.UTF_8);
@@ -32,7 +32,7 @@ final class SignedToken {
                 header(), payload(user, FAR), "another key of the tests that is long".getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns a token that says that it needs no signature. */
+    /** Returns a token that claims to need no signature. */
     static String unsigned(String user) {
         return text("{\"alg\":\"none\"}") + "." + text(payload(user, FAR)) + ".";
     }

@@ -72,7 +72,7 @@ class TlsFilesTest {
         assertThat(files.isUsable()).isFalse();
     }
 
-    /** What was read and could not be taken into use is tried again, and is not said to be of use meanwhile. */
+    /** What was read and could not be used is retried, and is not reported as usable meanwhile. */
     @Test
     void whatIsForgottenIsReadAgain() throws IOException {
         TlsFiles files = files(TestCertificates.in(directory).issue("own"));

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What is shown of a connection that was told to move, by what becomes of the one that its client moves to. */
+/** What is shown of a connection that was asked to move, depending on what becomes of its client's new connection. */
 @SuppressWarnings("FutureReturnValueIgnored") // on manual time every stage is complete when the call returns
 class OrphanPolicyTest {
 

@@ -173,7 +173,7 @@ class ServiceRepairTest {
                 .hasMessageContaining("members of the cluster: 1 (expected: at least two");
     }
 
-    /** From now on changes are lost, and acknowledged all the same; and nobody hears that something differs. */
+    /** From now on changes are lost but still acknowledged, and no node learns of the difference. */
     private void loseNews() {
         trio.onTheWay = message -> {
             if (message instanceof Sync<ServiceKey, ClientData> sync) {

@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
  * A program of the other side in a process of its own, which does what the lines on its input say.
  *
  * <p>A line is a command and its arguments. Each is answered by one line, {@code ok} and the results or {@code failed}
- * and the reason; the first {@code ok} says that the program is there. Between answers may come lines {@code event}, a
- * name, and what happened.
+ * and the reason; the first {@code ok} signals that the program has started. Between answers may come lines
+ * {@code event}, a name, and what happened.
  *
  * <p>Threading: for one test thread.
  */
@@ -157,7 +157,7 @@ final class DrivenProcess implements AutoCloseable {
         }
     }
 
-    /** The program refused or failed to do what it was told. */
+    /** The program refused a command or failed to run it. */
     static final class Failure extends RuntimeException {
 
         Failure(String message) {

@@ -108,7 +108,7 @@ class DubboIT {
         }
     }
 
-    /** The address is that of the configuration and of the metadata, too, where nobody says otherwise (CFG-66). */
+    /** By default the address is that of the configuration and of the metadata, too (CFG-66). */
     @Test
     void withNothingButTheAddressTheyFindEachOtherAndComplainOfNothing() {
         try (DrivenProcess provider = startProvider("default", "first");

@@ -55,12 +55,12 @@ public final class CoreFixture {
     /** Who registers and deregisters, where it does not matter who. */
     public static final Origin CALLER = Origin.of(Origin.Protocol.HTTP, "127.0.0.1");
 
-    /** Returns what a caller says who names an instance with its cluster. */
+    /** Returns the arguments of a caller that names an instance with its cluster. */
     public static InstanceRef ref(InstanceKey key) {
         return new InstanceRef(key.ip(), key.port(), key.cluster(), null);
     }
 
-    /** Returns what a client says of its ephemeral instance. */
+    /** Returns an ephemeral instance as a client sends it. */
     public static InstanceRef at(String ip, int port) {
         return new InstanceRef(ip, port, null, true);
     }
@@ -68,13 +68,13 @@ public final class CoreFixture {
     /** Whether the node hears a majority of the others. */
     public boolean majority = true;
 
-    /** Whether the node says that it serves. */
+    /** Whether the node reports that it serves. */
     public boolean serving = true;
 
     /** Whether the log takes commands. */
     public boolean logInOrder = true;
 
-    /** Is told of all events. */
+    /** Receives all events. */
     public Consumer<RegistryEvent> witness = event -> {};
 
     public final ManualTime time = new ManualTime();
@@ -183,7 +183,7 @@ public final class CoreFixture {
                 .toList();
     }
 
-    /** A subscriber that keeps what it is told. */
+    /** A subscriber that records its pushes. */
     public static final class Receiver implements Pusher {
 
         public final ClientId client;
@@ -226,7 +226,7 @@ public final class CoreFixture {
             }
         }
 
-        /** Says that all that was pushed has been written. */
+        /** Signals that all pushes have been written. */
         public void write() {
             List<Runnable> tasks = List.copyOf(unwritten);
             unwritten.clear();

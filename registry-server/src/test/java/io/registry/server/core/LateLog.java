@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A log for tests that say when each command is committed, and what its caller is told before. */
+/** A log that lets tests decide when each command is committed, and what its caller receives before that. */
 public final class LateLog implements PersistentLog {
 
     /** What becomes of a command that is proposed. */
@@ -20,7 +20,7 @@ public final class LateLog implements PersistentLog {
         AT_ONCE,
         /** Its caller waits until it is committed. */
         WAITING,
-        /** Its caller is told that there is no leader; it may be committed all the same. */
+        /** Its caller learns that there is no leader; it may still be committed. */
         REFUSED
     }
 
@@ -35,7 +35,7 @@ public final class LateLog implements PersistentLog {
         this.store = store;
     }
 
-    /** Says what becomes of what is proposed from now on. */
+    /** Sets the outcome of all further proposals. */
     public void become(Manner next) {
         manner = next;
     }

@@ -36,7 +36,7 @@ public final class Trio {
 
     public final ManualTime time = new ManualTime();
 
-    /** Who is neither asked nor told anything, and says nothing. */
+    /** The members that neither receive nor send anything. */
     public final Set<NodeId> cutOff = new LinkedHashSet<>();
 
     /** What becomes of a message of replication on its way. */

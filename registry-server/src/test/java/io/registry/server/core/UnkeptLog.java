@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log for tests that are about other things: each command is applied at once and kept nowhere, unless the log is said
- * to be out of order.
+ * A log for tests that are about other things: each command is applied at once and not stored, unless the log is set to
+ * fail.
  */
 public record UnkeptLog(
         RegistryLoop loop, PersistentStore store, Consumer<PersistentChange> listener, BooleanSupplier inOrder)

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * A client of HTTP alone, as a script is: it beats every second, registers what a node does not know, and asks another node
  * when the one it asked fails.
  *
- * <p><b>Threading</b>: any thread may call. One thread of its own says everything.
+ * <p><b>Threading</b>: any thread may call. One thread of its own sends all requests.
  */
 final class BeatingClient implements Participant {
 

@@ -8,9 +8,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Writes persistent instances, one after another, on whatever node takes them, and removes some again. A write of which it
- * is not known whether it was done is said again until it is acknowledged, and its instance is then left alone: what was
- * said first may still be on its way.
+ * Writes persistent instances, one after another, on any node that takes them, and removes some again. A write with an
+ * unknown outcome is retried until it is acknowledged, and its instance is then left alone: the first attempt may still
+ * be in flight.
  *
  * <p><b>Threading</b>: any thread may ask. One thread of its own writes.
  */
@@ -118,7 +118,7 @@ final class DurableWriter implements AutoCloseable {
         inDoubt = "";
     }
 
-    /** Says it until it is acknowledged, or the writer is to end; tells whether the first time was enough. */
+    /** Retries until it is acknowledged or the writer stops; returns whether the first attempt was enough. */
     private boolean insist(String method, String instance) throws InterruptedException {
         int tries = 0;
         while (!ask(method, instance, addresses.get((last + tries) % addresses.size()))) {

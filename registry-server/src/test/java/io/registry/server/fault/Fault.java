@@ -38,7 +38,7 @@ public enum Fault {
         }
     },
 
-    /** It stands still. */
+    /** It is frozen. */
     PAUSE(false) {
         @Override
         void strike(TestCluster cluster, int node, Random random) {
@@ -65,7 +65,7 @@ public enum Fault {
         }
     },
 
-    /** Nobody reaches it, clients neither. */
+    /** Neither members nor clients reach it. */
     UNPLUG(true) {
         @Override
         void strike(TestCluster cluster, int node, Random random) {

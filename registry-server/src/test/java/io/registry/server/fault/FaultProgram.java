@@ -18,8 +18,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Has faults strike the nodes of a cluster by chance, while clients register, deregister, come and go; heals them; and then
- * looks at what has to hold:
+ * Injects random faults into the nodes of a cluster while clients register, deregister, come and go; heals them; and
+ * then checks the invariants:
  *
  * <ul>
  *   <li>after at most 10 s all nodes have the same digest of every service, or 10 s later if one was in a minority;
@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  *   <li>every node has all persistent instances that were acknowledged, and takes new ones.
  * </ul>
  *
- * <p>The seed says what is done, in which order and for how long. What the processes make of it differs from run to run.
+ * <p>The seed decides the actions, their order and their duration. How the processes react differs from run to run.
  *
  * <p><b>Threading</b>: one thread.
  */
@@ -175,7 +175,7 @@ public final class FaultProgram implements AutoCloseable {
         check(history.get(history.size() - 1) + ", and all leases are over", EQUAL_MAX);
     }
 
-    /** Returns what was done, and how long it took to be whole again at most. */
+    /** Returns what was done, and the longest recovery time. */
     public String summary() {
         return "seed " + seed + " on " + cluster.network().description() + ": " + history.size() + " rounds " + struck
                 + ", digests equal after " + slowestEqualMillis + " ms at most, all lists right after "

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A naming client of gRPC that is small enough to have hundreds of. It keeps one connection, moves to another node where it
- * is told to, where the connection ends, and where no sign of life comes, and then says again what it wants: up to three
- * seconds later, as released clients do, which look for that every three seconds.
+ * A gRPC naming client that is small enough to run hundreds of. It keeps one connection and moves to another node when
+ * it is asked to, when the connection ends, or when no sign of life comes. It then resends its registrations and
+ * subscriptions: up to three seconds later, like released clients, which check every three seconds.
  *
  * <p><b>Threading</b>: any thread may call. One thread of its own keeps the connection.
  */
@@ -44,7 +44,7 @@ final class LightClient implements Participant {
     private final ListListener listListener;
     private final Map<String, View> known = new ConcurrentHashMap<>();
 
-    /** Guards what is wanted, and that one request at a time says it. */
+    /** Guards the wanted state, and ensures that one request at a time sends it. */
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Map<String, Set<String>> published = new TreeMap<>();
@@ -54,7 +54,7 @@ final class LightClient implements Participant {
     /** Released to have the thread look for another node. */
     private final Semaphore move = new Semaphore(0);
 
-    /** What made it move so far, for whoever wonders why it is away. */
+    /** The reasons for its moves so far, for diagnosis. */
     private final Map<String, Integer> moves = new ConcurrentSkipListMap<>();
 
     private final Thread keeper;
@@ -63,7 +63,7 @@ final class LightClient implements Participant {
     private volatile long longestAwayNanos;
     private int node;
 
-    /** Is told every list that a client gets, pushed or asked for. */
+    /** Receives every list that a client gets, pushed or queried. */
     interface ListListener {
         void onList(String service, Set<String> addresses);
     }
@@ -144,12 +144,12 @@ final class LightClient implements Participant {
         return view == null ? Set.of() : view.addresses;
     }
 
-    /** Tells whether it is connected and has said all that it wants. */
+    /** Returns whether it is connected and has sent its whole wanted state. */
     boolean isSettled() {
         return awaySinceNanos == 0;
     }
 
-    /** Returns the longest time that it took to be connected again and to have said all that it wants. */
+    /** Returns the longest time that it took to reconnect and resend its wanted state. */
     Duration longestAway() {
         long since = awaySinceNanos;
         return Duration.ofNanos(Math.max(longestAwayNanos, since == 0 ? 0 : System.nanoTime() - since));
@@ -392,7 +392,7 @@ final class LightClient implements Participant {
         }
     }
 
-    /** Says what is wanted on the connection that there is; where that fails, this is no connection to stay with. */
+    /** Sends a request on the current connection; if that fails, the client reconnects. */
     private boolean sendOrReconnect(RemoteCall remoteCall) {
         boolean done = answered(remoteCall);
         if (!done) {

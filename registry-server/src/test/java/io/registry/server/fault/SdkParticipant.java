@@ -76,7 +76,7 @@ final class SdkParticipant implements Participant {
         }
     }
 
-    /** What no server has answered is wanted all the same, and made good later; what one refused is said again here. */
+    /** An unanswered request stays wanted and is retried later; a refused one is resent here. */
     private void wanted(Runnable call) {
         RegistryException[] refused = new RegistryException[1];
         try {

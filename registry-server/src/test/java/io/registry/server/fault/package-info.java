@@ -1,6 +1,6 @@
 /**
- * Clusters of real processes that are killed, stand still and are cut, by chance, under clients of many kinds; and what has
- * to hold when they are whole again.
+ * Clusters of real processes that are killed, frozen and partitioned at random, under clients of many kinds; and the
+ * invariants that hold after recovery.
  */
 @NullMarked
 package io.registry.server.fault;

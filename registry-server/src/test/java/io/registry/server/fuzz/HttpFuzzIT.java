@@ -28,8 +28,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Sends a real server process what no client should send. Whatever it is: no answer says that the server broke, none
- * shows its insides, nothing of it stays, and the heap does not grow. A failure names the seed and the request;
+ * Sends a real server process what no client should send. Whatever it is: no answer reports a server failure, none
+ * shows internals, nothing of it stays, and the heap does not grow. A failure names the seed and the request;
  * {@code -Dtests.fuzz.seed=} runs from that seed, {@code -Dtests.fuzz.seeds=} sets how many the long form takes.
  */
 class HttpFuzzIT {

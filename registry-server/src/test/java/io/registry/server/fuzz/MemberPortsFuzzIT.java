@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Strangers at the two ports that members have for each other, of a real cluster. Whatever they say, and however many they
- * are: every connection is closed, none is told anything of the cluster, nothing of it stays, and the members go on.
+ * Unauthenticated callers at the two member ports of a real cluster. Whatever they send, and however many they are:
+ * every connection is closed, none learns anything of the cluster, nothing of it stays, and the members go on.
  * {@code -Dtests.fuzz.seed=} runs from a seed, {@code -Dtests.fuzz.seeds=} sets how many the long form takes.
  */
 class MemberPortsFuzzIT {

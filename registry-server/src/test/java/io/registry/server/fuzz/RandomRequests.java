@@ -111,7 +111,7 @@ final class RandomRequests {
             head.append('?').append(query);
         }
         head.append(" HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n");
-        // Half of them come to the checks behind the door.
+        // Half of them reach the checks behind the first validation.
         if (random.nextBoolean()) {
             head.append("Authorization: ").append(Administrator.AUTHORIZATION).append("\r\n");
         }

@@ -47,7 +47,7 @@ final class RawConnection implements AutoCloseable {
         }
     }
 
-    /** Says that nothing more is sent. */
+    /** Signals that nothing more is sent. */
     void endOutput() throws IOException {
         try {
             socket.shutdownOutput();

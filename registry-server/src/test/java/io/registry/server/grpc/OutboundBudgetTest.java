@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Clients of a service whose list is longer than all that may be under way to clients that do not take it. */
+/** Clients of a service whose list is longer than all that may be in flight to clients that do not read. */
 class OutboundBudgetTest {
 
     private static final ServiceKey LARGE = CoreFixture.service("large");

@@ -41,7 +41,7 @@ class HealthChecksTest {
     private boolean mine = true;
     private int proposals;
 
-    /** Whether the log fails otherwise than it says that it may. */
+    /** Whether the log fails in an undocumented way. */
     private boolean broken;
 
     /** Whether the next look at a service fails, and no other. */

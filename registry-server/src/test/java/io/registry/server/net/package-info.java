@@ -1,4 +1,4 @@
-/** Tests of what the ports need beneath what is said on them. */
+/** Tests of what the ports need beneath their protocols. */
 @NullMarked
 package io.registry.server.net;
 

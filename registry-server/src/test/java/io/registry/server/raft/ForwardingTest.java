@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member of two, of which the other one answers nothing, so that nobody leads; and all threads have something to do. */
+/** One of two members; the other never answers, so there is no leader, and all threads are busy. */
 class ForwardingTest {
 
     private static final PeerSecret SECRET = new PeerSecret("test", "a secret of the tests");

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Changes of the members that are refused, by a group of one member; the other node only says hello. */
+/** Membership changes that a group of one member refuses; the other node only answers the hello. */
 class GroupChangesTest {
 
     private static final PeerSecret SECRET = new PeerSecret("test", "a secret of the tests");

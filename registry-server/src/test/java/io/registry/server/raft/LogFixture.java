@@ -56,7 +56,7 @@ final class LogFixture implements AutoCloseable {
         return open(config, change -> {});
     }
 
-    /** As {@link #open(RaftConfig)}; {@code first} is told of each change before it is kept here. */
+    /** As {@link #open(RaftConfig)}; {@code first} is notified of each change before it is stored here. */
     static LogFixture open(RaftConfig config, Consumer<PersistentChange> first) {
         LogFixture fixture;
         try {

@@ -133,7 +133,7 @@ class PeerServerTest {
         }
     }
 
-    /** What a member has said once opens no door a second time. */
+    /** A replay of a member's bytes does not authenticate. */
     @Test
     void aHandshakeThatIsRepeatedIsRefused() throws IOException {
         byte[] said;
@@ -154,7 +154,7 @@ class PeerServerTest {
         }
     }
 
-    /** As one whose machine has gone: nothing is read, and nobody hangs up. */
+    /** Like a peer whose machine has gone: nothing is read, and the connection is not closed. */
     @Test
     @Tag("long")
     void aMemberThatStopsReadingBlocksNoCallerForMinutes() throws IOException {

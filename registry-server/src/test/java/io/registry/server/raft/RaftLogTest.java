@@ -57,7 +57,7 @@ class RaftLogTest {
         }
     }
 
-    /** A snapshot waits until all that it holds has been told. */
+    /** A snapshot waits until all that it holds has been reported to the listener. */
     @Test
     void aChangeThatIsNotTakenInHoldsUpNothing() throws InterruptedException {
         RaftConfig config = new RaftConfig(directory, "test", LogFixture.NODE, 0, 100, null);

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
 
-/** Lies between a caller and a server, and reads what the caller says on one connection. */
+/** Lies between a caller and a server, and captures what the caller sends on one connection. */
 final class Tap implements Closeable {
 
     private final ServerSocket between = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
@@ -29,7 +29,7 @@ final class Tap implements Closeable {
         return (InetSocketAddress) between.getLocalSocketAddress();
     }
 
-    /** Waits until the connection is over, and returns what the caller has said on it. */
+    /** Waits until the connection is over, and returns what the caller has sent on it. */
     byte[] captured() {
         return captured.join();
     }

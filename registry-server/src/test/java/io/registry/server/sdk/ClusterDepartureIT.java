@@ -18,7 +18,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Leaving so that nobody calls who has left, where providers and consumers are connected to different members. */
+/**
+ * Graceful departure: no consumer calls a provider that has left, with providers and consumers on different members.
+ */
 @Tag("long")
 class ClusterDepartureIT {
 
@@ -44,8 +46,8 @@ class ClusterDepartureIT {
     }
 
     /**
-     * Instances are replaced one after the other, by providers on each member, while consumers on each member call without
-     * a pause. Whoever leaves waits for what was begun before, and closes its port: no call finds it closed.
+     * Instances are replaced one after the other, by providers on each member, while consumers on each member call
+     * without a pause. A leaving provider waits for the calls in flight and closes its port: no call finds it closed.
      */
     @Test
     void aRollingDeployAcrossMembersFailsNoCall() throws Exception {

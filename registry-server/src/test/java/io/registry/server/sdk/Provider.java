@@ -35,7 +35,7 @@ final class Provider implements AutoCloseable {
             try (Socket caller = socket.accept()) {
                 caller.getOutputStream().write(1);
             } catch (IOException e) {
-                // Closed, or the caller went: its own count says whether that was a failure.
+                // Closed, or the caller went: its own count shows whether that was a failure.
             }
         }
     }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Leaving so that nobody calls who has left. */
+/** Graceful departure: no consumer calls a provider that has left. */
 @ExtendWith(SharedServer.class)
 class SdkDepartureTest {
 
@@ -133,8 +133,8 @@ class SdkDepartureTest {
     }
 
     /**
-     * Twenty instances are replaced one after the other while others call without a pause. Whoever leaves says goodbye,
-     * waits for what was begun before, and closes its port: no call finds it closed.
+     * Twenty instances are replaced one after the other while others call without a pause. A leaving provider
+     * deregisters, waits for the calls in flight, and closes its port: no call finds it closed.
      */
     @Test
     void aRollingDeployFailsNoCall() throws Exception {

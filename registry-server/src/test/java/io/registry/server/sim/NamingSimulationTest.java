@@ -8,8 +8,8 @@ import java.lang.System.Logger.Level;
 import org.junit.jupiter.api.Test;
 
 /**
- * What consumers are told by the core of real servers, whatever happens to these. One seed gives one run; {@code
- * -Dsim.first} and {@code -Dsim.count} say which.
+ * What consumers receive from the core of real servers, whatever happens to these. One seed gives one run;
+ * {@code -Dsim.first} and {@code -Dsim.count} select the seeds.
  */
 class NamingSimulationTest {
 
@@ -18,13 +18,15 @@ class NamingSimulationTest {
     private static final long FIRST = Long.getLong("sim.first", 0);
     private static final long COUNT = Long.getLong("sim.count", 100);
 
-    /** Whatever goes wrong: once the network is whole and quiet, everybody was last told what is so. */
+    /** Whatever goes wrong: once the network is healed and quiet, every consumer's last list is correct. */
     @Test
     void theLastListThatAConsumerReceivedIsCorrect() {
         assertNoObjection(Kind.WILD, COUNT);
     }
 
-    /** Where no node is lost without warning, nobody is ever shown a list without an instance that was there all along. */
+    /**
+     * Unless a node is lost without warning, no consumer ever gets a list without an instance that was there all along.
+     */
     @Test
     void noLiveInstanceIsMissing() {
         assertNoObjection(Kind.GENTLE, COUNT);

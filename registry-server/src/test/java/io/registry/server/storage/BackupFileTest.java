@@ -156,7 +156,7 @@ class BackupFileTest {
             store.apply(random.next());
         }
         store.apply(new PersistentCommand.PutDrain(new Drain("d", List.of(new Drain.Address("a", 1)), 2)));
-        // By chance a role hardly ever has somebody, and permissions.
+        // A random role hardly ever has both users and permissions.
         store.apply(new PersistentCommand.PutUser("alice", "hash", null));
         store.apply(new PersistentCommand.BindRole("reader", "alice"));
         store.apply(new PersistentCommand.Grant(new Permission("reader", "dev:*:*", "r")));

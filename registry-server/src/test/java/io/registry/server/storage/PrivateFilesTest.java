@@ -56,7 +56,7 @@ class PrivateFilesTest {
         assertThat(rights(data.resolve("raft"))).isEqualTo("rwx------");
     }
 
-    /** Kubernetes gives volumes to a group, by which the next container gets at them, whoever runs it. */
+    /** Kubernetes gives volumes to a group, by which the next container gets at them under any user. */
     @Test
     void aDirectoryThatIsGivenToAGroupStaysTheGroups() throws IOException {
         Files.setAttribute(data, "unix:mode", 02775);

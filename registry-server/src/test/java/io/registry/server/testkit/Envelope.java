@@ -10,7 +10,7 @@ import java.util.Map;
  * One message as it stands on the wire: {@code Payload{metadata=2{type=3, headers=7, clientIp=8}, body=3{type_url=1,
  * value=2}}}. Written and read by hand, so that a mistake in the server's own codec cannot hide behind itself.
  *
- * @param typeUrl what the body says of its type; empty in every message of the protocol
+ * @param typeUrl the type that the body declares; empty in every message of the protocol
  * @param body the UTF-8 JSON text
  */
 // The bytes are the point of this record; nothing compares two of them.

@@ -26,7 +26,7 @@ public final class Ports {
     /** A server's ports beside its HTTP port: those of the log, of clients and of the cluster. */
     private static final int[] OFFSETS = {0, -1000, 1000, 1001};
 
-    /** One byte for each port; a lock of it says that the port is taken, and goes with the process that holds it. */
+    /** One byte for each port; a lock on it marks the port as taken, and ends with the process that holds it. */
     private static final FileChannel TAKEN = open();
 
     private static final List<FileLock> MINE = new ArrayList<>();
@@ -87,7 +87,7 @@ public final class Ports {
         }
     }
 
-    /** Tells whether nobody listens at a port of 127.0.0.1. */
+    /** Returns whether no process listens at a port of 127.0.0.1. */
     static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));

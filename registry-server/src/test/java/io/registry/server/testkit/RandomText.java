@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Texts that are hard on whoever puts texts together or takes them apart: with the separators of all ids, markup, and
- * characters that are not seen, turn the direction, or join with others.
+ * Texts that are hard to join or parse: with the separators of all ids, markup, and characters that are invisible,
+ * change the direction, or combine with others.
  */
 public final class RandomText {
 

@@ -27,8 +27,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection of a naming client, step by step: one HTTP/2 transport with unary calls and at most one stream. It
- * does nothing by itself but acknowledge pushes, and not even that where a test says so.
+ * One connection of a naming client, step by step: one HTTP/2 transport with unary calls and at most one stream. On its
+ * own it only acknowledges pushes, and a test can switch that off.
  *
  * <p><b>Threading.</b> Any thread may call. Pushes arrive on gRPC's threads.
  */
@@ -279,7 +279,7 @@ public final class SdkConnection implements AutoCloseable {
         send(type, "{\"resultCode\":200,\"errorCode\":0,\"requestId\":\"" + requestId + "\",\"success\":true}");
     }
 
-    /** Says what pushes are answered with from now on. */
+    /** Sets how pushes are answered from now on. */
     public SdkConnection acks(Acks value) {
         acks = value;
         return this;
@@ -339,12 +339,12 @@ public final class SdkConnection implements AutoCloseable {
         }
     }
 
-    /** Has the transport end, with whatever is under way on it, and does not wait for it. */
+    /** Ends the transport and its calls in flight, without waiting. */
     public void abandon() {
         channel.shutdownNow();
     }
 
-    /** Ends the transport, with whatever is under way on it. */
+    /** Ends the transport and its calls in flight. */
     @Override
     public void close() {
         abandon();

@@ -46,8 +46,8 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Starts a cluster on a network that can be broken, where this process may make one, and as {@link #forkApart} does
-     * where not; says which of the two on the standard output.
+     * Starts a cluster on a network that can be broken if this process may make one, else as {@link #forkApart} does;
+     * prints which of the two on the standard output.
      */
     public static TestCluster forkBreakable(int size, String... options) {
         HostNetwork network;
@@ -85,7 +85,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Starts one more node, which has a file that says where the others are, and is none of them; does not wait.
+     * Starts one more node, which is no member but has a file with the members' addresses; does not wait.
      */
     public TestServer launchAnother() {
         Place place = network.add();
@@ -182,7 +182,7 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Makes the network whole, lets go on what stands still, starts what is away, and waits until all are ready. */
+    /** Heals the network, resumes frozen nodes, starts stopped ones, and waits until all are ready. */
     public void heal() {
         network.heal();
         for (TestServer node : nodes) {

@@ -149,7 +149,7 @@ public final class TestServer implements AutoCloseable {
         return server;
     }
 
-    /** Stands for a server that somebody else has started, of this project or another, and that nobody here ends. */
+    /** Stands for an externally started server, of this project or another, which the tests do not stop. */
     public static TestServer elsewhere(int port) {
         return new TestServer(new Starter(List.of(), ""), Place.onLoopback(port), Path.of("elsewhere"), List.of());
     }
@@ -203,7 +203,8 @@ public final class TestServer implements AutoCloseable {
         command.addAll(place.options());
         command.add("--registry.data-dir=" + directory.resolve("data"));
         if (options.stream().noneMatch(option -> option.startsWith(CHECKED))) {
-            // The persistent instances of tests are at addresses that are nobody's: asked, they would turn unhealthy.
+            // Nothing listens at the addresses of the tests' persistent instances: health checks would mark them
+            // unhealthy.
             command.add(CHECKED + "127.255.255.0/24");
         }
         if (options.stream().noneMatch(option -> option.startsWith(Administrator.OPTION))) {
@@ -231,7 +232,7 @@ public final class TestServer implements AutoCloseable {
         }
     }
 
-    /** Waits until the server says that clients may come. */
+    /** Waits until the server reports that it is ready for clients. */
     public void awaitReady() {
         awaitReady(START_MAX);
     }
@@ -253,7 +254,7 @@ public final class TestServer implements AutoCloseable {
         });
     }
 
-    /** Returns whether the server says that clients may come. */
+    /** Returns whether the server reports that it is ready for clients. */
     public boolean isReady() {
         return passesProbe("readiness");
     }

@@ -149,7 +149,7 @@ class AuditIT {
                 "hidden");
         http.exchange("DELETE", "/v3/admin/ns/service", "serviceName", "never-there");
         http.send("GET", "/v3/admin/core/ops/backup");
-        // Refused, though the status says 200.
+        // Refused, though the status is 200.
         http.send("POST", "/v1/auth/users", "username", "nacos", "password", "another");
 
         List<String> operated = entries("kind", "operated");
@@ -215,7 +215,7 @@ class AuditIT {
         assertThat(entries("serviceName", "forged")).isEmpty();
     }
 
-    /** Whoever is refused may send names of any length, which nobody keeps. */
+    /** A refused caller may send names of any length; they are not stored. */
     @Test
     void refusalsWithNamesOfAnyLengthTakeNoMemory() {
         String name = "x".repeat(1_500_000);

@@ -43,7 +43,7 @@ class BoundsIT {
     private static final int HEAP_MEGABYTES = 300;
     private static final int LARGE_SERVICES = 20;
 
-    /** A caller's text that nobody needs: 1.5 MB, so that a few dozen of them fill the heap. */
+    /** A caller's text that the server does not need: 1.5 MB, so that a few dozen of them fill the heap. */
     private static final int LONG = 1_500_000;
 
     private static TestServer server;
@@ -53,7 +53,7 @@ class BoundsIT {
 
     private final List<AutoCloseable> open = new ArrayList<>();
 
-    /** What came back: whether the server failed at it, and what it said. */
+    /** The response: whether the server failed, and its message. */
     private record Reply(boolean failed, String text) {
 
         static Reply of(HttpResponse<String> answer) {
@@ -179,7 +179,8 @@ class BoundsIT {
      * Makes calls that each want the server to keep something.
      *
      * @param megabytes what the heap may have grown by at their end
-     * @param refusal what the last one is told, which names the parameter, its value and the rule; empty where it is served
+     * @param refusal the message for the last one, which names the parameter, its value and the rule; empty where it is
+     *     served
      */
     private Row holds(int times, int megabytes, String refusal, Call call) {
         return () -> {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What pages can do through the browser of somebody who reaches a node, where clients need no login. */
+/** What pages can do through the browser of a user who reaches a node, where clients need no login. */
 @ExtendWith(SharedServer.class)
 class BrowserTest {
 

@@ -30,7 +30,7 @@ class ClusterIT {
 
     @BeforeAll
     static void start() {
-        // The addresses of the other tests are nobody's, and are not asked.
+        // Nothing listens at the addresses of the other tests, and they are not checked.
         cluster = TestCluster.fork(
                 3, "--registry.health-check.networks=127.0.0.0/8", "--registry.access.admin-password=");
         Await.until("a password is shown", SOON, () -> !passwordsShown().isEmpty());
@@ -150,7 +150,7 @@ class ClusterIT {
         }
         awaitHealth("checked", false);
 
-        // Whoever led, one of two restarts has taken it away.
+        // Whichever member led, one of two restarts has taken it away.
         for (int i = 0; i < 2; i++) {
             cluster.node(i).kill();
             cluster.node(i).restart();

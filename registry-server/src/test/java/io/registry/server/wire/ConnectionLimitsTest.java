@@ -19,9 +19,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * How many connections a node takes: in total, of one address, of one application, and of those that have not said who
- * they are. What the check can know it refuses with 300, so that a client tries its next server at once; what only the
- * setup tells ends the stream, with the reason as its status, and the transport.
+ * How many connections a node takes: in total, of one address, of one application, and of those that have not
+ * identified themselves. What the check can know it refuses with 300, so that a client tries its next server at once;
+ * what only the setup reveals ends the stream, with the reason as its status, and the transport.
  */
 class ConnectionLimitsTest {
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Which of several reasons to refuse a request is told, and in which form: a refusal of the request's content comes
+ * Which of several reasons to refuse a request is reported, and in which form: a refusal of the request's content comes
  * in its own answer type, since clients repeat what was answered with {@code ErrorResponse} four times.
  */
 @ExtendWith(SharedServer.class)

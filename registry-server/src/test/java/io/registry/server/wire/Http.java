@@ -55,7 +55,7 @@ final class Http {
                 .method(method, HttpRequest.BodyPublishers.noBody()));
     }
 
-    /** Sends a request as it is, from nobody who has logged in but where it says so itself, and returns the answer. */
+    /** Sends a request unchanged, without credentials other than its own, and returns the answer. */
     HttpResponse<String> anonymous(HttpRequest.Builder request) {
         return answer(request);
     }

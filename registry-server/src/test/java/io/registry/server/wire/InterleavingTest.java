@@ -24,9 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Many clients at once, each with a random will of its own. At the end every subscriber has last been told what a query
- * answers and what the clients know to be true; on the way nobody's own writes were hidden from it and no push went
- * back in time.
+ * Many clients at once, each acting at random. At the end every subscriber's last list equals what a query answers and
+ * what the clients know to be true; on the way every client saw its own writes and no push went back in time.
  *
  * <p>What each client does follows from the seed; how they meet does not. {@code -Dtests.test.seed=N} runs that
  * seed alone.
@@ -149,7 +148,7 @@ class InterleavingTest {
         }
     }
 
-    /** Tells which subscriptions of a client were last told something else than the truth. */
+    /** Returns the subscriptions of a client whose last list is wrong. */
     private static List<String> wrong(GrpcActor subscriber, List<Actor> actors) {
         List<String> wrong = new ArrayList<>();
         for (Map.Entry<GrpcActor.Variant, Message> entry : subscriber.last().entrySet()) {

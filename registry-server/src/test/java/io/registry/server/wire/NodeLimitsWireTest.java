@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a node takes at most, where the limits are set low: each refusal says what there is and what is expected. */
+/** What a node takes at most, where the limits are set low: each refusal names the actual and the expected value. */
 class NodeLimitsWireTest {
 
     private static final String NO_MORE_SERVICES = "services of this node: 3 (expected: fewer than 3 to add one)";

@@ -54,7 +54,7 @@ class OverrideIT {
         assertThat(list("kept")).isEqualTo(kept);
         assertThat(list("passing")).isEqualTo(passing);
         assertThat(instance("kept")).contains("\"weight\":5.0", "\"metadata\":{\"s\":\"1\"}");
-        // Nobody beats for the other instance: it leaves, and the time that it may be away goes by.
+        // The other instance gets no heartbeats: it leaves, and the time that it may be away goes by.
         Await.until(
                 "the incarnation is over",
                 Duration.ofSeconds(60),

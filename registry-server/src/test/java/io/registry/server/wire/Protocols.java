@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * All ways by which an instance comes in. Each takes the same texts, by the names that they have in a form, and writes
+ * All protocols that register an instance. Each takes the same texts, by the names that they have in a form, and writes
  * them in its own way: in an address, a form, or JSON, as a text or as the bare number or truth word that it spells.
  */
 final class Protocols implements AutoCloseable {
 
-    /** What a form says; a beat leaves out what it has no place for. */
+    /** The form parameters that name the service; a heartbeat leaves out what it has no place for. */
     static final List<String> OF_SERVICE = List.of("namespaceId", "groupName", "serviceName");
 
     private static final JsonMapper JSON = new JsonMapper();
@@ -37,7 +37,7 @@ final class Protocols implements AutoCloseable {
     private final Map<String, Protocol> ephemeral = new LinkedHashMap<>();
     private final Map<String, Protocol> persistent = new LinkedHashMap<>();
 
-    /** One way in. */
+    /** One protocol that registers instances. */
     interface Protocol {
         /** Registers an instance and returns null, or why it was refused. */
         @Nullable
@@ -70,12 +70,12 @@ final class Protocols implements AutoCloseable {
                         send(single, "PersistentInstanceRequest", written, "\"instance\":" + instance(written))));
     }
 
-    /** Returns the ways of instances that live as long as their clients are heard, by their names. */
+    /** Returns the protocols for ephemeral instances, by name. */
     Map<String, Protocol> ephemeral() {
         return ephemeral;
     }
 
-    /** Returns the ways of instances that stay, by their names. */
+    /** Returns the protocols for persistent instances, by name. */
     Map<String, Protocol> persistent() {
         return persistent;
     }

@@ -161,7 +161,7 @@ class RegistrationWireTest {
         assertThat(addresses()).isEmpty();
     }
 
-    /** Clients send what they assume, that an instance is ephemeral, where their users have not said what it is. */
+    /** Clients assume that an instance is ephemeral, and send that, if their users have not specified it. */
     @Test
     void aDeregistrationRemovesAPersistentInstanceToo() {
         ok("InstanceResponse", client.persistent("registerInstance", service, "127.0.0.9", 80));

@@ -203,7 +203,7 @@ class ReplicationIT {
                 cluster.node(2).kill();
                 Await.until("one instance is left", SOON, () -> last(seen) == 1);
             }
-            // Each member counts the lease from when it heard the dead one last, which differs by a digest's interval.
+            // Each member counts the lease from the dead one's last message, which differs by a digest's interval.
             Await.until("one on the first member", SOON, () -> shown(cluster.node(0), "lease") == 1);
             assertThat(seen).as("the list of the one that lives all along").doesNotContain(0);
 

@@ -107,7 +107,7 @@ class ReplicationTrafficIT {
     private static double bytesPerSecond(TestCluster cluster) {
         double before = sent(cluster);
         long begin = System.nanoTime();
-        // Nothing is waited for: it is looked at what happens in a time in which nobody does anything.
+        // Nothing is awaited: this measures the traffic of an idle period.
         new CompletableFuture<Void>()
                 .completeOnTimeout(null, SAMPLE_MILLIS, TimeUnit.MILLISECONDS)
                 .join();

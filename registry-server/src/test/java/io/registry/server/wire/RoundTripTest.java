@@ -32,14 +32,14 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Instances that are registered with all kinds of texts, by every way in: what is accepted comes back as it was in every
- * list, and what is refused changes nothing and says what was wrong. A failure names the seed; {@code
- * -Dtests.texts.seed=} runs from that seed, {@code -Dtests.texts.seeds=} sets how many the long form takes.
+ * Instances that are registered with all kinds of texts, by every protocol: what is accepted comes back as it was in
+ * every list, and what is refused changes nothing and names the error. A failure names the seed;
+ * {@code -Dtests.texts.seed=} runs from that seed, {@code -Dtests.texts.seeds=} sets how many the long form takes.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RoundTripTest {
 
-    /** Short enough that nobody's beats are missed before its end. */
+    /** Short enough that no instance misses its heartbeats before the end. */
     private static final int ROUNDS_PER_SEED = 25;
 
     private static final List<String> NUMBERS = List.of(
@@ -303,7 +303,7 @@ class RoundTripTest {
             }
             Map<String, Shown> hosts = expected.computeIfAbsent(key, unknown -> new TreeMap<>());
             if (protocol.endsWith("beat")) {
-                // Of what is registered it only says that it lives.
+                // For a registered instance it only signals liveness.
                 hosts.putIfAbsent(shown.ip() + " " + shown.port(), shown);
             } else if (protocol.endsWith("InstanceRequest") && !persistent) {
                 hosts.put(protocol, shown);

@@ -224,7 +224,7 @@ class TlsTest {
         }
     }
 
-    /** Returns what a port says to somebody who begins with HTTP/2 and no TLS, until it closes. */
+    /** Returns what a port sends to a caller that begins with HTTP/2 and no TLS, until it closes. */
     private static String answerToPlain(int port) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(5_000);
@@ -235,7 +235,7 @@ class TlsTest {
         }
     }
 
-    /** Returns the figure that says whether the files cannot be used. */
+    /** Returns the metric that shows whether the files are unusable. */
     private static String failing() {
         HttpRequest request =
                 HttpRequest.newBuilder(server.url("/actuator/prometheus")).build();

@@ -249,7 +249,7 @@ final class UnendedCalls implements AutoCloseable {
                 | bytes[at + 3] & 0xff;
     }
 
-    /** Writes names and values, given in turn, as literals that nobody remembers. */
+    /** Writes alternating names and values as literals that are not indexed. */
     private static byte[] headers(List<String> namesAndValues) {
         ByteArrayOutputStream block = new ByteArrayOutputStream();
         for (int i = 0; i < namesAndValues.size(); i++) {

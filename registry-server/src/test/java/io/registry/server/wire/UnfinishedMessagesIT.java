@@ -129,7 +129,7 @@ class UnfinishedMessagesIT {
             }
 
             Status end = most.awaitEnd(SOON);
-            // Each is told by itself, and the one that is awaited need not be the last.
+            // Each is reported by itself, and the one that is awaited need not be the last.
             Await.until(
                     "its calls have ended",
                     SOON,

@@ -127,7 +127,7 @@ class WarmRestartIT {
         return copy;
     }
 
-    /** Beats as an old client does, and registers again where it is told so, until the silent instance has left. */
+    /** Beats as an old client does, and registers again when it is asked to, until the silent instance has left. */
     private void beatUntilGone(Naming consumer) {
         Await.until("10.0.0.2:2 has left", Duration.ofSeconds(60), () -> {
             if (http("PUT", "/v1/ns/instance/beat").contains("20404")) {

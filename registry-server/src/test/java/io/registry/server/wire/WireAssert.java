@@ -29,10 +29,10 @@ final class WireAssert {
     }
 
     /**
-     * Returns whether a call has failed because its transport has ended, with no word from the server. Most often gRPC
-     * says UNAVAILABLE; but a call that meets a socket which is closed already, before gRPC itself has taken note, fails
-     * with UNKNOWN and the exception of that socket. What a server sends never carries an exception, so an UNKNOWN of the
-     * server is told from this one.
+     * Returns whether a call failed because its transport ended without a response from the server. Usually gRPC
+     * reports UNAVAILABLE; but a call that meets a closed socket before gRPC has noticed fails with UNKNOWN and the
+     * exception of that socket. A status from the server never carries an exception, which distinguishes the two kinds
+     * of UNKNOWN.
      */
     static boolean isEndOfTransport(Status status) {
         return status.getCode() == Status.Code.UNAVAILABLE

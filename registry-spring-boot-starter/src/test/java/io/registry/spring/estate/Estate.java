@@ -17,8 +17,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Applications of both kinds, over both transports, each with an instance of a service of its own or of a shared one. All
- * along they choose whom to call, and always find somebody; and soon after each fault they know exactly who is there.
+ * Applications of both kinds, over both transports, each with an instance of its own service or of a shared one. They
+ * keep choosing an instance to call and always find one; soon after each fault they know exactly the live instances.
  *
  * <p><b>Threading</b>: one thread, beside that of the calls.
  */
@@ -27,7 +27,10 @@ final class Estate implements AutoCloseable {
     /** How long after its return the registry's clients may take until they know all. */
     private static final Duration SETTLED_MAX = Duration.ofSeconds(30);
 
-    /** The same where somebody left while nobody could hear it: the registry waits for a minute for all whom it remembers. */
+    /**
+     * The same if an instance left while the registry was away: the registry waits a minute for all instances that it
+     * remembers.
+     */
     private static final Duration UNHEARD_MAX = Duration.ofSeconds(90);
 
     /** Then it is a failure, and the next fault waits until they do. */
@@ -79,7 +82,7 @@ final class Estate implements AutoCloseable {
         caller.start();
     }
 
-    /** Has the registry suffer, one fault after the other by chance, for a time, while applications come and go. */
+    /** Injects random faults into the registry, one at a time, for a while, as applications come and go. */
     void suffer(Duration time) {
         List<Fault> faults = List.of(Fault.values());
         long end = System.nanoTime() + time.toNanos();
@@ -152,7 +155,7 @@ final class Estate implements AutoCloseable {
         return new Member(number, name, place, calls, application);
     }
 
-    /** Has an application follow what it calls, and notice where that is nobody. */
+    /** Has an application follow the service that it calls, and notice when it has no instance. */
     private void follow(Member member) {
         for (String each : member.calls()) {
             member.application().naming().subscribe(each, change -> {
@@ -180,7 +183,7 @@ final class Estate implements AutoCloseable {
         }
     }
 
-    /** Has an application call nobody any more. */
+    /** Has an application stop calling. */
     private void remove(Member member) {
         lock.lock();
         try {

@@ -6,7 +6,7 @@ enum Fault {
     KILLED,
     /** The same, without what it has kept. */
     EMPTIED,
-    /** Its process stands still. */
+    /** Its process is frozen. */
     STOPPED,
     /** It has more to do than it takes. */
     OVERLOADED

@@ -53,7 +53,7 @@ final class FaultyRegistry implements AutoCloseable {
             "--registry.access.admin-password=" + ADMIN_PASSWORD,
             "--registry.access.session-life=20s",
             "--registry.distro.snapshot-interval=1s",
-            // Few commands wait, so that whoever comes on top is refused.
+            // Few commands may wait, so that further ones are refused.
             "--registry.limits.loop-queue=16");
 
     FaultyRegistry() {

@@ -30,7 +30,7 @@ record StarterApplication(ConfigurableApplicationContext context) implements App
                 "--spring.application.name=" + place.service(),
                 "--registry.registration.ip=" + place.ip(),
                 "--registry.registration.port=" + place.port(),
-                // Over HTTP nobody says who still calls: the whole time would pass.
+                // Over HTTP the remaining callers are unknown: the whole time would pass.
                 "--registry.registration.leave-timeout=200ms",
                 "--registry.registration.linger=0ms"));
         client.forEach((name, value) -> arguments.add("--registry.client.properties[" + name + "]=" + value));

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * All chance of one run. Whoever draws has a stream of its own, so that one that draws less leaves the others as they
- * were: a run with one kind of fault switched off is otherwise the same run for as long as it can be.
+ * All randomness of one run. Each user has a stream of its own, so that drawing less leaves the others unchanged: a run
+ * with one kind of fault switched off stays the same run for as long as possible.
  */
 public final class Chance {
 

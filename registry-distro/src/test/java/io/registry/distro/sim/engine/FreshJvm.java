@@ -23,7 +23,7 @@ public final class FreshJvm {
         // The run is too short to repay the optimizing compiler.
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         command.add("-cp");
-        // Surefire hides the class path in a manifest, and says in a property what it is.
+        // Surefire hides the class path in a manifest, and exposes it in a property.
         command.add(System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")));
         command.add(program.getName());
         command.addAll(arguments);

@@ -16,7 +16,7 @@ public final class Settling {
      *
      * @param steps within how many everything has to be as it should
      * @param step lets one pass
-     * @param objection says what is not as it should be; null where everything is
+     * @param objection describes what is still wrong; null if nothing is
      * @return null where it has stayed so; otherwise the last objection
      */
     public static @Nullable String objection(int steps, Runnable step, Supplier<@Nullable String> objection) {

@@ -43,7 +43,7 @@ public final class SimClock implements DistroClock {
         this.bornMillis = loop.nowMillis();
     }
 
-    /** Takes note that the machine is suspended for a while, from now on: what it measures durations by stands still, too. */
+    /** Suspends the machine for a while, from now on: its monotonic clock stops, too. */
     public void suspended(long millis) {
         suspendedMillis += millis;
     }

@@ -6,8 +6,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Virtual time and what is to happen in it. Time passes from one event to the next and stands still within each; events
- * of the same time happen in the order in which they were asked for.
+ * Virtual time and its scheduled events. Time advances from one event to the next, never within one; events of the same
+ * time run in the order in which they were scheduled.
  */
 public final class SimLoop {
 

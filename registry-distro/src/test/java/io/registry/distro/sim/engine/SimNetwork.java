@@ -12,7 +12,7 @@ import java.util.TreeSet;
  * Brings what nodes send each other, or not: each link, of one node to one other, has its own weather, can be cut, and
  * can be clogged, so that everything arrives late and at once.
  *
- * <p>What is under way when its sender stops arrives all the same.
+ * <p>Messages in flight still arrive after their sender stops.
  */
 public final class SimNetwork {
 

@@ -3,8 +3,7 @@ package io.registry.distro.sim.engine;
 import io.registry.distro.port.Cancellable;
 
 /**
- * The turns of a process. One that is over does nothing any more, and one that stands still does later what it was to do
- * meanwhile.
+ * The turns of a process. An ended process does nothing, and a frozen one runs its tasks later.
  */
 public final class SimProcess {
 
@@ -27,7 +26,7 @@ public final class SimProcess {
         over = true;
     }
 
-    /** Returns whether it stands still. */
+    /** Returns whether it is frozen. */
     public boolean isStandingStill() {
         return !over && pausedUntilMillis > loop.nowMillis();
     }

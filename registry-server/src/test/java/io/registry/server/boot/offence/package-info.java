@@ -1,4 +1,4 @@
-/** What nobody but the start may name, and is named by a planted offence. */
+/** Types that only the start-up code may name, and that a planted offence names. */
 @NullMarked
 package io.registry.server.boot.offence;
 

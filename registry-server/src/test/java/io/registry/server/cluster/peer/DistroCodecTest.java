@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What replication says, as bytes and back. */
+/** Replication messages, as bytes and back. */
 class DistroCodecTest {
 
     private static final NodeId SENDER = new NodeId("node-1");

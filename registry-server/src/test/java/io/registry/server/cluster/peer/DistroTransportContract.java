@@ -26,7 +26,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What whoever replicates may rely on, whatever carries the messages. */
+/** The guarantees that replication relies on, for every transport. */
 abstract class DistroTransportContract {
 
     static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -118,7 +118,7 @@ abstract class DistroTransportContract {
         assertThatCode(() -> one.send(new NodeId("nobody"), ack(one, 1))).doesNotThrowAnyException();
     }
 
-    /** Two gigabytes are said to a peer that takes nothing. */
+    /** Two gigabytes are sent to a peer that reads nothing. */
     @Test
     void aPeerThatTakesNothingCostsNoMoreThanABound() {
         Node one = start("one", 1);
@@ -193,7 +193,7 @@ abstract class DistroTransportContract {
         assertThat(nonMember.received()).isEmpty();
     }
 
-    /** Says something again and again, since any of it may be lost, until it is heard. */
+    /** Resends a message until it arrives, since any attempt may be lost. */
     static void awaitHearing(Node from, Node to) {
         awaitArrival(from, to, 1_000_000_000 + to.received().size());
     }

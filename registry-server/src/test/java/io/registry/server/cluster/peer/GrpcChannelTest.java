@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** With whom the cluster port speaks, and what strangers cost it. */
+/** Which callers the cluster port accepts, and what unauthenticated connections cost it. */
 class GrpcChannelTest extends PeerChannelContract {
 
     private static final MethodDescriptor<byte[], byte[]> STREAM = MethodDescriptor.newBuilder(new Bytes(), new Bytes())
@@ -68,7 +68,7 @@ class GrpcChannelTest extends PeerChannelContract {
             for (Socket socket : silent) {
                 socket.setSoTimeout((int) PATIENCE.toMillis());
                 while (socket.getInputStream().read() >= 0) {
-                    // What the port says before it hangs up.
+                    // What the port sends before it closes the connection.
                 }
             }
         } finally {
@@ -95,7 +95,7 @@ class GrpcChannelTest extends PeerChannelContract {
         }
     }
 
-    /** A message of a stranger is not kept until it is complete. */
+    /** A message of an unauthenticated caller is not kept until it is complete. */
     @Test
     void aLongMessageOfAStrangerIsCutOff() throws InterruptedException {
         TestNode one = fixture.start(fixture.config("one", 1));

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** How two nodes prove themselves, and how their frames are sealed; and what the one says whom the other refuses. */
+/** How two nodes authenticate, how their frames are sealed, and what a refused node reports. */
 class HandshakeTest {
 
     private static final PeerSecret SECRET = new PeerSecret("registry", "0123456789abcdef");

@@ -81,7 +81,7 @@ class HttpChannelTest extends PeerChannelContract {
         }
     }
 
-    /** A request is answered after a while whether it was taken or not, and nobody takes that for the end. */
+    /** A request is answered after a while whether it was taken or not, and neither side takes that for the end. */
     @Test
     @Tag("long")
     void aPeerWhoseLoopIsStuckKeepsItsStream() {

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Whoever comes to the path of replication and is no member: what it is answered, and that members notice nothing. */
+/** Non-members on the replication path: what they receive, and that members notice nothing. */
 class HttpStrangersTest {
 
     private static final String ANY = "0123456789abcdef0123456789abcdef";
@@ -102,7 +102,7 @@ class HttpStrangersTest {
         assertThat(inPieces).isEqualTo("413 body: too long (expected: at most 4096 bytes)");
     }
 
-    /** Whoever still writes when the connection is ended may not see the answer, which has been sent before that. */
+    /** A caller that is still writing when the connection ends may not see the answer, which was sent before that. */
     private static String seen(Callable<HttpResponse<byte[]>> call) throws Exception {
         IOException unseen = new IOException("never asked");
         for (int i = 0; i < 20; i++) {

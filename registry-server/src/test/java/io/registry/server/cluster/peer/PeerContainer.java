@@ -11,7 +11,7 @@ import org.apache.catalina.Wrapper;
 import org.apache.catalina.core.StandardContext;
 import org.apache.catalina.startup.Tomcat;
 
-/** An HTTP port on which there is nothing but the path of replication, with few threads, so that whoever holds one is seen. */
+/** An HTTP port with only the replication path, and with few threads, so that a blocked thread is noticed. */
 final class PeerContainer {
 
     private final DatumServlet servlet = new DatumServlet(UnreadBodies::giveUp);

@@ -111,7 +111,7 @@ final class PeerFixture implements AutoCloseable {
         nonMembers.forEach(TestNode::stop);
     }
 
-    /** Who the members are, as the test says. */
+    /** The members, as the test sets them. */
     static final class TestMembership implements Membership {
 
         private final NodeId self;

@@ -1,4 +1,4 @@
-/** Tests of the bytes of what replication says. */
+/** Tests of the encoding of replication messages. */
 @NullMarked
 package io.registry.server.cluster.peer;
 

@@ -28,7 +28,7 @@ final class Conversation {
 
     /** What a driver does. */
     interface Commands {
-        /** Does what a command says; whatever it throws is answered. */
+        /** Runs a command; an exception becomes the answer. */
         List<String> run(String command, List<String> args) throws Exception;
     }
 
@@ -49,7 +49,7 @@ final class Conversation {
         return properties;
     }
 
-    /** Says that the client is there, and answers commands until the input ends. */
+    /** Signals that the client is ready, and answers commands until the input ends. */
     void answerAll(Commands commands) throws IOException {
         print(List.of("ok"));
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
@@ -58,7 +58,7 @@ final class Conversation {
         }
     }
 
-    /** Says what a listener got. */
+    /** Reports what a listener received. */
     void event(String name, List<String> words) {
         print(joined(List.of("event", name), words));
     }

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 /**
  * An instance as a client holds it.
  *
- * @param serviceName {@code group@@name} in what a client was told; empty in what a client tells
+ * @param serviceName {@code group@@name} in what a client receives; empty in what a client sends
  */
 public record Host(
         String ip,

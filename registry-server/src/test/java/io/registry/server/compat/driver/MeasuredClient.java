@@ -1,6 +1,6 @@
 package io.registry.server.compat.driver;
 
-/** A naming client as {@link FiguresDriver} uses it: the same few calls, whoever made it. */
+/** A naming client as {@link FiguresDriver} uses it: the same few calls for every implementation. */
 interface MeasuredClient {
 
     /** Registers an ephemeral instance in the default group. */

@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Who sees no majority removes nobody for silence: clients may be heard on the other side. */
+/** A node that sees no majority expires no client: heartbeats may arrive on the other side. */
 class MinorityTest {
 
     private static final ServiceKey ORDERS = CoreFixture.service("orders");

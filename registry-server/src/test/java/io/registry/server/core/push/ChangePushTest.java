@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Subscribers that are told what has changed, through the bytes that would travel. */
+/** Subscribers that receive only the changes, through the bytes that would travel. */
 @SuppressWarnings("FutureReturnValueIgnored") // on manual time every stage is complete when the call returns
 class ChangePushTest {
 

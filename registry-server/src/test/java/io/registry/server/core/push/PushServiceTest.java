@@ -138,7 +138,7 @@ class PushServiceTest {
         assertThat(subscriber.pushes).hasSize(1);
     }
 
-    /** A service that has gone has no revision; what was said of it before is old all the same. */
+    /** A service that has gone has no revision; what was sent about it before is still outdated. */
     @Test
     void anEmptyListIsPushedThoughTheServiceHasGoneMeanwhile() {
         publish(1);

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** A gateway that subscribes to thousands of services, and reads slowly what it is told. */
+/** A gateway that subscribes to thousands of services, and reads its pushes slowly. */
 @SuppressWarnings("FutureReturnValueIgnored") // on manual time every stage is complete when the call returns
 class SlowReaderTest {
 
@@ -68,7 +68,7 @@ class SlowReaderTest {
             connections.subscribe(client, service("s" + i), "");
         }
 
-        // That nobody is there is told to a new subscriber after some seconds.
+        // An empty list is pushed to a new subscriber after some seconds.
         core.time.advance(Duration.ofSeconds(7));
         int rounds = 0;
         while (gateway.told.size() < services && rounds < services) {

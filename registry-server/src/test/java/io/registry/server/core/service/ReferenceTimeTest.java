@@ -37,7 +37,7 @@ class ReferenceTimeTest {
 
     @Test
     void aClientFromANodeWhoseClockIsAheadGetsNoEarlierTime() {
-        // The other node says that it is 9000, and answers a client 900 ms later.
+        // The other node reports the time 9000, and answers a client 900 ms later.
         time.follow(9_000);
         wallMillis += 900;
 

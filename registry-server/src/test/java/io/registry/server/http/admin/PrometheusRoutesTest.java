@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
-/** What Prometheus is told of instances whose metadata anybody may have written. */
+/** What Prometheus receives for instances with arbitrary metadata. */
 class PrometheusRoutesTest {
 
     private static final ServiceKey SERVICE = new ServiceKey("dev", "pay", "orders");

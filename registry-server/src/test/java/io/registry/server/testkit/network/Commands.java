@@ -18,7 +18,7 @@ final class Commands {
         }
     }
 
-    /** Runs a command, and returns what it said where it failed; empty where it did not. */
+    /** Runs a command; returns its output if it failed, else empty. */
     static String refusal(String... command) {
         Ended ended = end(command);
         return ended.status == 0 ? "" : String.join(" ", command) + ": " + ended.status + " " + ended.output.strip();

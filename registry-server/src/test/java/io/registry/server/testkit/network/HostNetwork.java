@@ -11,7 +11,7 @@ import java.time.Duration;
  */
 public interface HostNetwork extends AutoCloseable {
 
-    /** Says in a few words what it is, and what it cannot do. */
+    /** Describes the network and its limits in a few words. */
     String description();
 
     /** Whether links can be broken. */
@@ -23,11 +23,11 @@ public interface HostNetwork extends AutoCloseable {
     /** Lets a node hear nothing any more of another one, which goes on to hear it; packets are dropped in silence. */
     void deafen(int node, int other);
 
-    /** Takes a node off the network, away from clients too, as if somebody pulled the plug. */
+    /** Takes a node off the network, away from clients too, as if it were unplugged. */
     void unplug(int node);
 
     /**
-     * Loses some of the packets that come to a node, by chance.
+     * Drops some of a node's incoming packets at random.
      *
      * @param percent how many of a hundred; 0 to 100
      */

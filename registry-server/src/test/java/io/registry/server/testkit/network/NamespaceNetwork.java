@@ -84,7 +84,7 @@ public final class NamespaceNetwork implements HostNetwork {
                     owner(ProcessHandle.current().pid()));
             Commands.run("ip", "address", "add", NET + number + ".254/24", "dev", bridge);
             Commands.run("ip", "link", "set", bridge, "up");
-            // Whoever can make a bridge can still be without namespaces or classifiers.
+            // A process that can make a bridge may still lack namespaces or classifiers.
             String probe = bridge + "-9";
             Commands.run("ip", "netns", "add", probe);
             Commands.run("tc", "-netns", probe, "qdisc", "add", "dev", "lo", "clsact");

@@ -101,7 +101,7 @@ class NamespaceNetworkIT {
         }
     }
 
-    /** Connects from one host to a port of the other one where nobody listens. */
+    /** Connects from one host to a closed port of the other. */
     private static String answers(Place from, Place to) {
         List<String> connect = List.of("timeout", "1", "bash", "-c", "echo >/dev/tcp/" + to.host() + "/9");
         return Commands.refusal(from.command(connect).toArray(String[]::new));

@@ -9,7 +9,7 @@ import java.util.List;
  * @param host its address, as a text of numbers
  * @param port its HTTP port; the ports that are derived from it are free there
  * @param inside what stands before a command that is to run there; may be empty
- * @param options what the node has to be told about the place
+ * @param options the options that the node needs in this place
  */
 public record Place(String host, int port, List<String> inside, List<String> options) {
 
