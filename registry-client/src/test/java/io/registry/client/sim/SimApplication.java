@@ -267,7 +267,8 @@ final class SimApplication {
             naming.unsubscribe(service.name(), service.group(), listener);
             return;
         }
-        RecordingListener another = listener == null ? new RecordingListener(service, chance.odds(0.3) ? this::failing : null) : listener;
+        RecordingListener another =
+                listener == null ? new RecordingListener(service, chance.odds(0.3) ? this::failing : null) : listener;
         try {
             naming.subscribe(service.name(), service.group(), another);
             listeners.put(service, another);

@@ -369,7 +369,8 @@ final class SimServer {
         ServiceKey service = new ServiceKey(params.getOrDefault("namespaceId", ""), name[0], name[1]);
         if (path.endsWith("/list")) {
             byte[][] parts = parts(service, service.groupedName());
-            return httpAnswer(200, new String(parts[0], UTF_8) + new String(parts[1], UTF_8) + new String(parts[2], UTF_8));
+            return httpAnswer(
+                    200, new String(parts[0], UTF_8) + new String(parts[1], UTF_8) + new String(parts[2], UTF_8));
         }
         String publisher = service + " " + params.get("ip") + ":" + params.get("port");
         if (call.method().equals("PUT")) {

@@ -3,10 +3,10 @@ package io.registry.server.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.proto.payload.RequestPayload;
+import io.registry.server.boot.AccessTable.Addressing;
 import io.registry.server.boot.AccessTable.Caller;
 import io.registry.server.boot.AccessTable.Mode;
 import io.registry.server.boot.AccessTable.Row;
-import io.registry.server.boot.AccessTable.Addressing;
 import io.registry.server.grpc.GrpcCounters;
 import io.registry.server.http.Route;
 import io.registry.server.testkit.Message;
@@ -153,9 +153,15 @@ class AccessMatrixTest {
             Addressing addressing = Addressing.UNSPACED;
             for (String path : List.of("/v1/ns/cluster", "/v3/admin/ns/cluster", "/v3/console/ns/service/cluster")) {
                 needs.forEach((checker, need) -> {
-                    String query =
-                            "?healthChecker=" + URLEncoder.encode(checker, StandardCharsets.UTF_8) + "&" + addressing.query();
-                    findWrong(Row.of(need, "operate", "service"), addressing, "PUT", path + query, addressing.form(), wrong);
+                    String query = "?healthChecker=" + URLEncoder.encode(checker, StandardCharsets.UTF_8) + "&"
+                            + addressing.query();
+                    findWrong(
+                            Row.of(need, "operate", "service"),
+                            addressing,
+                            "PUT",
+                            path + query,
+                            addressing.form(),
+                            wrong);
                 });
             }
 
@@ -173,7 +179,13 @@ class AccessMatrixTest {
                     "",
                     wrong);
             for (String probe : List.of("", "/liveness", "/readiness")) {
-                findWrong(Row.of("open", "-", "-", "200"), Addressing.UNSPACED, "GET", "/actuator/health" + probe, "", wrong);
+                findWrong(
+                        Row.of("open", "-", "-", "200"),
+                        Addressing.UNSPACED,
+                        "GET",
+                        "/actuator/health" + probe,
+                        "",
+                        wrong);
             }
 
             assertThat(wrong).isEmpty();
@@ -181,7 +193,12 @@ class AccessMatrixTest {
 
         /** Has a call made by all callers for whom this way to say it makes a difference, at once. */
         private void findWrong(
-                Row row, Addressing addressing, String method, String pathAndQuery, String form, Map<String, String> wrong) {
+                Row row,
+                Addressing addressing,
+                String method,
+                String pathAndQuery,
+                String form,
+                Map<String, String> wrong) {
             Map<Caller, CompletableFuture<HttpResponse<String>>> answers = new LinkedHashMap<>();
             for (Caller caller : server.callers()) {
                 if (caller.isKnown() || addressing == Addressing.UNSPACED) {

@@ -205,7 +205,9 @@ final class AccessTable {
          * to log in or not.
          */
         List<Addressing> ways(Mode mode) {
-            return mode != Mode.REQUIRED || verb.equals("-") ? List.of(Addressing.UNSPACED) : List.of(Addressing.values());
+            return mode != Mode.REQUIRED || verb.equals("-")
+                    ? List.of(Addressing.UNSPACED)
+                    : List.of(Addressing.values());
         }
 
         /**
@@ -234,7 +236,9 @@ final class AccessTable {
                 case "group" -> new Services(addressing.namespace, addressing.groupName, ANY);
                 case "namespace" -> new Services(addressing.namespace, ANY, ANY);
                 case "named" ->
-                    addressing.namesNamespace() ? new Services(addressing.namespace, ANY, ANY) : new Services(ANY, ANY, ANY);
+                    addressing.namesNamespace()
+                            ? new Services(addressing.namespace, ANY, ANY)
+                            : new Services(ANY, ANY, ANY);
                 case "all" -> new Services(ANY, ANY, ANY);
                 default -> throw new IllegalStateException("scope: " + scope);
             };

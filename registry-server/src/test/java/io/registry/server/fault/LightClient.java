@@ -118,7 +118,8 @@ final class LightClient implements Participant {
             }
             SdkConnection current = connection;
             return current != null
-                    && sendOrReconnect(() -> all.isEmpty() ? withdraw(current, service, before) : say(current, service, all));
+                    && sendOrReconnect(
+                            () -> all.isEmpty() ? withdraw(current, service, before) : say(current, service, all));
         } finally {
             lock.unlock();
         }

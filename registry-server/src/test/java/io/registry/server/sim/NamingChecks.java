@@ -92,7 +92,8 @@ final class NamingChecks {
         long revision = sentRevision.getOrDefault(spoken, 0L);
         // Clients compare the times of one service, and drop a new list whose time is not above that of the last.
         if (reported.lastRefTime() < before + (reported.revision() > revision ? 1 : 0)) {
-            world.objectsTo(process.id() + " goes back in time: to " + link.id() + " from " + before + " to " + reported);
+            world.objectsTo(
+                    process.id() + " goes back in time: to " + link.id() + " from " + before + " to " + reported);
         }
         sentMillis.put(spoken, reported.lastRefTime());
         // A service that has gone since has no revision.

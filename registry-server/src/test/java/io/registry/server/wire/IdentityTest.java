@@ -63,7 +63,8 @@ class IdentityTest {
                     .isEqualTo("ok");
             assertThat(client.deregister(service, ip, 80).resultCode()).isEqualTo(200);
         }
-        protocols.ephemeral()
+        protocols
+                .ephemeral()
                 .forEach((name, protocol) -> assertThat(protocol.register(registration(Unique.name("address"), "")))
                         .as(name)
                         .containsAnyOf(
@@ -98,7 +99,8 @@ class IdentityTest {
 
     @Test
     void aNameOfBlanksIsNone() {
-        protocols.ephemeral()
+        protocols
+                .ephemeral()
                 .forEach((name, protocol) -> assertThat(protocol.register(registration("\u2003", "10.0.0.2")))
                         .as(name)
                         .isNotNull());
