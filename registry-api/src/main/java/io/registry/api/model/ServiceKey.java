@@ -22,6 +22,12 @@ public record ServiceKey(String namespace, String group, String name) implements
     /** Separates group and name in a grouped name. */
     public static final String SEPARATOR = "@@";
 
+    /** Shares the default names, so that most keys compare and hash them without reading their characters. */
+    public ServiceKey {
+        namespace = DEFAULT_NAMESPACE.equals(namespace) ? DEFAULT_NAMESPACE : namespace;
+        group = DEFAULT_GROUP.equals(group) ? DEFAULT_GROUP : group;
+    }
+
     /** Returns {@code group@@name}. */
     public String groupedName() {
         return group + SEPARATOR + name;
