@@ -241,7 +241,7 @@ public final class ConfigOperator {
                     result.completeExceptionally(new RegistryException(ErrorCode.ILLEGAL_STATE, CAS_FAILED));
                 case UNSEEN ->
                     result.completeExceptionally(new RegistryException(
-                            ErrorCode.NO_LEADER, "not known whether it was written: this node is still loading"));
+                            ErrorCode.NO_LEADER, "cannot tell whether it was written: this node is still loading"));
             }
         });
         return result;
