@@ -3,12 +3,15 @@ package io.registry.server.storage;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.DistroProtocol;
 import io.registry.distro.SavedRecord;
+import io.registry.distro.model.Checksum;
+import io.registry.distro.model.DistroRecord;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.RegistryLoop;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -16,9 +19,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,9 +38,13 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
 
     private static final String FILE = "ephemeral.snapshot";
 
+    /** Two longs: when the snapshot was written, and when it was last found to be current. */
+    private static final String RENEWAL = "ephemeral.snapshot.renewed";
+
     private static final Logger LOG = LoggerFactory.getLogger(WarmRestart.class);
 
     private final Path file;
+    private final Path renewal;
     private final Duration interval;
     private final Duration lease;
     private final RegistryLoop loop;
@@ -50,6 +59,11 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
 
     /** Allows one pending snapshot, which bounds memory if the disk hangs. */
     private volatile boolean writing;
+
+    /** The snapshot that this process wrote last. Belongs to the writer. */
+    private @Nullable Written written;
+
+    private record Written(long millis, long checksum) {}
 
     /**
      * Does not access the disk.
@@ -67,6 +81,7 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
             DistroProtocol<ServiceKey, ClientData> distro,
             Executor writer) {
         this.file = directory.resolve(FILE);
+        this.renewal = directory.resolve(RENEWAL);
         this.interval = interval;
         this.lease = lease;
         this.loop = loop;
@@ -84,7 +99,7 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
         List<SavedRecord<ClientData>> records;
         try {
             // Check the age before reading the file, which may be as large as the heap.
-            age = clock.wallMillis() - writtenMillis();
+            age = clock.wallMillis() - renewedMillis(writtenMillis());
             if (age > lease.toMillis()) {
                 LOG.info("snapshot too old, ignored: age={}ms (expected: at most {})", age, lease);
                 return List.of();
@@ -110,6 +125,15 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
         }
     }
 
+    /** Ignores a renewal that is damaged or belongs to another snapshot. */
+    private long renewedMillis(long writtenMillis) throws IOException {
+        if (!Files.exists(renewal) || Files.size(renewal) != 2 * Long.BYTES) {
+            return writtenMillis;
+        }
+        ByteBuffer times = ByteBuffer.wrap(Files.readAllBytes(renewal));
+        return times.getLong() == writtenMillis ? times.getLong() : writtenMillis;
+    }
+
     @Override
     public void accept(RegistryEvent event) {
         if (event instanceof RegistryEvent.ServiceChanged) {
@@ -121,7 +145,7 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
         }
     }
 
-    /** Also rewrites an unchanged snapshot periodically, so that it has not expired if an idle node is killed. */
+    /** Also renews an unchanged snapshot periodically, so that it has not expired if an idle node is killed. */
     private void scheduleSnapshot() {
         loop.after(interval, () -> {
             // Reschedule first, so that a failure below does not stop the timer.
@@ -129,10 +153,11 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
             long now = clock.monotonicMillis();
             if (!writing && (changed || now - snapshotMillis >= lease.toMillis() / 2)) {
                 List<SavedRecord<ClientData>> records = snapshot();
+                boolean mayRenew = !changed;
                 changed = false;
                 writing = true;
                 snapshotMillis = now;
-                writer.execute(() -> write(records));
+                writer.execute(() -> write(records, mayRenew));
             }
         });
     }
@@ -142,7 +167,7 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
         CompletableFuture<List<SavedRecord<ClientData>>> records = new CompletableFuture<>();
         // Post a task: an overloaded event loop would reject a command.
         loop.post(() -> records.complete(snapshot()));
-        records.thenAcceptAsync(this::write, writer).join();
+        records.thenAcceptAsync(all -> write(all, false), writer).join();
     }
 
     private List<SavedRecord<ClientData>> snapshot() {
@@ -158,14 +183,37 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
         return records;
     }
 
-    private void write(List<SavedRecord<ClientData>> records) {
+    private void write(List<SavedRecord<ClientData>> records, boolean mayRenew) {
         try {
-            AtomicFile.write(file, out -> SnapshotCodec.encode(clock.wallMillis(), records, out));
+            long now = clock.wallMillis();
+            long checksum = checksum(records);
+            Written last = written;
+            if (mayRenew && last != null && last.checksum() == checksum && Files.exists(file)) {
+                ByteBuffer times = ByteBuffer.allocate(2 * Long.BYTES);
+                AtomicFile.write(
+                        renewal, times.putLong(last.millis()).putLong(now).array());
+            } else {
+                AtomicFile.write(file, out -> SnapshotCodec.encode(now, records, out));
+                written = new Written(now, checksum);
+            }
         } catch (IOException e) {
             changed = true;
             LOG.warn("snapshot not written; the next one is tried in {}: cause={}", interval, e.toString());
         } finally {
             writing = false;
         }
+    }
+
+    /** Detects what changes no list, such as a renewed version or the rest of a lease. */
+    private static long checksum(List<SavedRecord<ClientData>> records) {
+        long sum = 0;
+        for (SavedRecord<ClientData> saved : records) {
+            DistroRecord<ClientData> record = saved.record();
+            sum = Checksum.of(sum, record.client().value().hashCode());
+            sum = Checksum.of(sum, record.version().hashCode());
+            sum = Checksum.of(sum, Objects.requireNonNull(record.data()).contentSum());
+            sum = Checksum.of(sum, saved.lease().toMillis());
+        }
+        return sum;
     }
 }

@@ -5,13 +5,16 @@ import static io.registry.server.core.CoreFixture.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.api.model.ServiceKey;
+import io.registry.distro.SavedRecord;
 import io.registry.server.core.CoreFixture;
+import io.registry.server.core.client.ClientData;
 import io.registry.server.core.command.HeartbeatResult;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,6 +56,60 @@ class WarmRestartTest {
         after.start(keeper(after).load());
 
         assertThat(after.shown(orders)).containsExactly("10.0.0.1:80");
+    }
+
+    @Test
+    void anIdleNodeDoesNotRewriteItsSnapshot() throws IOException {
+        CoreFixture core = idleNode();
+        byte[] first = Files.readAllBytes(directory.resolve("ephemeral.snapshot"));
+
+        core.time.advance(Duration.ofHours(1));
+
+        assertThat(directory.resolve("ephemeral.snapshot")).hasBinaryContent(first);
+    }
+
+    @Test
+    void aRenewedSnapshotExpiresOneLeaseAfterTheNodeDied() throws IOException {
+        idleNode().time.advance(Duration.ofHours(1));
+
+        assertThat(loadAt(Duration.ofHours(1).plusSeconds(30))).hasSize(1);
+        assertThat(loadAt(Duration.ofHours(1).plusSeconds(30).plus(LEASE))).isEmpty();
+    }
+
+    @Test
+    void aRenewalDoesNotReviveAnOlderSnapshot() throws IOException {
+        CoreFixture core = idleNode();
+        Path file = directory.resolve("ephemeral.snapshot");
+        byte[] older = Files.readAllBytes(file);
+        register(core.connect("second"), core, 81);
+        core.time.advance(Duration.ofHours(1));
+
+        Files.write(file, older);
+
+        assertThat(loadAt(Duration.ofHours(1).plusSeconds(30))).isEmpty();
+    }
+
+    @Test
+    void aDamagedRenewalIsIgnored() throws IOException {
+        idleNode();
+        Files.write(directory.resolve("ephemeral.snapshot.renewed"), new byte[3]);
+
+        assertThat(loadAt(Duration.ofSeconds(30))).hasSize(1);
+    }
+
+    /** Returns a node that has saved one instance and is 15 s old. */
+    private CoreFixture idleNode() {
+        CoreFixture core = new CoreFixture();
+        core.witness = keeper(core);
+        register(core.connect("old"), core, 80);
+        core.time.advance(Duration.ofSeconds(15));
+        return core;
+    }
+
+    private Collection<SavedRecord<ClientData>> loadAt(Duration time) throws IOException {
+        CoreFixture core = new CoreFixture();
+        core.time.advance(time);
+        return keeper(core).load();
     }
 
     @Test
