@@ -52,6 +52,8 @@ class CatchUpTest {
                 PeerClients.socketAddress(self.raft()).getPort());
         var group = new GroupConfig(
                 new ListedMembers(all.stream().map(ClusterMember::http).toList()), -1_000, listen, SECRET, null);
-        return LogFixture.open(new RaftConfig(directory.resolve(self.id().value()), "test", self, 0, 20_000, group));
+        // The list of members is stored beside the log's directory.
+        Path log = directory.resolve(self.id().value()).resolve("raft");
+        return LogFixture.open(new RaftConfig(log, "test", self, 0, 20_000, group));
     }
 }

@@ -242,7 +242,10 @@ class RaftTlsTest {
         try (PeerClient client = new PeerClient(address, SECRET, tls)) {
             client.call(1, QUESTION.getBytes(StandardCharsets.US_ASCII), PATIENCE_MILLIS);
 
-            servers.get(servers.size() - 1).close();
+            // If this test runs first, the server of the warm-up shares its threads.
+            for (PeerServer server : servers) {
+                server.close();
+            }
 
             threads.shutdown();
             Await.until("its threads have ended", Duration.ofMillis(PATIENCE_MILLIS), threads::isTerminated);
