@@ -48,6 +48,7 @@ final class NodeProcess {
 
     /** How long clients have to go before the port of a node that stops is closed. */
     private static final long DRAIN_MILLIS = 2_000;
+    private static final long FLUSH_MILLIS = 4_000;
 
     /** Shorter than usual, so that services come and go within a run. */
     private static final Duration EMPTY_SERVICE_EXPIRES = Duration.ofSeconds(20);
@@ -293,10 +294,23 @@ final class NodeProcess {
         if (!links.isEmpty() && millis > 0) {
             after(20, () -> leaveWithin(millis - 20, whenOver));
         } else {
+            flushWithin(FLUSH_MILLIS, whenOver);
+        }
+    }
+
+    /** Waits for replication as a real node does, which gives a lost message the time to be resent. */
+    private void flushWithin(long millis, Runnable whenOver) {
+        if (hasUnacknowledged() && millis > 0) {
+            after(20, () -> flushWithin(millis - 20, whenOver));
+        } else {
             keep();
             node.crash();
             whenOver.run();
         }
+    }
+
+    private boolean hasUnacknowledged() {
+        return core.distro().status().peers().stream().anyMatch(peer -> peer.member().up() && peer.waiting() > 0);
     }
 
     private void send(NodeId peer, DistroMessage<ServiceKey, ClientData> message) {
