@@ -482,7 +482,11 @@ class RoundTripTest {
 
     private static String said(Map<String, String> written, String name, String otherwise) {
         String value = written.getOrDefault(name, "");
-        return value.isBlank() ? otherwise : value.trim();
+        if (value.isBlank()) {
+            return otherwise;
+        }
+        // Trimming also removes control characters, and what is left of a name of those would mean the default.
+        return value.trim().isBlank() ? value : value.trim();
     }
 
     private static boolean truth(String word) {
