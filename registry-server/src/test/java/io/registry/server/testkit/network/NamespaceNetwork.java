@@ -307,6 +307,10 @@ public final class NamespaceNetwork implements HostNetwork {
                 Commands.refusal("ip", "netns", "delete", space);
             }
         }
+        // The kernel frees a namespace and its link only later, when its last socket has timed out.
+        for (int node = 0; node < NODES_MAX; node++) {
+            Commands.refusal("ip", "link", "delete", NAME + number + "v" + node);
+        }
         Commands.refusal("ip", "link", "delete", NAME + number);
     }
 }
