@@ -167,7 +167,9 @@ public final class FaultProgram implements AutoCloseable {
         }
         cluster.heal();
         boolean minority = faults.size() > 1 || faults.contains(Fault.CUT) || faults.contains(Fault.UNPLUG);
-        check(what, minority ? EQUAL_MAX.plus(MINORITY_GRACE) : EQUAL_MAX);
+        // A member also starts without a majority, which shows only if an orphan may be about to expire.
+        boolean restart = faults.contains(Fault.STOP) || faults.contains(Fault.KILL) || faults.contains(Fault.CRASH);
+        check(what, minority || (restart && expected.leaseRuns()) ? EQUAL_MAX.plus(MINORITY_GRACE) : EQUAL_MAX);
     }
 
     private void awaitLeases() {
