@@ -63,7 +63,7 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
     /** The snapshot that this process wrote last. Belongs to the writer. */
     private @Nullable Written written;
 
-    private record Written(long millis, long checksum) {}
+    private record Written(long millis, long checksum, long bytes) {}
 
     /**
      * Does not access the disk.
@@ -126,12 +126,16 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
     }
 
     /** Ignores a renewal that is damaged or belongs to another snapshot. */
-    private long renewedMillis(long writtenMillis) throws IOException {
-        if (!Files.exists(renewal) || Files.size(renewal) != 2 * Long.BYTES) {
+    private long renewedMillis(long writtenMillis) {
+        if (!Files.exists(renewal)) {
             return writtenMillis;
         }
-        ByteBuffer times = ByteBuffer.wrap(Files.readAllBytes(renewal));
-        return times.getLong() == writtenMillis ? times.getLong() : writtenMillis;
+        try (DataInputStream in = new DataInputStream(Files.newInputStream(renewal))) {
+            return in.readLong() == writtenMillis ? in.readLong() : writtenMillis;
+        } catch (IOException e) {
+            LOG.warn("snapshot renewal unreadable, ignored: file={} cause={}", renewal, e.toString());
+            return writtenMillis;
+        }
     }
 
     @Override
@@ -188,13 +192,14 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
             long now = clock.wallMillis();
             long checksum = checksum(records);
             Written last = written;
-            if (mayRenew && last != null && last.checksum() == checksum && Files.exists(file)) {
+            long bytes = Files.exists(file) ? Files.size(file) : 0;
+            if (mayRenew && last != null && last.checksum() == checksum && last.bytes() == bytes) {
                 ByteBuffer times = ByteBuffer.allocate(2 * Long.BYTES);
                 AtomicFile.write(
                         renewal, times.putLong(last.millis()).putLong(now).array());
             } else {
                 AtomicFile.write(file, out -> SnapshotCodec.encode(now, records, out));
-                written = new Written(now, checksum);
+                written = new Written(now, checksum, Files.size(file));
             }
         } catch (IOException e) {
             changed = true;

@@ -97,6 +97,16 @@ class WarmRestartTest {
         assertThat(loadAt(Duration.ofSeconds(30))).hasSize(1);
     }
 
+    @Test
+    void anIdleNodeRewritesASnapshotThatWasTruncated() throws IOException {
+        CoreFixture core = idleNode();
+        Files.write(directory.resolve("ephemeral.snapshot"), new byte[3]);
+
+        core.time.advance(LEASE);
+
+        assertThat(loadAt(LEASE.plusSeconds(15))).hasSize(1);
+    }
+
     /** Returns a node that has saved one instance and is 15 s old. */
     private CoreFixture idleNode() {
         CoreFixture core = new CoreFixture();
