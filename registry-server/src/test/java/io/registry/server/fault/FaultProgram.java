@@ -22,7 +22,8 @@ import java.util.function.Supplier;
  * then checks the invariants:
  *
  * <ul>
- *   <li>after at most 10 s all nodes have the same digest of every service, or 10 s later if one was in a minority;
+ *   <li>after at most 10 s all nodes have the same digest of every service, or 10 s later if one was in a minority
+ *       or, in most rounds, has restarted;
  *   <li>every node shows, and every client knows, all instances that live, and none that is gone for longer than its lease;
  *   <li>every node has all persistent instances that were acknowledged, and takes new ones.
  * </ul>
@@ -167,7 +168,7 @@ public final class FaultProgram implements AutoCloseable {
         }
         cluster.heal();
         boolean minority = faults.size() > 1 || faults.contains(Fault.CUT) || faults.contains(Fault.UNPLUG);
-        // A member also starts without a majority, which shows only if an orphan may be about to expire.
+        // A member also starts without a majority, so it may keep what was removed within the last lease.
         boolean restart = faults.contains(Fault.STOP) || faults.contains(Fault.KILL) || faults.contains(Fault.CRASH);
         check(what, minority || (restart && expected.leaseRuns()) ? EQUAL_MAX.plus(MINORITY_GRACE) : EQUAL_MAX);
     }

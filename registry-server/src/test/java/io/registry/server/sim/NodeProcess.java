@@ -48,6 +48,7 @@ final class NodeProcess {
 
     /** How long clients have to go before the port of a node that stops is closed. */
     private static final long DRAIN_MILLIS = 2_000;
+
     private static final long FLUSH_MILLIS = 4_000;
 
     /** Shorter than usual, so that services come and go within a run. */
@@ -310,7 +311,8 @@ final class NodeProcess {
     }
 
     private boolean hasUnacknowledged() {
-        return core.distro().status().peers().stream().anyMatch(peer -> peer.member().up() && peer.waiting() > 0);
+        return core.distro().status().peers().stream()
+                .anyMatch(peer -> peer.member().up() && peer.waiting() > 0);
     }
 
     private void send(NodeId peer, DistroMessage<ServiceKey, ClientData> message) {
