@@ -87,8 +87,13 @@ public final class Replication implements DistroListener<ServiceKey, ClientData>
         return acknowledged.join();
     }
 
+    /** Whether all live members have acknowledged the local changes. Call on the loop. */
+    public boolean isAcknowledged() {
+        return distro.status().peers().stream().noneMatch(peer -> peer.member().up() && peer.waiting() > 0);
+    }
+
     private void pollAcknowledged(CompletableFuture<Boolean> acknowledged) {
-        if (distro.status().peers().stream().noneMatch(peer -> peer.member().up() && peer.waiting() > 0)) {
+        if (isAcknowledged()) {
             acknowledged.complete(true);
         } else if (!acknowledged.isDone()) {
             loop.after(ACK_POLL_INTERVAL, () -> pollAcknowledged(acknowledged));

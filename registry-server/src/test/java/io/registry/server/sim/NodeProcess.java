@@ -301,18 +301,13 @@ final class NodeProcess {
 
     /** Waits for replication as a real node does, which gives a lost message the time to be resent. */
     private void flushWithin(long millis, Runnable whenOver) {
-        if (hasUnacknowledged() && millis > 0) {
+        if (!core.replication().isAcknowledged() && millis > 0) {
             after(20, () -> flushWithin(millis - 20, whenOver));
         } else {
             keep();
             node.crash();
             whenOver.run();
         }
-    }
-
-    private boolean hasUnacknowledged() {
-        return core.distro().status().peers().stream()
-                .anyMatch(peer -> peer.member().up() && peer.waiting() > 0);
     }
 
     private void send(NodeId peer, DistroMessage<ServiceKey, ClientData> message) {
