@@ -11,6 +11,7 @@ import io.registry.server.core.client.ClientData;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.net.MemberTls;
 import io.registry.server.net.PeerSecret;
+import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -255,14 +256,28 @@ final class PeerFixture implements AutoCloseable {
         public void hold() {
             CountDownLatch latch = new CountDownLatch(1);
             held = latch;
-            // On the loop's own thread, so that what comes meanwhile waits for its turn.
-            thread.execute(() -> loop.post(() -> {
-                try {
-                    latch.await();
-                } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                }
-            }));
+            CountDownLatch blocked = new CountDownLatch(1);
+            blockLoop(blocked, latch);
+            Await.until("the loop is blocked", DistroTransportContract.PATIENCE, () -> blocked.getCount() == 0);
+        }
+
+        /** Blocks the loop on its own thread. A busy loop may run the turn on the peer thread, which must stay free. */
+        private void blockLoop(CountDownLatch blocked, CountDownLatch until) {
+            thread.execute(() -> {
+                Thread own = Thread.currentThread();
+                loop.post(() -> {
+                    if (Thread.currentThread() != own) {
+                        blockLoop(blocked, until);
+                        return;
+                    }
+                    blocked.countDown();
+                    try {
+                        until.await();
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                    }
+                });
+            });
         }
 
         @Override
