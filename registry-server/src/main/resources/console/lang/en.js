@@ -84,6 +84,8 @@ const texts = {
   'problem.no-majority': 'No quorum',
   'problem.not-serving': 'Member not serving',
   'problem.changes-refused': 'Persistent writes fail',
+  'problem.state-stale': 'Persistent state is stale',
+  'problem.backup': 'Scheduled backups fail',
   'problem.member-down': 'Member down',
   'problem.member-older': 'Member on an older version',
   'problem.members-differ': 'Members differ',

@@ -84,6 +84,8 @@ const texts = {
   'problem.no-majority': '未达到多数派',
   'problem.not-serving': '节点未就绪',
   'problem.changes-refused': '持久化写入失败',
+  'problem.state-stale': '持久化数据滞后',
+  'problem.backup': '定时备份失败',
   'problem.member-down': '节点不可达',
   'problem.member-older': '节点版本较旧',
   'problem.members-differ': '节点数据不一致',

@@ -4,6 +4,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.persistent.Account;
 import io.registry.server.core.persistent.Accounts;
+import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.Permission;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
@@ -48,14 +49,11 @@ public final class AccountOperator {
     public CompletionStage<@Nullable Void> create(String name, String password) {
         checkName("username", name);
         checkPassword(password);
-        if (accounts().user(name) != null) {
-            throw exists(name);
-        }
         checkBelow("users", accounts().users().size(), USERS_MAX);
         String hash = passwords.hash(password);
-        return log.propose(new PersistentCommand.PutUser(name, hash, "")).thenRun(() -> {
-            if (!accounts().passwordHash(name).equals(hash)) {
-                throw exists(name);
+        return log.propose(new PersistentCommand.PutUser(name, hash, "")).thenAccept(result -> {
+            if (result == CommandResult.CONFLICT) {
+                throw invalid("user '" + name + "' already exist!");
             }
         });
     }
@@ -65,56 +63,59 @@ public final class AccountOperator {
      * change may have revoked the caller's access.
      */
     public CompletionStage<@Nullable Void> changePassword(String name, String password) {
-        return replace(name, password, 0);
+        // The hash that the caller was authenticated against, even if this member has not heard of a later one.
+        String before = presentHash(name);
+        checkPassword(password);
+        return replace(name, passwords.hash(password), before, 0);
     }
 
     /** Sets a user's password despite concurrent changes, and invalidates the user's tokens. */
     public CompletionStage<@Nullable Void> resetPassword(String name, String password) {
-        return replace(name, password, RESET_RETRIES_MAX);
-    }
-
-    private CompletionStage<@Nullable Void> replace(String name, String password, int retries) {
-        String before = presentHash(name);
         checkPassword(password);
-        return replace(name, passwords.hash(password), before, retries);
+        String hash = passwords.hash(password);
+        return log.whenCurrent(() -> replace(name, hash, presentHash(name), RESET_RETRIES_MAX));
     }
 
     private CompletionStage<@Nullable Void> replace(String name, String hash, String before, int retries) {
-        return log.propose(new PersistentCommand.PutUser(name, hash, before)).thenCompose(done -> {
-            String now = presentHash(name);
-            if (now.equals(hash)) {
+        return log.propose(new PersistentCommand.PutUser(name, hash, before)).thenCompose(result -> {
+            if (result == CommandResult.DONE) {
                 return CompletableFuture.completedFuture(null);
+            }
+            if (result == CommandResult.ABSENT) {
+                throw unknown(name);
             }
             if (retries == 0) {
                 throw new RegistryException(
                         ErrorCode.FORBIDDEN, "password of user " + name + " was changed at the same time");
             }
-            return replace(name, hash, now, retries - 1);
+            return replace(name, hash, presentHash(name), retries - 1);
         });
     }
 
     private String presentHash(String name) {
         String hash = accounts().passwordHash(name);
         if (hash.isEmpty()) {
-            throw invalid("user " + name + " not exist!");
+            throw unknown(name);
         }
         return hash;
     }
 
-    private static RegistryException exists(String name) {
-        return invalid("user '" + name + "' already exist!");
+    private static RegistryException unknown(String name) {
+        return invalid("user " + name + " not exist!");
     }
 
     /** Removes a user if present, and the permissions of roles that no other user has. */
     public CompletionStage<@Nullable Void> delete(String name) {
         Account account = accounts().user(name);
-        if (account == null) {
-            return CompletableFuture.completedFuture(null);
-        }
-        if (account.isAdministrator()) {
+        if (name.equals(Account.ADMINISTRATOR) || account != null && account.isAdministrator()) {
             throw invalid("cannot delete admin: " + name);
         }
-        return log.propose(new PersistentCommand.RemoveUser(name));
+        return propose(new PersistentCommand.RemoveUser(name));
+    }
+
+    /** Proposes a command whose caller is content with any result. */
+    private CompletionStage<@Nullable Void> propose(PersistentCommand command) {
+        return log.propose(command).thenAccept(result -> {});
     }
 
     public CompletionStage<@Nullable Void> bind(String role, String name) {
@@ -123,14 +124,17 @@ public final class AccountOperator {
             throw invalid("role '" + role + "' is not permitted to create!");
         }
         Account account = accounts().user(name);
-        if (account == null) {
-            throw invalid("user '" + name + "' not found!");
+        if (account != null && !account.roles().contains(role)) {
+            checkBelow("roles of " + name, account.roles().size(), ROLES_PER_USER_MAX);
         }
-        if (account.roles().contains(role)) {
-            throw invalid("user '" + name + "' already bound to the role '" + role + "'!");
-        }
-        checkBelow("roles of " + name, account.roles().size(), ROLES_PER_USER_MAX);
-        return log.propose(new PersistentCommand.BindRole(role, name));
+        return log.propose(new PersistentCommand.BindRole(role, name)).thenAccept(result -> {
+            if (result == CommandResult.ABSENT) {
+                throw invalid("user '" + name + "' not found!");
+            }
+            if (result == CommandResult.CONFLICT) {
+                throw invalid("user '" + name + "' already bound to the role '" + role + "'!");
+            }
+        });
     }
 
     /** Removes a role from a user, and the role's permissions if no other user has it. Idempotent. */
@@ -138,27 +142,24 @@ public final class AccountOperator {
         if (role.equals(Account.ADMIN_ROLE)) {
             throw invalid("role '" + role + "' stays with the administrator");
         }
-        return log.propose(new PersistentCommand.UnbindRole(role, name));
+        return propose(new PersistentCommand.UnbindRole(role, name));
     }
 
     /** Grants a permission. Its action is stored in canonical spelling. */
     public CompletionStage<@Nullable Void> grant(Permission asked) {
         PermissionPattern.of(asked.resource(), asked.action());
         Permission permission = canonical(asked);
-        checkRole(permission.role());
         checkBelow("permissions", accounts().permissions().size(), PERMISSIONS_MAX);
-        return log.propose(new PersistentCommand.Grant(permission)).thenRun(() -> checkRole(permission.role()));
-    }
-
-    private void checkRole(String role) {
-        if (!accounts().hasRole(role)) {
-            throw invalid("role " + role + " not found!");
-        }
+        return log.propose(new PersistentCommand.Grant(permission)).thenAccept(result -> {
+            if (result == CommandResult.ABSENT) {
+                throw invalid("role " + permission.role() + " not found!");
+            }
+        });
     }
 
     /** Revokes a permission. Idempotent. */
     public CompletionStage<@Nullable Void> revoke(Permission permission) {
-        return log.propose(new PersistentCommand.Revoke(canonical(permission)));
+        return propose(new PersistentCommand.Revoke(canonical(permission)));
     }
 
     /** Returns whether a role has exactly this permission; broader ones do not count. */
@@ -177,7 +178,7 @@ public final class AccountOperator {
      * @param othersUntilMillis when the previous keys expire, in epoch milliseconds
      */
     public CompletionStage<@Nullable Void> rotate(SigningKey key, long othersUntilMillis) {
-        return log.propose(new PersistentCommand.RotateKeys(key, othersUntilMillis));
+        return propose(new PersistentCommand.RotateKeys(key, othersUntilMillis));
     }
 
     public static void checkPassword(String password) {

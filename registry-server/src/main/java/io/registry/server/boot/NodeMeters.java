@@ -30,6 +30,8 @@ import io.registry.server.metrics.DistroMetrics;
 import io.registry.server.metrics.PushMetrics;
 import io.registry.server.net.MemberTls;
 import io.registry.server.net.PortTls;
+import io.registry.server.raft.RaftLog;
+import io.registry.server.storage.ScheduledBackups;
 import io.registry.server.udp.UdpEndpoint;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -138,6 +140,22 @@ final class NodeMeters {
 
     private void bindCluster(RegistryNode node) {
         gauge("registry.leader", node.raft, raft -> raft.leads() ? 1 : 0);
+        gauge("registry.feature.level", node.raft, RaftLog::featureLevel);
+        TimeGauge.builder(
+                        "registry.raft.staleness",
+                        node.raft,
+                        TimeUnit.MILLISECONDS,
+                        raft -> raft.staleness().age().toMillis())
+                .register(meters);
+        ScheduledBackups backups = node.backups;
+        if (backups != null) {
+            TimeGauge.builder(
+                            "registry.backup.latest.timestamp",
+                            backups,
+                            TimeUnit.MILLISECONDS,
+                            ScheduledBackups::latestMillis)
+                    .register(meters);
+        }
         counter("registry.rebalance.asked", node.rebalancer, Rebalancer::asked);
         MemberLookup lookup = node.properties.cluster().lookup();
         if (lookup != null) {

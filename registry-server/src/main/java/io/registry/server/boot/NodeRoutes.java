@@ -53,7 +53,6 @@ import io.registry.server.http.naming.V1InstanceRoutes;
 import io.registry.server.http.naming.V1ServiceRoutes;
 import io.registry.server.http.naming.V2InstanceRoutes;
 import io.registry.server.http.naming.V2ServiceRoutes;
-import io.registry.server.storage.BackupSource;
 import io.registry.server.storage.Restore;
 import java.util.function.BiConsumer;
 import org.slf4j.event.Level;
@@ -109,7 +108,7 @@ final class NodeRoutes {
         new AdminServiceRoutes(serviceForms, catalog, subscribers).addTo(routes);
         new OverrideRoutes(core.operators().overrides()).addTo(routes);
 
-        DrainOperator drains = new DrainOperator(services, clients, node.log, local.clock(), node.drainSupport);
+        DrainOperator drains = new DrainOperator(services, clients, node.log, local.clock());
         new DrainRoutes(drains, node.audit).addTo(routes);
         new MassLossRoutes(new MassLossOperator(local.loop(), local.protection())).addTo(routes);
     }
@@ -158,14 +157,13 @@ final class NodeRoutes {
 
     private BackupRoutes backups() {
         RegistryProperties properties = node.properties;
-        String cluster = properties.cluster().name();
-        String id = node.identity.id().value();
         return new BackupRoutes(
+                node.log,
                 local.store(),
                 // Bypasses the size limit: a restore keeps all that the backup holds.
-                new Restore(node.raft, local.store(), node.configReaders::all, node.drainSupport::all),
+                new Restore(node.raft, local.store()),
                 local.readiness(),
-                () -> new BackupSource(node.systemClock.wallMillis(), cluster, id),
+                node::backupSource,
                 node.systemClock::nanos,
                 new BackupRoutes.Place(
                         properties.dataDir(),

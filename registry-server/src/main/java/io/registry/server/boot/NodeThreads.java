@@ -21,6 +21,8 @@ final class NodeThreads {
     private final ThreadPoolExecutor log;
     private final ThreadPoolExecutor names;
     private final ThreadPoolExecutor lists;
+    private final ThreadPoolExecutor writes;
+    private final ThreadPoolExecutor backups;
     private final ScheduledThreadPoolExecutor streams;
     private final ThreadPoolExecutor clusterCalls;
     private final ThreadPoolExecutor peers;
@@ -42,6 +44,8 @@ final class NodeThreads {
                 1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemon("registry-names"));
         this.names.allowCoreThreadTimeOut(true);
         this.lists = occasional("registry-lists");
+        this.writes = occasional("registry-writes");
+        this.backups = occasional("registry-backups");
         this.streams =
                 new ScheduledThreadPoolExecutor(7, daemon("registry-streams"), new ThreadPoolExecutor.DiscardPolicy());
         this.streams.setKeepAliveTime(10, TimeUnit.SECONDS);
@@ -85,6 +89,16 @@ final class NodeThreads {
     /** Scans all subscriptions for operators. */
     ExecutorService lists() {
         return lists;
+    }
+
+    /** Continues the writes that have waited for this member to catch up. */
+    ExecutorService writes() {
+        return writes;
+    }
+
+    /** Writes scheduled backups, possibly to a slow disk. */
+    ExecutorService backups() {
+        return backups;
     }
 
     /** Evaluates and writes change streams. */
@@ -146,6 +160,8 @@ final class NodeThreads {
         datagrams.shutdownNow();
         names.shutdownNow();
         lists.shutdownNow();
+        writes.shutdownNow();
+        backups.shutdownNow();
         streams.shutdownNow();
         clusterCalls.shutdownNow();
         try {

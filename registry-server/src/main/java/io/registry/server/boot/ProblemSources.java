@@ -17,12 +17,15 @@ import io.registry.server.diagnostics.NodeProblems;
 import io.registry.server.diagnostics.ProblemSource;
 import io.registry.server.diagnostics.ProblemWatch;
 import io.registry.server.diagnostics.RisingCounter;
+import io.registry.server.diagnostics.StorageProblems;
 import io.registry.server.diagnostics.SubscriberProblems;
 import io.registry.server.http.admin.NodeInfo;
 import io.registry.server.raft.RaftLog;
+import io.registry.server.storage.ScheduledBackups;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The sources of problems that a node watches. */
 final class ProblemSources {
@@ -39,6 +42,7 @@ final class ProblemSources {
             HealthWatch health,
             DeniedCalls refused,
             RaftLog log,
+            @Nullable ScheduledBackups backups,
             TlsCertificates certificates,
             AuditLog audit,
             NodeInfo self) {
@@ -71,6 +75,7 @@ final class ProblemSources {
                 refused,
                 new SubscriberProblems(core.pushes(), core.clients(), clock),
                 new NodeProblems(address, local.readiness(), local.switches()),
+                new StorageProblems(address, local.readiness(), () -> backups == null ? null : backups.problem()),
                 new MemberProblems(core.distro()::status, membership, clock),
                 new LossProblems(local.protection()),
                 errors,

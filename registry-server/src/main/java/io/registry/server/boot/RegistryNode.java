@@ -11,10 +11,9 @@ import io.registry.proto.codec.Pushes;
 import io.registry.server.audit.AuditLog;
 import io.registry.server.audit.InstanceJournal;
 import io.registry.server.cluster.DistroSampler;
+import io.registry.server.cluster.Evacuation;
 import io.registry.server.cluster.MemberLoads;
-import io.registry.server.cluster.MemberSupport;
 import io.registry.server.cluster.Membership;
-import io.registry.server.cluster.PeerCommand;
 import io.registry.server.cluster.Rebalancer;
 import io.registry.server.cluster.ServiceRepair;
 import io.registry.server.cluster.peer.GrpcLinks;
@@ -30,8 +29,8 @@ import io.registry.server.core.command.Operators;
 import io.registry.server.core.command.PeerRequestHandler;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.core.command.SubscriberSearch;
+import io.registry.server.core.config.ConfigEvents;
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.config.ConfigWrites;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.BoundedLog;
 import io.registry.server.core.persistent.PersistentChange;
@@ -64,8 +63,11 @@ import io.registry.server.http.admin.NodeInfo;
 import io.registry.server.http.config.ConfigPolls;
 import io.registry.server.metrics.PushMetrics;
 import io.registry.server.raft.RaftLog;
+import io.registry.server.storage.BackupSchedule;
+import io.registry.server.storage.BackupSource;
 import io.registry.server.storage.NodeIdentity;
 import io.registry.server.storage.PrivateFiles;
+import io.registry.server.storage.ScheduledBackups;
 import io.registry.server.storage.WarmRestart;
 import io.registry.server.udp.UdpEndpoint;
 import java.io.IOException;
@@ -142,9 +144,8 @@ final class RegistryNode {
     final PushMetrics pushMetrics;
     final Core core;
     final DistroSampler sampler;
-    final MemberSupport configReaders;
-    final MemberSupport drainSupport;
     final ConfigOperator configuration;
+    final @Nullable ScheduledBackups backups;
 
     final NodeAuth auth;
     final AuditLog audit;
@@ -170,6 +171,7 @@ final class RegistryNode {
     private final WarmRestart snapshot;
     private final OverrideWatch overrideExpiry;
     private final EmptyServiceSweep sweep;
+    private final Evacuation evacuation;
 
     /** How to close what is open, the part opened last first. A failed start so closes only what it has opened. */
     private final Deque<Runnable> closers = new ArrayDeque<>();
@@ -205,19 +207,24 @@ final class RegistryNode {
         ServiceManager services = local.services();
 
         // Raft replicates the persistent state and defines the membership.
-        ConfigWrites configWrites = new ConfigWrites(local.events());
         Consumer<PersistentChange> index = services::changed;
         raft = new RaftLog(
                 properties.raftConfig(identity.id(), tls.raft()),
                 loop,
                 systemClock::nanos,
                 store,
-                index.andThen(configWrites),
+                index.andThen(new ConfigEvents(local.events())),
                 threads.log(),
                 threads.peers(),
+                threads.writes(),
                 this::terminate);
+        local.readiness().followLog(raft::staleness);
         log = new BoundedLog(raft, store, limits.persistentBytes());
         membership = raft.membership();
+        BackupSchedule schedule = properties.backups();
+        backups = schedule == null
+                ? null
+                : new ScheduledBackups(schedule, log, store, this::backupSource, loop, threads.backups());
 
         // Distro replicates the ephemeral state.
         PeerConfig peerConfig = properties.peerConfig(identity);
@@ -255,25 +262,11 @@ final class RegistryNode {
         Core.Dependencies dependencies = new Core.Dependencies(membership, peers, log, systemClock::nanos, pushMetrics);
         core = Core.over(
                 local, identity.id(), distro, dependencies, properties.push().config(limits), limits.node());
-        configReaders = new MemberSupport(
-                "configuration",
-                new PeerCommand.ReadsConfig(),
-                () -> !store.state().configuration().isEmpty(),
-                membership,
-                peers);
-        drainSupport = new MemberSupport(
-                "drains",
-                new PeerCommand.ReadsDrains(),
-                () -> !store.state().drains().isEmpty(),
-                membership,
-                peers);
         // Starts at random, so that the write ids of two members do not collide.
         AtomicLong writeId = new AtomicLong(RandomGenerator.getDefault().nextLong());
         configuration = new ConfigOperator(
                 store,
                 log,
-                configWrites,
-                configReaders,
                 systemClock::wallMillis,
                 writeId::incrementAndGet,
                 this::isUpToDate,
@@ -302,7 +295,7 @@ final class RegistryNode {
         unhealthy = new HealthWatch(services, clock);
         RecentChanges recent = new RecentChanges(systemClock::wallMillis);
         DeniedCalls denied = new DeniedCalls(clock);
-        problems = ProblemSources.watch(core, threads, membership, unhealthy, denied, raft, tls, audit, info);
+        problems = ProblemSources.watch(core, threads, membership, unhealthy, denied, raft, backups, tls, audit, info);
 
         // The adapters. NodeRoutes has the HTTP API.
         Authorizer authorizer = new Authorizer(auth.policy(), audit.andThen(denied));
@@ -349,6 +342,14 @@ final class RegistryNode {
                 membership, peers, core.clients(), local.readiness()::isReady, os::getSystemLoadAverage, cpu);
         rebalancer = new Rebalancer(
                 loop, clock, jitter(), membership, loads, core.clients(), grpc.connections(), properties.balance());
+        evacuation = new Evacuation(
+                loop,
+                clock,
+                jitter(),
+                core.clients(),
+                grpc.connections(),
+                () -> raft.staleness().isBehind(),
+                properties.balance().leaveWithin());
         repair = new ServiceRepair(loop, distro, services, membership, peers);
         subscribers = new SubscriberSearch(
                 clock, core.clients(), core.pushes(), httpSubscriptions, membership, peers, threads.lists());
@@ -480,8 +481,12 @@ final class RegistryNode {
             threads.peers().execute(this::setUpAdministrator);
         }
         rebalancer.start();
-        configReaders.start(local.loop());
-        drainSupport.start(local.loop());
+        if (!properties.cluster().alone()) {
+            evacuation.start();
+        }
+        if (backups != null) {
+            backups.start();
+        }
         membership.listen(members -> leaveIfRemoved());
         leaveIfRemoved();
         String host = properties.address().getHostAddress();
@@ -542,9 +547,16 @@ final class RegistryNode {
         return new StopSteps(threads.stopping());
     }
 
+    BackupSource backupSource() {
+        return new BackupSource(
+                systemClock.wallMillis(),
+                properties.cluster().name(),
+                identity.id().value());
+    }
+
     /** Whether a configuration entry that is missing here is certainly missing in the cluster. */
     private boolean isUpToDate() {
-        return raft.isCaughtUp()
+        return raft.staleness().isCurrent()
                 && local.readiness().isServing()
                 && !local.readiness().isBehind();
     }

@@ -18,6 +18,7 @@ import io.registry.server.http.admin.NodeInfo;
 import io.registry.server.net.PeerSecret;
 import io.registry.server.net.SocketTls;
 import io.registry.server.raft.RaftConfig;
+import io.registry.server.storage.BackupSchedule;
 import io.registry.server.storage.NodeIdentity;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,6 +37,7 @@ import org.springframework.util.unit.DataSize;
  * The manual explains each setting, and a test pins their names and defaults.
  *
  * @param port the HTTP port; 0 for any free one
+ * @param backups null unless backups are scheduled
  * @param incarnationGap how long an instance may be absent before its overrides are dropped
  * @param rehearsal whether the process serves a few requests of its own and exits, to train a class archive
  */
@@ -54,6 +56,7 @@ record RegistryProperties(
         BalanceConfig balance,
         MassLossConfig massLoss,
         AuditConfig audit,
+        @Nullable BackupSchedule backups,
         TlsSettings tls,
         HealthCheck healthCheck,
         Duration emptyServiceExpireAfter,
@@ -101,6 +104,7 @@ record RegistryProperties(
                 BalanceSettings.read(settings),
                 readMassLoss(settings, limits),
                 AuditSettings.read(settings, dataDir, raft.diskReserve()),
+                BackupSettings.read(settings, raft.diskReserve()),
                 TlsSettings.read(settings),
                 HealthCheck.read(settings),
                 settings.duration("registry.empty-service.expire-after", MINUTE, SECOND, HOUR.multipliedBy(24)),
@@ -133,7 +137,7 @@ record RegistryProperties(
      * The Raft log.
      *
      * @param port not opened by a standalone node
-     * @param diskReserve free bytes on the disk below which writes are rejected
+     * @param diskReserve free bytes that writes leave on the disk, beside room for a snapshot
      */
     record Raft(int port, int diskReserve) {
 

@@ -2,6 +2,7 @@ package io.registry.server.boot;
 
 import io.registry.server.cli.AboutCommand;
 import io.registry.server.cli.BackupCommand;
+import io.registry.server.cli.ForceNewClusterCommand;
 import io.registry.server.cli.StatusCommand;
 import java.io.IOException;
 import org.slf4j.Logger;
@@ -21,6 +22,8 @@ import org.springframework.boot.health.autoconfigure.contributor.HealthContribut
 import org.springframework.boot.health.autoconfigure.registry.HealthContributorRegistryAutoConfiguration;
 import org.springframework.boot.http.converter.autoconfigure.HttpMessageConvertersAutoConfiguration;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration;
 import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration;
 import org.springframework.boot.micrometer.metrics.autoconfigure.export.prometheus.PrometheusMetricsExportAutoConfiguration;
@@ -86,6 +89,11 @@ public class RegistryServer {
         }
         if (BackupCommand.isMeant(args)) {
             System.exit(BackupCommand.run(args));
+        }
+        if (ForceNewClusterCommand.isMeant(args)) {
+            // Ratis reads the files, and would log each step.
+            LoggingSystem.get(RegistryServer.class.getClassLoader()).setLogLevel(null, LogLevel.WARN);
+            System.exit(ForceNewClusterCommand.run(args));
         }
         usePreparedBeans();
         try {

@@ -34,7 +34,7 @@ import java.util.regex.Pattern;
 public final class BackupCommand {
 
     static final String USAGE = """
-            usage: java -jar registry-server.jar backup [--server=HOST:PORT] [--user=NAME] FILE
+            usage: java -jar registry-server.jar backup [--server=HOST:PORT] [--user=NAME] [--allow-stale] FILE
                    java -jar registry-server.jar restore [--server=HOST:PORT] [--user=NAME] FILE
                    java -jar registry-server.jar verify-backup FILE
             The password of the user, nacos unless named, is in the environment variable REGISTRY_ACCESS_ADMIN_PASSWORD,
@@ -70,6 +70,7 @@ public final class BackupCommand {
         boolean calls = !args[0].equals("verify-backup");
         String server = calls ? AdminClient.option(rest, AdminClient.SERVER, "127.0.0.1:8848") : "";
         String user = calls ? AdminClient.option(rest, AdminClient.USER, "nacos") : "";
+        boolean stale = args[0].equals("backup") && rest.remove("--allow-stale");
         if (rest.size() != 1 || rest.get(0).startsWith("-")) {
             out.println(USAGE);
             return 2;
@@ -78,7 +79,7 @@ public final class BackupCommand {
             Path file = Path.of(rest.get(0));
             URI base = AdminClient.at(server, OPS);
             switch (args[0]) {
-                case "backup" -> backup(new AdminClient(base, AdminClient.authorization(user)), file);
+                case "backup" -> backup(new AdminClient(base, AdminClient.authorization(user)), file, stale);
                 case "restore" -> restore(new AdminClient(base, AdminClient.authorization(user)), file);
                 default -> show(BackupFile.check(file, file.toString()));
             }
@@ -99,11 +100,13 @@ public final class BackupCommand {
         return 1;
     }
 
-    private void backup(AdminClient client, Path file) throws IOException, InterruptedException {
+    private void backup(AdminClient client, Path file, boolean allowStale) throws IOException, InterruptedException {
         if (Files.exists(file)) {
             throw new CommandFailure(file + ": already exists (expected: the name of a new file)");
         }
-        HttpRequest request = client.request("backup").timeout(ANSWER_MAX).build();
+        HttpRequest request = client.request(allowStale ? "backup?allowStale=true" : "backup")
+                .timeout(ANSWER_MAX)
+                .build();
         HttpResponse<InputStream> response = AdminClient.send(request, HttpResponse.BodyHandlers.ofInputStream());
         Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
         try (InputStream in = response.body()) {

@@ -108,10 +108,10 @@ public sealed interface PeerCommand {
     /** Requests the member's current problems. */
     record Problems() implements PeerCommand {}
 
-    /** Probes whether the member can read configuration entries in the Raft log. Older versions reject the probe. */
+    /** A member without feature levels asks whether this one can read configuration entries in the Raft log. */
     record ReadsConfig() implements PeerCommand {}
 
-    /** Probes whether the member can read drains of addresses in the Raft log. Older versions reject the probe. */
+    /** A member without feature levels asks whether this one can read drains in the Raft log. */
     record ReadsDrains() implements PeerCommand {}
 
     /** Calls a named function of the admin API. The argument, and the message of the reply, are JSON. */

@@ -90,7 +90,8 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
         if (type.equals(ServerCheckRequest.TYPE)) {
             counters.countRequest(type);
             connection.proxyEvidence().sentServerCheck = true;
-            return now(readiness.isBehind() ? STARTING : serverCheck(connection));
+            boolean unfit = readiness.isBehind() || readiness.staleness().isBehind();
+            return now(unfit ? STARTING : serverCheck(connection));
         }
         if (readiness.isBehind() && !type.equals(HealthCheckRequest.TYPE)) {
             return readiness.whenCurrent().thenCompose(current -> serve(connection, message));

@@ -7,6 +7,7 @@ import io.registry.distro.port.DistroClock;
 import io.registry.distro.port.DistroTimer;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.ClusterConfig;
+import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.HealthCheck;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
@@ -304,7 +305,7 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
         }
     }
 
-    private CompletionStage<@Nullable Void> propose(PersistentCommand command) {
+    private CompletionStage<CommandResult> propose(PersistentCommand command) {
         try {
             return log.propose(command);
         } catch (RuntimeException e) {

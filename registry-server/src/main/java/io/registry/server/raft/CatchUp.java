@@ -1,19 +1,32 @@
 package io.registry.server.raft;
 
+import io.registry.distro.port.Cancellable;
+import io.registry.server.cluster.ClusterMember;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.persistent.Staleness;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bounds the staleness of a member: repeatedly asks the leader for its commit index and waits until that is applied.
- * The leader's heartbeats would not do, because those queued during a partition or a pause arrive late.
+ * Measures and bounds the {@link Staleness} of a member: repeatedly asks the leader for its commit index and waits until
+ * that is applied. The leader's heartbeats would not do, because those queued during a partition or a pause arrive late.
+ * Rounds go on while the local log is closed or hears from no leader, since those are the ways of falling behind.
  *
- * <p><b>Threading</b>: one round at a time, on the executor and then on the event loop.
+ * <p><b>Threading</b>: thread-safe. One round runs at a time, and serves all callers that were waiting when it began.
  */
 final class CatchUp {
 
@@ -21,78 +34,229 @@ final class CatchUp {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
+    /** How long a confirmation by the leader counts. Outlasts an ordinary election. */
+    private static final long CONFIRMED_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** How long a member may try to catch up with a leader before it is behind. */
+    private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     /** The log that catches up. */
     interface Log {
 
-        boolean isOpen();
+        /** Returns this node's member, or null while its log is not open. */
+        @Nullable
+        RaftMember member();
 
-        /** Returns the monotonic time. */
-        long nanos();
+        boolean isStopped();
 
-        /** Everything that was committed before this time is applied. */
-        void caughtUp(long asOfNanos);
+        /** Called on the event loop when the member has applied and published all that a leader had committed. */
+        void caughtUp();
     }
 
     private final Log log;
-    private final RaftMember member;
     private final Group group;
     private final GroupMembership membership;
     private final RegistryLoop loop;
     private final Executor threads;
+    private final LongSupplier nanos;
+    private final Queue<CompletableFuture<@Nullable Void>> waiting = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean asking = new AtomicBoolean();
+    private final AtomicBoolean searching = new AtomicBoolean();
 
-    CatchUp(Log log, RaftMember member, Group group, GroupMembership membership, RegistryLoop loop, Executor threads) {
+    /** The leader according to the other members, for when the local log knows none. */
+    private volatile @Nullable String reportedLeader;
+
+    private volatile boolean everCaughtUp;
+
+    /** Written on the event loop. */
+    private volatile long caughtUpNanos;
+
+    /** Written by the rounds: when a leader last answered, and since when one has answered without a long gap. */
+    private volatile long leaderSeenNanos;
+
+    private volatile long leaderSinceNanos;
+
+    /** On the event loop. */
+    private @Nullable Cancellable nextRound;
+
+    CatchUp(Log log, Group group, GroupMembership membership, RegistryLoop loop, Executor threads, LongSupplier nanos) {
         this.log = log;
-        this.member = member;
         this.group = group;
         this.membership = membership;
         this.loop = loop;
         this.threads = threads;
+        this.nanos = nanos;
+        this.caughtUpNanos = nanos.getAsLong();
+        this.leaderSeenNanos = caughtUpNanos - CONFIRMED_NANOS;
     }
 
-    /** Runs rounds until the log closes. */
+    Staleness staleness() {
+        long now = nanos.getAsLong();
+        long age = now - caughtUpNanos;
+        Staleness.State state;
+        if (everCaughtUp && age < CONFIRMED_NANOS) {
+            state = Staleness.State.CURRENT;
+        } else if (seesLeader()
+                && age >= CONFIRMED_NANOS + GRACE_NANOS
+                && leaderSeenNanos - leaderSinceNanos >= GRACE_NANOS) {
+            state = Staleness.State.BEHIND;
+        } else {
+            state = Staleness.State.UNCONFIRMED;
+        }
+        return new Staleness(Duration.ofNanos(age), state);
+    }
+
+    /** Returns whether a member that leads a majority has answered recently. */
+    boolean seesLeader() {
+        return nanos.getAsLong() - leaderSeenNanos < CONFIRMED_NANOS;
+    }
+
+    /** Completes on the event loop once all that was committed before this call is visible; fails without a leader. */
+    CompletableFuture<@Nullable Void> current() {
+        CompletableFuture<@Nullable Void> current = new CompletableFuture<>();
+        var timer = loop.after(
+                Forwarding.TIMEOUT,
+                () -> current.completeExceptionally(
+                        seesLeader() && !staleness().isCurrent() ? Refusal.behind() : Refusal.noLeader()));
+        waiting.add(current);
+        start();
+        return current.whenComplete((done, failure) -> timer.cancel());
+    }
+
+    /** Begins a round unless one is running. Each round schedules the next, until the log stops. */
     void start() {
-        if (!log.isOpen()) {
+        if (log.isStopped() || !asking.compareAndSet(false, true)) {
             return;
         }
         try {
             threads.execute(this::round);
         } catch (RejectedExecutionException e) {
             // The pool is temporarily saturated.
-            startAfter(RETRY_DELAY);
+            endRound(false);
         }
-    }
-
-    private void startAfter(Duration delay) {
-        var unused = loop.after(delay, this::start);
     }
 
     private void round() {
-        long askedNanos = log.nanos();
-        OptionalLong committed = leaderCommit();
-        if (committed.isEmpty()) {
-            startAfter(RETRY_DELAY);
+        List<CompletableFuture<@Nullable Void>> callers = new ArrayList<>();
+        for (var next = waiting.poll(); next != null; next = waiting.poll()) {
+            callers.add(next);
+        }
+        boolean served = false;
+        try {
+            served = catchUp(callers);
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("the leader's commit index is unknown, retrying", e);
+        } finally {
+            if (!served) {
+                callers.stream().filter(caller -> !caller.isDone()).forEach(waiting::add);
+                searchLeader();
+            }
+            endRound(served);
+        }
+    }
+
+    private void endRound(boolean served) {
+        asking.set(false);
+        if (served && !waiting.isEmpty()) {
+            start();
             return;
         }
-        var unused = member.applied(committed.getAsLong()).thenRun(() -> {
-            Duration rest = INTERVAL.minusNanos(log.nanos() - askedNanos);
-            startAfter(rest.isNegative() ? Duration.ZERO : rest);
-            // In a turn of its own, where a failure is logged.
-            loop.post(() -> log.caughtUp(askedNanos));
+        loop.post(() -> {
+            if (nextRound != null) {
+                nextRound.cancel();
+            }
+            nextRound = loop.after(served && staleness().isCurrent() ? INTERVAL : RETRY_DELAY, this::start);
         });
     }
 
-    private OptionalLong leaderCommit() {
-        try {
-            if (member.leadsMajority()) {
-                return OptionalLong.of(member.committed());
-            }
-            String leader = member.leader();
-            if (leader != null && member.isVoter() && membership.includesSelf()) {
-                return group.commitIndex(leader);
-            }
-        } catch (IOException | RuntimeException e) {
-            LOG.debug("the leader's commit index is unknown, retrying", e);
+    /** Returns whether a leader answered, and the callers now wait for the local log. */
+    private boolean catchUp(List<CompletableFuture<@Nullable Void>> callers) throws IOException {
+        long askedNanos = nanos.getAsLong();
+        RaftMember open = log.member();
+        RaftMember member = open == null || open.isClosed() ? null : open;
+        OptionalLong committed = leaderCommit(member);
+        if (committed.isEmpty()) {
+            return false;
         }
-        return OptionalLong.empty();
+        long now = nanos.getAsLong();
+        if (!seesLeader()) {
+            leaderSinceNanos = now;
+        }
+        leaderSeenNanos = now;
+        if (member == null || !member.isVoter() || !membership.includesSelf()) {
+            return false;
+        }
+        // In a turn of its own, where a failure is logged.
+        var unused = member.machine()
+                .applied(committed.getAsLong())
+                .thenRun(() -> loop.post(() -> caughtUp(member, askedNanos, callers)));
+        return true;
+    }
+
+    private void caughtUp(RaftMember member, long askedNanos, List<CompletableFuture<@Nullable Void>> callers) {
+        if (log.member() != member || !member.machine().publish(true)) {
+            return;
+        }
+        if (!everCaughtUp || askedNanos - caughtUpNanos > 0) {
+            caughtUpNanos = askedNanos;
+        }
+        everCaughtUp = true;
+        log.caughtUp();
+        // Queued after the published changes.
+        loop.post(() -> callers.forEach(caller -> caller.complete(null)));
+    }
+
+    private OptionalLong leaderCommit(@Nullable RaftMember member) throws IOException {
+        if (member != null && member.leadsMajority()) {
+            return OptionalLong.of(member.committed());
+        }
+        String leader = member == null ? null : member.leader();
+        if (leader == null) {
+            String reported = reportedLeader;
+            reportedLeader = null;
+            OptionalLong committed = reported == null ? OptionalLong.empty() : group.commitIndex(reported);
+            if (committed.isPresent()) {
+                reportedLeader = reported;
+            }
+            return committed;
+        }
+        try {
+            return group.commitIndex(leader);
+        } catch (PeerClient.Refused e) {
+            // An older member lacks the request, and reports its index in any role.
+            return OptionalLong.of(group.hello(leader).committed());
+        }
+    }
+
+    /** Asks the other members whether one leads. Beside the rounds, which a member that hangs must not hold up. */
+    private void searchLeader() {
+        if (reportedLeader != null || !membership.includesSelf() || !searching.compareAndSet(false, true)) {
+            return;
+        }
+        try {
+            threads.execute(() -> {
+                try {
+                    membership.others().stream()
+                            .map(ClusterMember::raft)
+                            .filter(this::leads)
+                            .findFirst()
+                            .ifPresent(leader -> reportedLeader = leader);
+                } finally {
+                    searching.set(false);
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            // The next round tries again.
+            searching.set(false);
+        }
+    }
+
+    private boolean leads(String address) {
+        try {
+            return group.commitIndex(address).isPresent();
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("no answer from {}", address, e);
+            return false;
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.registry.server.raft;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.raft.PeerMessages.Outcome;
 import java.io.IOException;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class Forwarding {
 
     /** Clients expect a response within 3 s. */
-    private static final Duration TIMEOUT = Duration.ofMillis(2_500);
+    static final Duration TIMEOUT = Duration.ofMillis(2_500);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
     private static final int SENDERS_MAX = 4;
@@ -41,12 +43,12 @@ final class Forwarding {
         @Nullable
         RaftMember member();
 
-        /** Completes when the entry at this index is visible to local readers. */
-        CompletableFuture<@Nullable Void> visible(long index);
+        /** Completes with the result of the command at this index when it is visible to local readers. */
+        CompletableFuture<CommandResult> visible(long index);
     }
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Proposal(byte[] entry, CompletableFuture<@Nullable Void> answer) {}
+    private record Proposal(byte[] entry, CompletableFuture<CommandResult> answer) {}
 
     private final Group group;
     private final Log log;
@@ -63,8 +65,8 @@ final class Forwarding {
         this.threads = threads;
     }
 
-    CompletableFuture<@Nullable Void> propose(byte[] entry) {
-        CompletableFuture<@Nullable Void> answer = new CompletableFuture<>();
+    CompletableFuture<CommandResult> propose(byte[] entry) {
+        CompletableFuture<CommandResult> answer = new CompletableFuture<>();
         var timer = loop.after(TIMEOUT, () -> answer.completeExceptionally(Refusal.unknown()));
         Proposal proposal = new Proposal(entry, answer);
         submitLocally(proposal);
@@ -83,8 +85,7 @@ final class Forwarding {
         try {
             var unused = member.submit(proposal.entry).handle((reply, failure) -> {
                 if (reply != null && reply.isSuccess()) {
-                    member.broadcastCommit();
-                    proposal.answer.complete(null);
+                    answer(proposal, () -> member.machine().result(reply.getLogIndex()));
                     return null;
                 }
                 RegistryException refusal = Refusal.of(reply == null ? failure : reply.getException());
@@ -97,6 +98,14 @@ final class Forwarding {
             });
         } catch (IOException | RuntimeException e) {
             proposal.answer.completeExceptionally(Refusal.of(e));
+        }
+    }
+
+    private static void answer(Proposal proposal, Supplier<CommandResult> result) {
+        try {
+            proposal.answer.complete(result.get());
+        } catch (RegistryException e) {
+            proposal.answer.completeExceptionally(e);
         }
     }
 
@@ -188,7 +197,13 @@ final class Forwarding {
 
     private void settle(Proposal proposal, Outcome outcome) {
         if (outcome.code().isEmpty()) {
-            var unused = log.visible(outcome.index()).thenAccept(seen -> proposal.answer.complete(null));
+            var unused = log.visible(outcome.index()).whenComplete((result, failure) -> {
+                if (failure == null) {
+                    proposal.answer.complete(result);
+                } else {
+                    proposal.answer.completeExceptionally(Refusal.of(failure));
+                }
+            });
         } else if (outcome.notTaken()) {
             retryLater(proposal);
         } else {

@@ -1,9 +1,10 @@
 package io.registry.server.raft;
 
 import io.registry.server.cluster.ClusterMember;
-import io.registry.server.raft.GroupMembership.Known;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.raft.PeerMessages.Hello;
 import io.registry.server.raft.PeerMessages.Outcome;
+import io.registry.server.raft.PeerMessages.Status;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -87,7 +88,7 @@ final class Group implements Closeable {
             }
             try {
                 Hello hello = hello(raftAddress(http));
-                if (!hello.known().members().isEmpty()) {
+                if (hello.isMember()) {
                     membership.learn(hello.known().index(), hello.known().members());
                     return Optional.of(membership.members());
                 }
@@ -115,6 +116,9 @@ final class Group implements Closeable {
                 || hello.self().id().equals(self.id())) {
             throw new IOException("it is the node " + hello.self() + ", which has another address in the list");
         }
+        if (!hello.known().members().isEmpty()) {
+            throw new IOException("it knows the members " + hello.known().members() + " and is not one of them");
+        }
         if (hello.wanted().isEmpty()) {
             throw new IOException("it has only just started");
         }
@@ -139,16 +143,26 @@ final class Group implements Closeable {
         return wanted.get(0).equals(self.http()) ? "" : wanted.get(0) + " to form the group";
     }
 
-    /** Fetches the member list from all known addresses. The request also announces this node's addresses. */
-    void fetchMembers() throws IOException {
+    /**
+     * Fetches the member list from all known addresses. The request also announces this node's addresses.
+     *
+     * @return false if every address answered and none is a member, so that the known cluster no longer exists
+     */
+    boolean fetchMembers() {
+        boolean mayExist = false;
         for (String address : addresses()) {
             try {
-                Known known = hello(address).known();
-                membership.learn(known.index(), known.members());
+                Hello hello = hello(address);
+                if (hello.isMember()) {
+                    mayExist = true;
+                    membership.learn(hello.known().index(), hello.known().members());
+                }
             } catch (IOException e) {
+                mayExist = true;
                 LOG.debug("no answer from {}", address, e);
             }
         }
+        return mayExist;
     }
 
     /** Asks each member in turn to admit this node or update its addresses; returns whether the leader did. */
@@ -183,16 +197,30 @@ final class Group implements Closeable {
         return PeerMessages.hello(clients.to(address).call(PeerMessages.HELLO, request, HELLO_MILLIS));
     }
 
-    /** Returns the leader's commit index; empty if it may have been deposed. */
-    OptionalLong commitIndex(String leader) throws IOException {
+    /**
+     * Returns a member's commit index; empty unless it leads a majority.
+     *
+     * @throws PeerClient.Refused if the member is too old for the request
+     */
+    OptionalLong commitIndex(String address) throws IOException {
+        Outcome outcome = PeerMessages.outcomes(
+                        clients.to(address).call(PeerMessages.COMMIT_INDEX, new byte[0], HELLO_MILLIS))
+                .get(0);
+        return outcome.code().isEmpty() ? OptionalLong.of(outcome.index()) : OptionalLong.empty();
+    }
+
+    /** Returns a node's status. One that is too old to report it is presumed to have room. */
+    Status status(String address) throws IOException {
         try {
-            Outcome outcome = PeerMessages.outcomes(
-                            clients.to(leader).call(PeerMessages.COMMIT_INDEX, new byte[0], HELLO_MILLIS))
-                    .get(0);
-            return outcome.code().isEmpty() ? OptionalLong.of(outcome.index()) : OptionalLong.empty();
-        } catch (PeerClient.Refused e) {
-            // An older member lacks the request, and reports its index in any role.
-            return OptionalLong.of(hello(leader).committed());
+            return PeerMessages.status(clients.to(address).call(PeerMessages.STATUS, new byte[0], HELLO_MILLIS));
+        } catch (PeerClient.Refused older) {
+            try {
+                // This request came with the release that stores configuration and drains.
+                var unused = commitIndex(address);
+                return new Status(FeatureLevel.CONFIGURATION, true);
+            } catch (PeerClient.Refused oldest) {
+                return new Status(FeatureLevel.BASE, true);
+            }
         }
     }
 

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,10 +27,13 @@ final class GroupChanges {
     private static final Logger LOG = LoggerFactory.getLogger(GroupChanges.class);
 
     private final Group group;
+    private final IntSupplier featureLevel;
     private final AtomicBoolean busy = new AtomicBoolean();
 
-    GroupChanges(Group group) {
+    /** {@code featureLevel} supplies the committed level, which a new member must support. */
+    GroupChanges(Group group, IntSupplier featureLevel) {
         this.group = group;
+        this.featureLevel = featureLevel;
     }
 
     private interface Change {
@@ -79,6 +83,9 @@ final class GroupChanges {
                 if (before.equals(joining)) {
                     return;
                 }
+                if (!before.id().equals(joining.id())) {
+                    checkFeatureLevel(joining);
+                }
                 members.set(members.indexOf(before), joining);
                 leader.reconfigure(members);
                 LOG.info("a member has changed: before={} now={} raft={}", before, joining, joining.raft());
@@ -119,10 +126,47 @@ final class GroupChanges {
                     "members: " + members.size() + " (expected: less than " + MEMBERS_MAX + " before one is added)");
         }
         ClusterMember node = candidate(http, members);
+        checkFeatureLevel(node);
         members.add(node);
         LOG.info("a member is being added: member={}", node);
         leader.reconfigure(members);
         LOG.info("a member was added: member={} members={}", node, members.size());
+    }
+
+    private void checkFeatureLevel(ClusterMember node) throws IOException {
+        int supported = group.status(node.raft()).featureLevel();
+        int committed = featureLevel.getAsInt();
+        if (supported < committed) {
+            throw illegal("address: " + node.http() + ", a server of feature level " + supported
+                    + " (expected: at least the cluster's, " + committed + "; upgrade it)");
+        }
+    }
+
+    /** Hands the lead to a member whose disk has room, if there is one. */
+    void yieldToMemberWithRoom(RaftMember leader) {
+        try {
+            exclusively(leader, () -> {
+                List<NodeId> roomy = leader.members().stream()
+                        .filter(each -> !leader.is(each.id()) && hasRoom(each))
+                        .map(ClusterMember::id)
+                        .toList();
+                if (!roomy.isEmpty()) {
+                    leader.transferLeadership(roomy);
+                    LOG.info("leadership transferred, because the disk of this member has no room");
+                }
+            });
+        } catch (IOException | RegistryException e) {
+            LOG.debug("leadership not transferred, retrying", e);
+        }
+    }
+
+    private boolean hasRoom(ClusterMember member) {
+        try {
+            return group.status(member.raft()).hasRoom();
+        } catch (IOException e) {
+            LOG.debug("no answer from {}", member, e);
+            return false;
+        }
     }
 
     /** Contacts the node at an address and checks that it is waiting to be added. */

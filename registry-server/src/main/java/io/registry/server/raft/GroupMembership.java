@@ -1,5 +1,6 @@
 package io.registry.server.raft;
 
+import com.alibaba.nacos.api.config.listener.Listener;
 import io.registry.distro.model.NodeId;
 import io.registry.server.cluster.ClusterMember;
 import io.registry.server.cluster.Membership;
@@ -60,7 +61,7 @@ final class GroupMembership implements Membership {
         this.self = config.self().id();
         this.loop = loop;
         boolean standalone = config.group() == null;
-        this.file = standalone ? null : new MembersFile(config);
+        this.file = standalone ? null : new MembersFile(config.directory());
         this.known = file == null ? new Known(0, List.of(config.self()), false) : file.read();
     }
 
@@ -105,6 +106,21 @@ final class GroupMembership implements Membership {
             learn(index, members);
         } catch (IOException e) {
             LOG.warn("the list of members was not written: file={} cause={}", file, e.toString());
+        }
+    }
+
+    /** Makes this node one that knows no cluster. */
+    void forget() throws IOException {
+        lock.lock();
+        try {
+            if (file != null) {
+                file.delete();
+            }
+            known = Known.NOTHING;
+            leader = null;
+            listeners.forEach(listener -> loop.post(() -> listener.membersChanged(List.of())));
+        } finally {
+            lock.unlock();
         }
     }
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.util.concurrent.ExecutorService;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,7 +16,10 @@ import org.slf4j.LoggerFactory;
 record GroupParts(
         Group group,
         Forwarding forwarding,
+        CatchUp catchUp,
+        LevelAgreement levels,
         Joining joining,
+        GroupChanges asLeader,
         ClusterChanges changes,
         PeerServer port,
         InetSocketAddress listen)
@@ -24,11 +28,13 @@ record GroupParts(
     private static final Logger LOG = LoggerFactory.getLogger(GroupParts.class);
 
     /** Returns null for a standalone node. Does not open the port. */
-    static @Nullable GroupParts of(
+    static <L extends Forwarding.Log & CatchUp.Log> @Nullable GroupParts of(
             RaftConfig config,
             GroupMembership membership,
-            Forwarding.Log log,
+            L log,
+            Admission admission,
             RegistryLoop loop,
+            LongSupplier nanos,
             ExecutorService threads)
             throws IOException {
         GroupConfig groupConfig = config.group();
@@ -36,23 +42,30 @@ record GroupParts(
             return null;
         }
         Group group = new Group(config, groupConfig, membership);
-        GroupChanges changes = new GroupChanges(group);
+        Forwarding forwarding = new Forwarding(group, log, loop, threads);
+        CatchUp catchUp = new CatchUp(log, group, membership, loop, threads, nanos);
+        LevelAgreement levels = new LevelAgreement(group, membership, admission.store(), catchUp, forwarding, threads);
+        GroupChanges changes = new GroupChanges(group, levels::committed);
+        Forwarding.Log local = log;
         return new GroupParts(
                 group,
-                new Forwarding(group, log, loop, threads),
+                forwarding,
+                catchUp,
+                levels,
                 new Joining(config.self(), group, membership, changes),
-                new ForwardedChanges(group, changes, log::member, loop, threads),
+                changes,
+                new ForwardedChanges(group, changes, local::member, loop, threads),
                 new PeerServer(
                         groupConfig.secret(),
                         groupConfig.tls(),
-                        new GroupRequestHandler(config.self(), group, membership, changes, log::member),
+                        new GroupRequestHandler(config.self(), group, membership, changes, admission, local::member),
                         threads),
                 groupConfig.listen());
     }
 
     /** Throws {@link UnusableLogException} if a standalone node has a member's data directory, or the reverse. */
     static void checkDirectory(RaftConfig config) throws IOException {
-        boolean formed = !new MembersFile(config).read().members().isEmpty();
+        boolean formed = !new MembersFile(config.directory()).read().members().isEmpty();
         boolean log = Files.exists(RaftMember.directory(config));
         if (config.group() == null && formed) {
             throw new UnusableLogException("registry.cluster.members: not set, and " + config.directory()

@@ -3,6 +3,7 @@ package io.registry.server.raft;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.cluster.ClusterMember;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.raft.PeerMessages.Hello;
 import io.registry.server.raft.PeerMessages.Outcome;
 import java.io.IOException;
@@ -13,9 +14,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -35,7 +38,11 @@ final class GroupRequestHandler implements PeerServer.Handler {
     private final Group group;
     private final GroupMembership membership;
     private final GroupChanges changes;
+    private final Admission admission;
     private final Supplier<@Nullable RaftMember> member;
+
+    /** A new transfer discards the files of the one before, which must not be in the middle of a chunk. */
+    private final ReentrantLock installing = new ReentrantLock();
 
     /** {@code member} supplies null while the Raft log is closed. */
     GroupRequestHandler(
@@ -43,11 +50,13 @@ final class GroupRequestHandler implements PeerServer.Handler {
             Group group,
             GroupMembership membership,
             GroupChanges changes,
+            Admission admission,
             Supplier<@Nullable RaftMember> member) {
         this.self = self;
         this.group = group;
         this.membership = membership;
         this.changes = changes;
+        this.admission = admission;
         this.member = member;
     }
 
@@ -56,6 +65,10 @@ final class GroupRequestHandler implements PeerServer.Handler {
         RaftMember open = member.get();
         if (kind == PeerMessages.HELLO) {
             return PeerMessages.encode(hello(open, PeerMessages.member(request)));
+        }
+        if (kind == PeerMessages.STATUS) {
+            return PeerMessages.encode(new PeerMessages.Status(
+                    FeatureLevel.SUPPORTED, open != null && admission.disk().hasRoom()));
         }
         if (kind == PeerMessages.COMMIT_INDEX) {
             return PeerMessages.encodeOutcomes(List.of(
@@ -68,22 +81,26 @@ final class GroupRequestHandler implements PeerServer.Handler {
             throw new IOException("the log of this member is not open");
         }
         return switch (kind) {
-            case PeerMessages.VOTE ->
-                open.server()
-                        .requestVote(RequestVoteRequestProto.parseFrom(request))
-                        .toByteArray();
-            case PeerMessages.APPEND ->
-                open.server()
-                        .appendEntries(AppendEntriesRequestProto.parseFrom(request))
-                        .toByteArray();
-            case PeerMessages.INSTALL_SNAPSHOT ->
-                open.server()
-                        .installSnapshot(InstallSnapshotRequestProto.parseFrom(request))
-                        .toByteArray();
-            case PeerMessages.START_ELECTION ->
-                open.server()
-                        .startLeaderElection(StartLeaderElectionRequestProto.parseFrom(request))
-                        .toByteArray();
+            case PeerMessages.VOTE -> {
+                var vote = RequestVoteRequestProto.parseFrom(request);
+                checkAddressee(vote.getServerRequest());
+                yield open.server().requestVote(vote).toByteArray();
+            }
+            case PeerMessages.APPEND -> {
+                var append = AppendEntriesRequestProto.parseFrom(request);
+                checkAddressee(append.getServerRequest());
+                yield open.server().appendEntries(append).toByteArray();
+            }
+            case PeerMessages.INSTALL_SNAPSHOT -> {
+                var install = InstallSnapshotRequestProto.parseFrom(request);
+                checkAddressee(install.getServerRequest());
+                yield install(open, install);
+            }
+            case PeerMessages.START_ELECTION -> {
+                var election = StartLeaderElectionRequestProto.parseFrom(request);
+                checkAddressee(election.getServerRequest());
+                yield open.server().startLeaderElection(election).toByteArray();
+            }
             case PeerMessages.PROPOSE -> PeerMessages.encodeOutcomes(submitAll(open, PeerMessages.entries(request)));
             case PeerMessages.JOIN -> {
                 changes.join(open, PeerMessages.member(request));
@@ -96,6 +113,27 @@ final class GroupRequestHandler implements PeerServer.Handler {
         };
     }
 
+    /** Ratis would answer for whichever member had this address before, and its log would follow that member's leader. */
+    private void checkAddressee(RaftRpcRequestProto header) throws IOException {
+        String addressee = header.getReplyId().toStringUtf8();
+        if (!addressee.equals(self.id().value())) {
+            throw new IOException(
+                    "member: " + addressee + " (expected: " + self.id() + ", which has this address now)");
+        }
+    }
+
+    private byte[] install(RaftMember open, InstallSnapshotRequestProto request) throws IOException {
+        installing.lock();
+        try {
+            if (request.getSnapshotChunk().getRequestIndex() == 0) {
+                open.machine().beginTransfer(request.getSnapshotChunk().getTotalSize());
+            }
+            return open.server().installSnapshot(request).toByteArray();
+        } finally {
+            installing.unlock();
+        }
+    }
+
     private Hello hello(@Nullable RaftMember open, ClusterMember caller) throws IOException {
         if (open != null && membership.known().has(caller.id())) {
             // The caller's address may be newer than the committed one, and committing it may require reaching the
@@ -105,11 +143,16 @@ final class GroupRequestHandler implements PeerServer.Handler {
         return new Hello(self, membership.known(), open == null ? 0 : open.committed(), group.wanted());
     }
 
-    private static List<Outcome> submitAll(RaftMember open, List<byte[]> entries) throws IOException {
+    private List<Outcome> submitAll(RaftMember open, List<byte[]> entries) throws IOException {
         List<CompletableFuture<RaftClientReply>> replies = new ArrayList<>();
         for (byte[] entry : entries) {
             try {
+                if (open.leads()) {
+                    admission.check(entry);
+                }
                 replies.add(open.submit(entry));
+            } catch (RegistryException noRoom) {
+                replies.add(CompletableFuture.failedFuture(noRoom));
             } catch (IOException | RuntimeException e) {
                 // Refusing the whole batch would make the sender repeat the entries before this one.
                 if (replies.isEmpty()) {
@@ -124,7 +167,6 @@ final class GroupRequestHandler implements PeerServer.Handler {
         for (CompletableFuture<RaftClientReply> reply : replies) {
             outcomes.add(outcome(reply, all));
         }
-        open.broadcastCommit();
         return outcomes;
     }
 

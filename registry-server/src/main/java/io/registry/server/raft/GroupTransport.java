@@ -21,7 +21,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServerRpc;
-import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,29 +39,23 @@ final class GroupTransport implements RaftServerRpc {
     private final PeerClients clients;
     private final InetSocketAddress own;
     private final Map<RaftPeerId, String> addresses = new ConcurrentHashMap<>();
-    private final Set<String> unreachable = ConcurrentHashMap.newKeySet();
-    private final Set<LogAppender> appenders = ConcurrentHashMap.newKeySet();
+    private final Set<RaftPeerId> unreachable = ConcurrentHashMap.newKeySet();
+    private final Map<RaftPeerId, FollowerAppender> appenders = new ConcurrentHashMap<>();
 
     GroupTransport(PeerClients clients, InetSocketAddress own) {
         this.clients = clients;
         this.own = own;
     }
 
-    /** Tracks a follower's appender for {@link #broadcastCommit}. */
-    LogAppender keep(LogAppender appender) {
-        appenders.removeIf(each -> !each.isRunning()
-                && each.getFollower().getId().equals(appender.getFollower().getId()));
-        appenders.add(appender);
-        return appender;
+    /** Tracks a follower's latest appender for {@link #confirmsLeader}. */
+    void track(FollowerAppender appender) {
+        appenders.put(appender.getFollowerId(), appender);
     }
 
-    /** Sends the commit index to the followers now instead of with the next heartbeat. */
-    void broadcastCommit() {
-        appenders.forEach(appender -> {
-            if (appender.isRunning()) {
-                appender.triggerHeartbeat();
-            }
-        });
+    /** Returns whether a follower has just accepted this member as its leader. */
+    boolean confirmsLeader(RaftPeerId follower) {
+        FollowerAppender appender = appenders.get(follower);
+        return appender != null && appender.confirmsLeader();
     }
 
     /** Records member addresses, which need not be committed yet. */
@@ -108,12 +101,12 @@ final class GroupTransport implements RaftServerRpc {
         }
         try {
             byte[] response = clients.to(address).call(kind, request, RESPONSE_MILLIS);
-            if (unreachable.remove(address)) {
+            if (unreachable.remove(to)) {
                 LOG.info("member answers again: address={}", address);
             }
             return response;
         } catch (IOException e) {
-            if (unreachable.add(address)) {
+            if (unreachable.add(to)) {
                 LOG.warn("member does not answer, retrying: address={} cause={}", address, e.getMessage());
             }
             throw e;

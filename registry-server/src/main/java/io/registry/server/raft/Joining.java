@@ -20,6 +20,8 @@ final class Joining {
         MEMBER,
         /** The node has been removed. */
         LEFT,
+        /** The node never joined the cluster that it knows, and no member of that cluster is left. */
+        STRANDED,
         /** Ratis has closed itself, although the node is not known to have been removed. */
         CLOSED
     }
@@ -65,9 +67,7 @@ final class Joining {
         if (checks++ % CHECKS_PER_LOOKUP == 0) {
             group.refreshLookup();
         }
-        if (!voter || (!leads && leader == null)) {
-            group.fetchMembers();
-        }
+        boolean clusterExists = voter && (leads || leader != null) || group.fetchMembers();
         if (membership.left()) {
             return State.LEFT;
         }
@@ -79,6 +79,10 @@ final class Joining {
                 .findFirst()
                 .orElse(null);
         if (known == null) {
+            if (!clusterExists && !voter && member.committed() <= 0) {
+                waitLogged = false;
+                return State.STRANDED;
+            }
             join();
             return State.BEHIND;
         }

@@ -28,8 +28,9 @@ final class MembersFile {
 
     private final Path file;
 
-    MembersFile(RaftConfig config) {
-        this.file = config.directory().resolveSibling("cluster.properties");
+    /** {@code directory} is that of the Raft log. */
+    MembersFile(Path directory) {
+        this.file = directory.resolveSibling("cluster.properties");
     }
 
     /** Returns no members if this node has no group. */
@@ -77,6 +78,10 @@ final class MembersFile {
                     .append('\n');
         }
         AtomicFile.write(file, text.toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    void delete() throws IOException {
+        Files.deleteIfExists(file);
     }
 
     @Override

@@ -41,6 +41,17 @@ final class PeerMessages {
     /** Requests the commit index as an {@link Outcome}, which only a leader in contact with a majority gives. */
     static final int COMMIT_INDEX = 10;
 
+    /** Requests a node's {@link Status}. */
+    static final int STATUS = 11;
+
+    /**
+     * The response to {@link #STATUS}.
+     *
+     * @param featureLevel the highest that the node supports
+     * @param hasRoom whether its disk has room for writes
+     */
+    record Status(int featureLevel, boolean hasRoom) {}
+
     /**
      * The response to {@link #HELLO}.
      *
@@ -48,7 +59,13 @@ final class PeerMessages {
      * @param committed its commit index
      * @param wanted the HTTP addresses with which it would form a group
      */
-    record Hello(ClusterMember self, Known known, long committed, List<String> wanted) {}
+    record Hello(ClusterMember self, Known known, long committed, List<String> wanted) {
+
+        /** A node that waits to join, or was removed, only repeats a list that it was once told. */
+        boolean isMember() {
+            return known.has(self.id());
+        }
+    }
 
     /**
      * The result of a proposal or membership change.
@@ -128,6 +145,27 @@ final class PeerMessages {
             throw new IOException("sender identity: " + self.size() + " times (expected: once)");
         }
         return new Hello(self.get(0), new Known(indices[1], members, left[0]), indices[0], List.copyOf(wanted));
+    }
+
+    static byte[] encode(Status status) {
+        return message(out -> {
+            out.writeUInt32(1, status.featureLevel());
+            out.writeBool(2, status.hasRoom());
+        });
+    }
+
+    /** Skips unknown fields, because members of different versions compare themselves by this message. */
+    static Status status(byte[] bytes) throws IOException {
+        int[] level = {0};
+        boolean[] room = {false};
+        read(bytes, (field, in) -> {
+            switch (field) {
+                case 1 -> level[0] = in.readUInt32();
+                case 2 -> room[0] = in.readBool();
+                default -> in.skipField(in.getLastTag());
+            }
+        });
+        return new Status(level[0], room[0]);
     }
 
     static byte[] encodeEntries(List<byte[]> entries) {

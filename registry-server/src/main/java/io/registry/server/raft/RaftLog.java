@@ -8,10 +8,13 @@ import io.registry.server.cluster.ClusterMember;
 import io.registry.server.cluster.Membership;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.CommandCodec;
+import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.core.persistent.Staleness;
 import io.registry.server.storage.PrivateFiles;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,11 +22,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.apache.ratis.util.FileUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * <p>A full or failing disk closes the log but does not end the process. Writes are rejected, reads use the applied
  * state, and reopening is retried until it succeeds.
  *
- * <p><b>Threading</b>: {@link #propose} from any thread; the blocking executor opens and reopens the log.
+ * <p><b>Threading</b>: {@link #propose} from any thread; the blocking executor opens, watches and reopens the log.
  */
 public final class RaftLog implements PersistentLog {
 
@@ -46,14 +51,11 @@ public final class RaftLog implements PersistentLog {
     /** The retry interval while the group is forming or this node is joining. */
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
-    /** The interval between checks that this node is still a member. */
+    /** The interval between checks of the log, the disk and the membership. */
     private static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
 
-    /** Without a quorum, a member starts serving its local state after this time. */
-    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(30);
-
-    /** How old a member's state may be and still count as caught up. Outlasts an ordinary election. */
-    private static final Duration STALENESS_MAX = Duration.ofSeconds(5);
+    /** A starting member serves its local state once it has seen no leader for this time. */
+    private static final Duration LEADERLESS_MAX = Duration.ofSeconds(30);
 
     private static final String CLOSED = "the log of this node cannot be written at the moment; try again later";
 
@@ -63,15 +65,27 @@ public final class RaftLog implements PersistentLog {
     private final PersistentStore store;
     private final Consumer<PersistentChange> listener;
     private final ExecutorService blocking;
-    private final ExecutorService peers;
+    private final Executor steps;
     private final Consumer<String> unusable;
-    private final DiskReserve disk;
+    private final DiskBudget disk;
+    private final Admission admission;
     private final GroupMembership membership;
     private final @Nullable GroupParts group;
     private final CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
 
     /** Null while the log is not open. */
     private volatile @Nullable OpenLog current;
+
+    /** The latest opening, even if it has failed: its state can still be served. */
+    private volatile @Nullable OpenLog latest;
+
+    /** Whether a standalone node has applied its whole log once. */
+    private volatile boolean loaded;
+
+    private final long createdNanos;
+
+    /** Since when this node is a member that sees no leader. On the blocking executor. */
+    private long leaderlessSinceNanos;
 
     private volatile boolean closed;
 
@@ -81,6 +95,7 @@ public final class RaftLog implements PersistentLog {
      * @param listener receives each change on the event loop
      * @param blocking a serial executor for opening and closing files
      * @param peers runs blocking calls between members
+     * @param steps runs the steps of {@link #whenCurrent}
      * @param unusable receives the reason for a fatal error that occurs after startup
      */
     public RaftLog(
@@ -91,6 +106,7 @@ public final class RaftLog implements PersistentLog {
             Consumer<PersistentChange> listener,
             ExecutorService blocking,
             ExecutorService peers,
+            Executor steps,
             Consumer<String> unusable)
             throws IOException {
         this.config = config;
@@ -99,11 +115,14 @@ public final class RaftLog implements PersistentLog {
         this.store = store;
         this.listener = listener;
         this.blocking = blocking;
-        this.peers = peers;
+        this.steps = steps;
         this.unusable = unusable;
-        this.disk = new DiskReserve(config.directory(), config.diskReserve());
+        this.disk = new DiskBudget(config.directory(), config.diskReserve(), store::bytes);
+        this.admission = new Admission(disk, store);
+        this.createdNanos = nanos.getAsLong();
+        this.leaderlessSinceNanos = createdNanos;
         this.membership = new GroupMembership(config, loop);
-        this.group = GroupParts.of(config, membership, new LocalLog(), loop, peers);
+        this.group = GroupParts.of(config, membership, new LocalLog(), admission, loop, nanos, peers);
     }
 
     @Override
@@ -113,6 +132,7 @@ public final class RaftLog implements PersistentLog {
             GroupParts.checkDirectory(config);
             if (group == null) {
                 open(membership.members());
+                watch();
                 return;
             }
             group.open();
@@ -120,8 +140,9 @@ public final class RaftLog implements PersistentLog {
                 logRemoval();
                 return;
             }
-            var unused = loop.after(CATCH_UP_TIMEOUT, this::serveLocalState);
             form(group.group());
+            group.catchUp().start();
+            watch();
         }));
         return ready;
     }
@@ -135,7 +156,7 @@ public final class RaftLog implements PersistentLog {
             step.run();
         } catch (IOException | RuntimeException e) {
             Throwable cause = Refusal.root(e);
-            if (!ready.completeExceptionally(cause)) {
+            if (!ready.completeExceptionally(cause) && !closed) {
                 unusable.accept(String.valueOf(cause.getMessage()));
             }
         }
@@ -172,6 +193,7 @@ public final class RaftLog implements PersistentLog {
             transport.addMembers(members);
         }
         RaftMember opened = RaftMember.open(config, opening.machine, members, transport);
+        latest = opening;
         current = opening;
         opening.member = opened;
         if (closed) {
@@ -179,26 +201,61 @@ public final class RaftLog implements PersistentLog {
         } else if (opening.failed) {
             opening.end(opened);
         } else if (group != null) {
-            new CatchUp(opening, opened, group.group(), membership, loop, peers).start();
-            watch(group.joining(), opening, opened);
+            group.catchUp().start();
         }
     }
 
-    /** Checks membership periodically until this log closes. */
-    private void watch(Joining joining, OpenLog opened, RaftMember member) throws IOException {
-        if (current != opened) {
+    /** Runs until the log is closed for good, also while it is being reopened. */
+    private void watch() throws IOException {
+        if (closed || membership.left() && current == null) {
             return;
         }
-        switch (joining.check(member, opened.machine.isCaughtUp())) {
-            case BEHIND -> later(RETRY_DELAY, () -> watch(joining, opened, member));
-            case MEMBER -> later(WATCH_INTERVAL, () -> watch(joining, opened, member));
-            case CLOSED -> opened.end(member);
+        boolean settled = true;
+        OpenLog open = current;
+        RaftMember member = open == null ? null : open.member;
+        if (open != null && member != null) {
+            open.machine.compactIfDue();
+            if (group != null) {
+                settled = watchMembership(group, open, member);
+            } else if (member.isClosed()) {
+                open.closedItself();
+            }
+        }
+        if (!ready.isDone() && cannotCatchUp()) {
+            serveLocalState();
+        }
+        later(settled ? WATCH_INTERVAL : RETRY_DELAY, this::watch);
+    }
+
+    /** Returns false while this node is joining or looking for the leader. */
+    private boolean watchMembership(GroupParts parts, OpenLog open, RaftMember member) throws IOException {
+        Joining.State state = parts.joining().check(member, open.machine.isCaughtUp());
+        switch (state) {
+            case BEHIND -> {}
+            case MEMBER -> {
+                var unused = parts.levels().raise();
+                if (!disk.hasRoom()) {
+                    parts.asLeader().yieldToMemberWithRoom(member);
+                }
+            }
+            case CLOSED -> open.closedItself();
             case LEFT -> {
                 current = null;
                 member.close();
                 logRemoval();
             }
+            case STRANDED -> {
+                LOG.warn(
+                        "no member is left of the cluster that this node waited to join; forming a new one: members={}",
+                        membership.members());
+                current = null;
+                member.close();
+                FileUtils.deleteFully(RaftMember.directory(config));
+                membership.forget();
+                form(parts.group());
+            }
         }
+        return state != Joining.State.BEHIND;
     }
 
     private void logRemoval() {
@@ -208,57 +265,53 @@ public final class RaftLog implements PersistentLog {
                 membership.members());
     }
 
-    private void serveLocalState() {
-        OpenLog open = current;
-        if (!ready.isDone() && membership.includesSelf()) {
-            LOG.warn("no majority of the members answers; serving local state: persistent instances may be out of"
-                    + " date, and persistent writes are refused until it does");
-            if (open != null) {
-                open.machine.publish(false);
-            }
-            loop.post(() -> ready.complete(null));
+    /** Returns whether waiting any longer would not bring a later state. */
+    private boolean cannotCatchUp() {
+        if (group == null) {
+            return current == null || !disk.fits(RaftSettings.ENTRY_BYTES_MAX);
         }
+        long now = nanos.getAsLong();
+        if (!membership.includesSelf() || group.catchUp().seesLeader()) {
+            leaderlessSinceNanos = now;
+        }
+        return now - leaderlessSinceNanos >= LEADERLESS_MAX.toNanos();
+    }
+
+    /** Completes the start with what the local log holds, once that is replayed. */
+    private void serveLocalState() throws IOException {
+        OpenLog last = latest;
+        RaftMember member = openMember();
+        if (last == null || member != null && !member.isClosed() && !member.hasReplayed()) {
+            return;
+        }
+        LOG.warn(
+                "{}; serving local state: it may be out of date, and persistent writes are refused meanwhile",
+                group == null ? "the Raft log cannot be written" : "no majority of the members answers");
+        last.machine.publish(false);
+        completeStart();
+    }
+
+    /** Queued after the published changes, so that the service index is current when the start completes. */
+    private void completeStart() {
+        loop.post(() -> ready.complete(null));
     }
 
     /** The log from one opening until it fails or closes. */
-    private final class OpenLog implements StoreStateMachine.Events, CatchUp.Log {
+    private final class OpenLog implements StoreStateMachine.Events {
 
-        private final StoreStateMachine machine = new StoreStateMachine(store, loop, listener, this, disk);
+        private final StoreStateMachine machine = new StoreStateMachine(config, store, loop, listener, this, disk);
         private final AtomicBoolean ended = new AtomicBoolean();
         private volatile @Nullable RaftMember member;
         private volatile boolean failed;
-        private final AtomicLong caughtUpNanos = new AtomicLong(nanos());
-
-        @Override
-        public long nanos() {
-            return nanos.getAsLong();
-        }
-
-        @Override
-        public boolean isOpen() {
-            return current == this && !closed;
-        }
-
-        @Override
-        public void caughtUp(long asOfNanos) {
-            caughtUpNanos.updateAndGet(before -> asOfNanos - before > 0 ? asOfNanos : before);
-            if (!machine.isCaughtUp()) {
-                machine.publish(true);
-            }
-            // A long replay ends stale; the next round follows at once.
-            if (!ready.isDone() && (group == null || isCaughtUp())) {
-                // Queued after the published changes, so that the service index is current when startup completes.
-                loop.post(() -> ready.complete(null));
-            }
-        }
-
-        private boolean isCaughtUp() {
-            return machine.isCaughtUp() && nanos() - caughtUpNanos.get() < STALENESS_MAX.toNanos();
-        }
 
         @Override
         public void leading() {
-            caughtUp(nanos());
+            if (group != null) {
+                group.catchUp().start();
+            } else if (machine.publish(true)) {
+                loaded = true;
+                completeStart();
+            }
         }
 
         @Override
@@ -289,6 +342,10 @@ public final class RaftLog implements PersistentLog {
             }
         }
 
+        private void closedItself() {
+            logFailed(new IOException("Ratis has closed it; an error before this line says why"));
+        }
+
         /** Schedules one reopening, even if both the opening thread and the failure callback detect the failure. */
         private void end(RaftMember over) {
             if (ended.compareAndSet(false, true)) {
@@ -305,7 +362,7 @@ public final class RaftLog implements PersistentLog {
         }
     }
 
-    private final class LocalLog implements Forwarding.Log {
+    private final class LocalLog implements Forwarding.Log, CatchUp.Log {
 
         @Override
         public @Nullable RaftMember member() {
@@ -313,10 +370,26 @@ public final class RaftLog implements PersistentLog {
         }
 
         @Override
-        public CompletableFuture<@Nullable Void> visible(long index) {
+        public CompletableFuture<CommandResult> visible(long index) {
             OpenLog open = current;
             // With a closed log this never completes, and the proposal times out.
-            return open == null ? new CompletableFuture<>() : open.machine.applied(index);
+            return open == null
+                    ? new CompletableFuture<>()
+                    : open.machine.applied(index).thenApply(applied -> open.machine.result(index));
+        }
+
+        @Override
+        public boolean isStopped() {
+            return closed || membership.left();
+        }
+
+        @Override
+        public void caughtUp() {
+            // A long replay ends stale; the next round follows at once.
+            if (group != null && !ready.isDone() && staleness().isCurrent()) {
+                // First, so that a new cluster has all features even if a member fails right after it became ready.
+                var unused = group.levels().raise().thenRun(RaftLog.this::completeStart);
+            }
         }
     }
 
@@ -337,12 +410,13 @@ public final class RaftLog implements PersistentLog {
             if (previous != null) {
                 previous.close();
             }
-            if (!disk.hasRoom()) {
+            // Below the reserve too: only an open log can be compacted.
+            if (!disk.fits(RaftSettings.ENTRY_BYTES_MAX)) {
                 reopenLater(null);
                 return;
             }
             open(membership.members());
-            LOG.info("Raft log reopened; accepting persistent writes");
+            LOG.info("Raft log reopened");
         } catch (UnusableLogException e) {
             unusable.accept(e.getMessage());
         } catch (IOException | RuntimeException e) {
@@ -352,7 +426,7 @@ public final class RaftLog implements PersistentLog {
     }
 
     @Override
-    public CompletionStage<@Nullable Void> propose(PersistentCommand command) {
+    public CompletionStage<CommandResult> propose(PersistentCommand command) {
         byte[] entry = CommandCodec.encode(command);
         if (entry.length > RaftSettings.COMMAND_BYTES_MAX) {
             throw new RegistryException(
@@ -360,24 +434,48 @@ public final class RaftLog implements PersistentLog {
                     "bytes of one change: " + entry.length + " (expected: at most " + RaftSettings.COMMAND_BYTES_MAX
                             + ")");
         }
-        if (membership.left()) {
-            throw new RegistryException(ErrorCode.NOT_READY, "this node is no longer a member of the cluster");
-        }
-        if (!disk.hasRoom()) {
-            throw new RegistryException(ErrorCode.STORAGE, disk.refusal());
-        }
+        checkMember();
+        admission.check(entry);
         if (group != null) {
-            return group.forwarding().propose(entry);
+            return command.featureLevel() <= featureLevel()
+                    ? group.forwarding().propose(entry)
+                    : group.levels()
+                            .require(command.featureLevel())
+                            .thenCompose(committed -> group.forwarding().propose(entry));
         }
         RaftMember open = openMember();
         if (open == null) {
             throw new RegistryException(ErrorCode.STORAGE, CLOSED);
         }
         try {
-            return open.submit(entry).handle(Refusal::unlessDone);
+            return open.submit(entry).handle(Refusal::unlessDone).thenApply(open.machine()::result);
         } catch (IOException | RuntimeException e) {
             return CompletableFuture.failedFuture(Refusal.of(e));
         }
+    }
+
+    @Override
+    public <T extends @Nullable Object> CompletionStage<T> whenCurrent(Supplier<CompletionStage<T>> step) {
+        if (group == null) {
+            if (!loaded) {
+                throw new RegistryException(ErrorCode.STORAGE, CLOSED);
+            }
+            return step.get();
+        }
+        checkMember();
+        return group.catchUp().current().thenComposeAsync(current -> step.get(), steps);
+    }
+
+    private void checkMember() {
+        if (membership.left()) {
+            throw new RegistryException(ErrorCode.NOT_READY, "this node is no longer a member of the cluster");
+        }
+    }
+
+    /** A standalone node has nobody to agree with, and stores no level. */
+    @Override
+    public int featureLevel() {
+        return group == null ? FeatureLevel.SUPPORTED : group.levels().committed();
     }
 
     /** Returns the local reason why writes are rejected, or null. Checks the disk but not the quorum. */
@@ -388,10 +486,14 @@ public final class RaftLog implements PersistentLog {
         return openMember() == null && ready.isDone() && !membership.left() ? CLOSED : null;
     }
 
-    /** Returns whether this member has caught up, so that data absent here was recently absent in the whole cluster. */
-    public boolean isCaughtUp() {
-        OpenLog open = current;
-        return group == null || open != null && open.isCaughtUp();
+    /** Returns how old the state that readers see may be. Thread-safe. */
+    public Staleness staleness() {
+        if (group != null) {
+            return group.catchUp().staleness();
+        }
+        return loaded
+                ? Staleness.NONE
+                : new Staleness(Duration.ofNanos(nanos.getAsLong() - createdNanos), Staleness.State.UNCONFIRMED);
     }
 
     RaftMember member() {

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -26,9 +25,9 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
-import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +71,7 @@ final class RaftMember implements AutoCloseable {
             throws IOException {
         RaftGroupId group = groupId(config.cluster());
         new LogFiles(directory(config).resolve("current")).check();
+        machine.files().recover();
         RaftPeerId self = RaftPeerId.valueOf(config.self().id().value());
         List<RaftPeer> peers = members.stream().map(RaftMember::peer).toList();
         boolean among = peers.stream().anyMatch(peer -> peer.getId().equals(self));
@@ -112,13 +112,13 @@ final class RaftMember implements AutoCloseable {
             }
 
             @Override
-            public LogAppender keep(LogAppender appender) {
-                return transport.keep(appender);
+            public void track(FollowerAppender appender) {
+                transport.track(appender);
             }
         };
     }
 
-    private static RaftPeer peer(ClusterMember member) {
+    static RaftPeer peer(ClusterMember member) {
         RaftPeer.Builder peer = RaftPeer.newBuilder()
                 .setId(RaftPeerId.valueOf(member.id().value()))
                 .setClientAddress(member.http())
@@ -160,18 +160,16 @@ final class RaftMember implements AutoCloseable {
         return server.getDivision(group).getRaftLog().getLastCommittedIndex();
     }
 
+    /** Returns whether all that this member knows to be committed is applied. */
+    boolean hasReplayed() throws IOException {
+        return machine.getLastAppliedTermIndex().getIndex() >= committed();
+    }
+
     /** Returns the leader's Raft address; null if there is no leader or this member is the leader. */
     @Nullable
     String leader() throws IOException {
         RaftPeerId leader = server.getDivision(group).getInfo().getLeaderId();
         return leader == null || transport == null || leader.equals(server.getId()) ? null : transport.address(leader);
-    }
-
-    /** Sends the commit index to the followers. */
-    void broadcastCommit() {
-        if (transport != null) {
-            transport.broadcastCommit();
-        }
     }
 
     boolean leads() throws IOException {
@@ -188,30 +186,37 @@ final class RaftMember implements AutoCloseable {
         if (!leadsReady()) {
             return false;
         }
-        RaftServer.Division division = server.getDivision(group);
-        Set<RaftPeerId> responding = new HashSet<>(Set.of(server.getId()));
-        for (var follower :
-                division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList()) {
-            if (follower.getLastRpcElapsedTimeMs() < RaftSettings.ELECTION_MILLIS_MIN) {
-                responding.add(RaftPeerId.valueOf(follower.getId().getId()));
-            }
-        }
-        Collection<RaftPeer> voters = division.getRaftConf().getCurrentPeers();
-        return voters.stream().map(RaftPeer::getId).filter(responding::contains).count() > voters.size() / 2;
+        RaftConfiguration members = server.getDivision(group).getRaftConf();
+        Collection<RaftPeer> previous = members.getPreviousPeers();
+        return confirm(members.getCurrentPeers()) && (previous.isEmpty() || confirm(previous));
     }
 
-    /** Completes on the event loop once the index is applied. */
-    CompletableFuture<@Nullable Void> applied(long index) {
-        return machine.applied(index);
+    private boolean confirm(Collection<RaftPeer> voters) {
+        long confirming = voters.stream()
+                .map(RaftPeer::getId)
+                .filter(id -> id.equals(server.getId()) || transport != null && transport.confirmsLeader(id))
+                .count();
+        return confirming > voters.size() / 2;
+    }
+
+    StoreStateMachine machine() {
+        return machine;
     }
 
     boolean is(NodeId id) {
         return server.getId().toString().equals(id.value());
     }
 
-    /** Ratis closes itself when the other members report that this one was removed. */
+    /**
+     * Ratis closes the log by itself when the other members report that this one was removed, and after an error while
+     * applying or writing. The server around it stays open.
+     */
     boolean isClosed() {
-        return server.getLifeCycleState().isClosingOrClosed();
+        try {
+            return !server.getDivision(group).getInfo().isAlive();
+        } catch (IOException noDivision) {
+            return true;
+        }
     }
 
     /** Records the current address of another member. */

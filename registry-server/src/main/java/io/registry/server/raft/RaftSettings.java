@@ -12,13 +12,13 @@ import org.apache.ratis.util.TimeDuration;
 final class RaftSettings {
 
     /** Limits an entry, a batch of entries and a snapshot chunk. */
-    private static final int ENTRY_BYTES_MAX = 1 << 20;
+    static final int ENTRY_BYTES_MAX = 1 << 20;
 
     /** Leaves room for the entry header of Ratis. */
     static final int COMMAND_BYTES_MAX = ENTRY_BYTES_MAX - (1 << 10);
 
     /** A segment is deleted once a snapshot covers it. */
-    private static final int SEGMENT_BYTES_MAX = 8 << 20;
+    static final int SEGMENT_BYTES_MAX = 8 << 20;
 
     /** A follower starts no election before the leader has been silent this long. */
     static final int ELECTION_MILLIS_MIN = 1_000;
@@ -33,7 +33,7 @@ final class RaftSettings {
         RaftServerConfigKeys.setRemovedGroupsDir(
                 properties, config.directory().resolve("removed").toFile());
         log(properties);
-        snapshots(properties, config.entriesPerSnapshot());
+        snapshots(properties);
         times(properties, config.group() == null);
         return properties;
     }
@@ -46,7 +46,6 @@ final class RaftSettings {
         // An entry with its length and its checksum has to fit.
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(ENTRY_BYTES_MAX + (64 << 10)));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
-        RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
         // LogFiles has already truncated a torn tail, so remaining corruption must not be skipped.
         RaftServerConfigKeys.Log.setCorruptionPolicy(properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
@@ -54,10 +53,9 @@ final class RaftSettings {
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
     }
 
-    private static void snapshots(RaftProperties properties, int entriesPerSnapshot) {
-        RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
-        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, entriesPerSnapshot);
-        RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 2);
+    private static void snapshots(RaftProperties properties) {
+        // StoreStateMachine takes them: Ratis counts entries instead of bytes, and takes none during a replay.
+        RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);
         // Keeps shutdown fast and makes every restart use the crash recovery path.
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
     }
@@ -70,8 +68,6 @@ final class RaftSettings {
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(alone ? 100 : 600));
         // The default would retain every write for a minute.
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, millis(2_000));
-        RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
-        RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, true);
         // Do not close after a long pause, such as a suspended machine.
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(3_650, TimeUnit.DAYS));
     }

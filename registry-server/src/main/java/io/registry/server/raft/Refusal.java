@@ -23,10 +23,10 @@ final class Refusal {
 
     private Refusal() {}
 
-    /** Throws unless the entry was committed. */
-    static @Nullable Void unlessDone(@Nullable RaftClientReply reply, @Nullable Throwable failure) {
+    /** Returns the index of a committed entry, or throws. */
+    static long unlessDone(@Nullable RaftClientReply reply, @Nullable Throwable failure) {
         if (reply != null && reply.isSuccess()) {
-            return null;
+            return reply.getLogIndex();
         }
         throw of(reply == null ? failure : reply.getException());
     }
@@ -66,6 +66,20 @@ final class Refusal {
         return new RegistryException(
                 ErrorCode.NO_LEADER,
                 "no leader: a majority of the members has not answered in time; the change may still be committed");
+    }
+
+    /** There is a leader, but this member lacks some of its entries; the change was not accepted. */
+    static RegistryException behind() {
+        return new RegistryException(
+                ErrorCode.NOT_READY,
+                "this member is behind the leader of the Raft log; try again, or use another member");
+    }
+
+    /** The command was committed, but this member received it inside a snapshot. */
+    static RegistryException resultUnknown() {
+        return new RegistryException(
+                ErrorCode.NO_LEADER,
+                "the change was committed while this member was catching up, so it cannot tell whether it took effect");
     }
 
     static Throwable root(Throwable failure) {

@@ -5,22 +5,20 @@ import io.registry.server.cluster.ClusterMember;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.CommandCodec;
+import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
-import io.registry.server.core.persistent.StateCodec;
-import io.registry.server.storage.AtomicFile;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.Message;
@@ -29,19 +27,13 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
-import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.util.LifeCycle;
-import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies committed entries. During replay it builds a private store while readers keep the previous state; {@link
@@ -71,17 +63,23 @@ final class StoreStateMachine extends BaseStateMachine {
         void unusable(String why);
     }
 
-    private static final Logger LOG = LoggerFactory.getLogger(StoreStateMachine.class);
+    /** Longer than any caller waits. It keeps a member that applies nothing from collecting waiters. */
+    private static final Duration WAIT_MAX = Duration.ofSeconds(10);
 
     private final PersistentStore shared;
     private final RegistryLoop loop;
     private final Consumer<PersistentChange> listener;
     private final Events events;
-    private final DiskReserve disk;
-    private final SimpleStateMachineStorage files = new SimpleStateMachineStorage();
+    private final DiskBudget disk;
+    private final SnapshotFiles files;
+    private final Compaction compaction;
+    private final RecentResults results = new RecentResults();
     private final ReentrantLock applying = new ReentrantLock();
     private final PriorityQueue<Waiter> waiters = new PriorityQueue<>();
     private volatile PersistentStore target = new PersistentStore();
+
+    /** The sum of the applied entries. Guarded by the lock. */
+    private long logBytes;
 
     /** Whether all entries committed before the log was opened are applied. Written under the lock. */
     private volatile boolean caughtUp;
@@ -97,16 +95,19 @@ final class StoreStateMachine extends BaseStateMachine {
     }
 
     StoreStateMachine(
+            RaftConfig config,
             PersistentStore shared,
             RegistryLoop loop,
             Consumer<PersistentChange> listener,
             Events events,
-            DiskReserve disk) {
+            DiskBudget disk) {
         this.shared = shared;
         this.loop = loop;
         this.listener = listener;
         this.events = events;
         this.disk = disk;
+        this.files = new SnapshotFiles(RaftMember.directory(config));
+        this.compaction = new Compaction(files, disk, config.entriesPerSnapshot(), new CompactedLog());
     }
 
     @Override
@@ -115,7 +116,7 @@ final class StoreStateMachine extends BaseStateMachine {
         getLifeCycle()
                 .startAndTransition(
                         () -> {
-                            files.init(storage);
+                            files.storage().init(storage);
                             load();
                         },
                         IOException.class);
@@ -125,35 +126,57 @@ final class StoreStateMachine extends BaseStateMachine {
     @Override
     public void reinitialize() throws IOException {
         getLifeCycle().transition(LifeCycle.State.STARTING);
-        files.loadLatestSnapshot();
+        files.installed();
         load();
         getLifeCycle().transition(LifeCycle.State.RUNNING);
     }
 
+    /** Called when the leader's snapshot has arrived whole, before Ratis installs it. */
     @Override
     public void pause() {
-        getLifeCycle().transition(LifeCycle.State.PAUSING);
-        getLifeCycle().transition(LifeCycle.State.PAUSED);
+        compaction.exclusively(() -> {
+            try {
+                files.syncTransfers();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            // Still paused if the installation before has failed.
+            if (getLifeCycleState() != LifeCycle.State.PAUSED) {
+                getLifeCycle().transition(LifeCycle.State.PAUSING);
+                getLifeCycle().transition(LifeCycle.State.PAUSED);
+            }
+        });
+    }
+
+    /** Makes room for a snapshot of the leader, or throws if it does not fit. */
+    void beginTransfer(long bytes) throws IOException {
+        files.discardTransfers();
+        if (!disk.fits(bytes)) {
+            throw new IOException("no room on the disk for a snapshot of " + bytes + " bytes");
+        }
+    }
+
+    SnapshotFiles files() {
+        return files;
+    }
+
+    /** Call about once a second, not on the event loop. */
+    void compactIfDue() {
+        compaction.whenDue();
     }
 
     private void load() throws IOException {
-        SingleFileSnapshotInfo snapshot = files.getLatestSnapshot();
+        SingleFileSnapshotInfo snapshot = files.storage().getLatestSnapshot();
         if (snapshot == null) {
             return;
         }
-        Path file = snapshot.getFile().getPath();
-        PersistentState state;
-        try (InputStream in = Files.newInputStream(file)) {
-            state = StateCodec.read(in);
-        } catch (IOException | DecodeException e) {
-            throw new UnusableLogException("the snapshot cannot be read: " + file + ": " + e.getMessage()
-                    + "; restore the data directory from a backup, or, in a cluster, let this member join again"
-                    + " without it");
-        }
+        PersistentState state = SnapshotFiles.read(snapshot);
         applying.lock();
         try {
             deliver(target.restore(state));
             setLastAppliedTermIndex(snapshot.getTermIndex());
+            results.skipTo(snapshot.getIndex());
+            compaction.covered(position());
             completeWaiters();
         } finally {
             applying.unlock();
@@ -164,8 +187,9 @@ final class StoreStateMachine extends BaseStateMachine {
      * Makes the loaded state visible to readers. Later calls can only mark it as caught up.
      *
      * @param whole whether all committed entries are applied; otherwise the following entries also count as replayed
+     * @return false if an entry was not understood, so that the state is no longer updated
      */
-    void publish(boolean whole) {
+    boolean publish(boolean whole) {
         applying.lock();
         try {
             if (target != shared && !halted) {
@@ -177,6 +201,7 @@ final class StoreStateMachine extends BaseStateMachine {
                 // Set last, so that a reader that sees the flag also sees the state.
                 caughtUp = true;
             }
+            return !halted;
         } finally {
             applying.unlock();
         }
@@ -230,26 +255,50 @@ final class StoreStateMachine extends BaseStateMachine {
             delivered.completeExceptionally(e);
             return delivered;
         }
+        Compaction.Position position;
         applying.lock();
         try {
-            PersistentChange applied = target.apply(command);
-            PersistentChange change = caughtUp ? applied : applied.asRestored();
+            PersistentStore.Applied applied = target.apply(command);
+            results.add(entry.getIndex(), applied.result());
+            logBytes += entry.getSerializedSize();
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
-            if (target != shared) {
+            position = position();
+            if (target == shared) {
+                PersistentChange change =
+                        caughtUp ? applied.change() : applied.change().asRestored();
+                loop.post(() -> {
+                    notifyListener(change);
+                    // Complete only after the events caused by this change have been delivered.
+                    loop.post(() -> delivered.complete(Message.EMPTY));
+                });
+            } else {
                 delivered.complete(Message.EMPTY);
-                completeWaiters();
-                return delivered;
             }
-            loop.post(() -> {
-                notifyListener(change);
-                // Complete only after the events caused by this change have been delivered.
-                loop.post(() -> delivered.complete(Message.EMPTY));
-            });
             completeWaiters();
         } finally {
             applying.unlock();
         }
+        compaction.whenOverdue(position);
         return delivered;
+    }
+
+    /** The caller holds the lock. */
+    private Compaction.Position position() {
+        return new Compaction.Position(getLastAppliedTermIndex(), target.state(), target.bytes(), logBytes);
+    }
+
+    /** Returns the result of the applied command at an index, or throws if a snapshot has replaced it. */
+    CommandResult result(long index) {
+        applying.lock();
+        try {
+            CommandResult result = results.get(index);
+            if (result == null) {
+                throw Refusal.resultUnknown();
+            }
+            return result;
+        } finally {
+            applying.unlock();
+        }
     }
 
     @Override
@@ -266,7 +315,10 @@ final class StoreStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Completes on the event loop once the index is applied and the listener has received its change. */
+    /**
+     * Completes on the event loop once the index is applied and the listener has received its change. Fails if that
+     * takes longer than {@link #WAIT_MAX}.
+     */
     CompletableFuture<@Nullable Void> applied(long index) {
         return reached(index).thenAccept(position -> {});
     }
@@ -274,14 +326,23 @@ final class StoreStateMachine extends BaseStateMachine {
     /** As {@link #applied}, with the first applied position at or after the index since this call. */
     CompletableFuture<TermIndex> reached(long index) {
         CompletableFuture<TermIndex> future = new CompletableFuture<>();
+        Waiter waiter = new Waiter(index, future);
         applying.lock();
         try {
-            waiters.add(new Waiter(index, future));
+            waiters.add(waiter);
             completeWaiters();
         } finally {
             applying.unlock();
         }
-        return future;
+        return future.orTimeout(WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS).exceptionally(late -> {
+            applying.lock();
+            try {
+                waiters.remove(waiter);
+            } finally {
+                applying.unlock();
+            }
+            throw Refusal.unknown();
+        });
     }
 
     /** The caller holds the lock. */
@@ -339,30 +400,28 @@ final class StoreStateMachine extends BaseStateMachine {
     }
 
     @Override
-    public long takeSnapshot() {
-        TermIndex at = getLastAppliedTermIndex();
-        if (halted || !disk.hasRoom()) {
-            // Keep the log. Ratis retries after further entries.
-            return RaftLog.INVALID_LOG_INDEX;
-        }
-        PersistentState state = target.state();
-        Path file = files.getSnapshotFile(at.getTerm(), at.getIndex()).toPath();
-        try {
-            AtomicFile.write(file, out -> StateCodec.write(state, out));
-            MD5Hash sum = MD5FileUtil.computeAndSaveMd5ForFile(file.toFile());
-            files.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file, sum), at));
-            return at.getIndex();
-        } catch (IOException | RuntimeException e) {
-            LOG.warn(
-                    "snapshot not written, keeping the Raft log and retrying later: file={} cause={}",
-                    file,
-                    e.toString());
-            return RaftLog.INVALID_LOG_INDEX;
-        }
+    public StateMachineStorage getStateMachineStorage() {
+        return files.storage();
     }
 
-    @Override
-    public StateMachineStorage getStateMachineStorage() {
-        return files;
+    private final class CompactedLog implements Compaction.Log {
+
+        @Override
+        public Compaction.@Nullable Position position() {
+            applying.lock();
+            try {
+                boolean steady = !halted && getLifeCycleState() == LifeCycle.State.RUNNING;
+                return steady ? StoreStateMachine.this.position() : null;
+            } finally {
+                applying.unlock();
+            }
+        }
+
+        @Override
+        public void purge(long index) throws IOException {
+            // Ratis logs a failure, and deletes the segments with those of the next snapshot.
+            var unused =
+                    getServer().join().getDivision(getGroupId()).getRaftLog().purge(index);
+        }
     }
 }

@@ -22,10 +22,8 @@ public final class TransportType implements RpcType {
 
         RaftServerRpc make(RaftServer member);
 
-        /** Observes a new appender for a follower and returns it. */
-        default LogAppender keep(LogAppender appender) {
-            return appender;
-        }
+        /** Observes a new appender for a follower. */
+        default void track(FollowerAppender appender) {}
     }
 
     static Parameters parameters(Maker maker) {
@@ -50,7 +48,9 @@ public final class TransportType implements RpcType {
 
             @Override
             public LogAppender newLogAppender(RaftServer.Division member, LeaderState leader, FollowerInfo follower) {
-                return maker.keep(ServerFactory.super.newLogAppender(member, leader, follower));
+                FollowerAppender appender = new FollowerAppender(member, leader, follower);
+                maker.track(appender);
+                return appender;
             }
 
             @Override

@@ -35,24 +35,37 @@ public final class AtomicFile {
 
     public static void write(Path file, Content content) throws IOException {
         Path beside = file.resolveSibling(file.getFileName() + ".tmp");
-        try (FileChannel channel = PrivateFiles.create(beside)) {
-            content.writeTo(Channels.newOutputStream(channel));
-            channel.force(true);
+        try {
+            try (FileChannel channel = PrivateFiles.create(beside)) {
+                content.writeTo(Channels.newOutputStream(channel));
+                channel.force(true);
+            }
+            replace(beside, file);
+        } catch (IOException | RuntimeException e) {
+            // It would keep a full disk full.
+            try {
+                Files.deleteIfExists(beside);
+            } catch (IOException kept) {
+                e.addSuppressed(kept);
+            }
+            throw e;
         }
-        replace(beside, file);
     }
 
     /** Renames a file that is already synced, replacing the target. */
     public static void replace(Path file, Path name) throws IOException {
         Files.move(file, name, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
         Path directory = name.toAbsolutePath().getParent();
-        if (directory != null && File.separatorChar == '/') {
-            sync(directory);
+        if (directory != null) {
+            syncDirectory(directory);
         }
     }
 
     /** A rename is durable only after its directory is synced, which Windows does not support. */
-    private static void sync(Path directory) {
+    public static void syncDirectory(Path directory) {
+        if (File.separatorChar != '/') {
+            return;
+        }
         try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
             names.force(true);
         } catch (IOException e) {

@@ -7,6 +7,7 @@ import io.registry.server.core.persistent.Account;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.Permission;
 import io.registry.server.core.persistent.PersistentState;
@@ -69,7 +70,7 @@ public record BackupFile(
         out.writeUTF(source.cluster());
         out.writeUTF(source.node());
         out.writeLong(stateBytes);
-        StateCodec.write(state.withoutKeys(), out);
+        StateCodec.write(state.portable(), out);
         out.flush();
         stream.write(summed.getMessageDigest().digest());
         stream.flush();
@@ -91,7 +92,7 @@ public record BackupFile(
     /** Encodes the state to measure its size. */
     public static long stateBytes(PersistentState state) throws IOException {
         Counting counting = new Counting();
-        StateCodec.write(state.withoutKeys(), counting);
+        StateCodec.write(state.portable(), counting);
         return counting.count;
     }
 
@@ -190,7 +191,7 @@ public record BackupFile(
 
         @Override
         public void setting(String entry, String value) {
-            switches++;
+            switches += FeatureLevel.isSwitch(entry) ? 0 : 1;
             changes.setting(entry, value);
         }
 

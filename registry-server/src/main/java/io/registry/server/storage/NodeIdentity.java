@@ -30,12 +30,14 @@ public final class NodeIdentity implements AutoCloseable {
     private static final String PLACE = "place";
     private static final String LOCK = "lock";
 
+    private final Path directory;
     private final NodeId id;
     private final long incarnation;
     private final FileChannel channel;
     private final FileLock lock;
 
-    private NodeIdentity(NodeId id, long incarnation, FileChannel channel, FileLock lock) {
+    private NodeIdentity(Path directory, NodeId id, long incarnation, FileChannel channel, FileLock lock) {
+        this.directory = directory;
         this.id = id;
         this.incarnation = incarnation;
         this.channel = channel;
@@ -69,7 +71,7 @@ public final class NodeIdentity implements AutoCloseable {
             PrivateFiles.checkUsable(directory);
             Path file = directory.resolve(FILE);
             Properties properties = read(file);
-            String id = properties.getProperty(ID, UUID.randomUUID().toString());
+            String id = properties.getProperty(ID, newId().value());
             long incarnation = incarnation(file, properties) + 1;
             String place = place(directory.resolve(LOCK));
             String before = properties.getProperty(PLACE, place);
@@ -77,16 +79,29 @@ public final class NodeIdentity implements AutoCloseable {
                 throw new IOException("registry.data-dir: " + directory + " is a copy (expected: the directory itself;"
                         + " where the original is used no more, start once with --registry.data-dir-moved=true)");
             }
-            AtomicFile.write(
-                    file,
-                    (ID + "=" + id + "\n" + INCARNATION + "=" + incarnation + "\n" + PLACE + "=" + place + "\n")
-                            .getBytes(StandardCharsets.UTF_8));
+            write(file, id, incarnation, place);
             PrivateFiles.closeDirectory(directory, file);
-            return new NodeIdentity(new NodeId(id), incarnation, channel, lock);
+            return new NodeIdentity(directory, new NodeId(id), incarnation, channel, lock);
         } catch (IOException | RuntimeException e) {
             channel.close();
             throw e;
         }
+    }
+
+    private static void write(Path file, String id, long incarnation, String place) throws IOException {
+        AtomicFile.write(
+                file,
+                (ID + "=" + id + "\n" + INCARNATION + "=" + incarnation + "\n" + PLACE + "=" + place + "\n")
+                        .getBytes(StandardCharsets.UTF_8));
+    }
+
+    public static NodeId newId() {
+        return new NodeId(UUID.randomUUID().toString());
+    }
+
+    /** Stores another id for the next start. */
+    public void replaceId(NodeId next) throws IOException {
+        write(directory.resolve(FILE), next.value(), incarnation, place(directory.resolve(LOCK)));
     }
 
     private static FileLock lock(FileChannel channel, Path directory) throws IOException {

@@ -5,6 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.persistent.Account;
+import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.Drain;
@@ -19,6 +20,8 @@ import io.registry.server.core.persistent.StateCodec;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -26,12 +29,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Restores a backup into an empty cluster by proposing ordinary commands, which Raft replicates. An interrupted restore
- * can be repeated with the same file: existing state is allowed only if the backup contains it.
+ * can be repeated with the same file: existing state is allowed only if the backup contains it. The
+ * administrator's password is restored last, so that a repetition needs the same one as the first attempt.
  *
  * <p><b>Threading</b>: {@link #begin} and the blocking {@link #run} on one thread at a time; {@link #progress} from any
  * thread.
@@ -41,13 +44,14 @@ public final class Restore {
     /** The number of concurrent proposals, so that several share one disk sync. */
     private static final int WINDOW = 64;
 
+    /** The characters of configuration in those proposals, so that each commits well within its timeout. */
+    private static final int WINDOW_CHARACTERS = 2 << 20;
+
     /** Longer than the Raft log's own proposal timeout. */
     private static final Duration AWAIT_MAX = Duration.ofSeconds(10);
 
     private final PersistentLog log;
     private final PersistentStore store;
-    private final Supplier<CompletableFuture<@Nullable Void>> configSupport;
-    private final Supplier<CompletableFuture<@Nullable Void>> drainSupport;
     private volatile Progress progress = new Progress(0, 0);
 
     /**
@@ -57,14 +61,7 @@ public final class Restore {
      */
     public record Progress(long done, long total) {}
 
-    /** Each check completes when all members support those commands; it runs only if the backup needs them. */
-    public Restore(
-            PersistentLog log,
-            PersistentStore store,
-            Supplier<CompletableFuture<@Nullable Void>> configSupport,
-            Supplier<CompletableFuture<@Nullable Void>> drainSupport) {
-        this.configSupport = configSupport;
-        this.drainSupport = drainSupport;
+    public Restore(PersistentLog log, PersistentStore store) {
         this.log = log;
         this.store = store;
     }
@@ -79,14 +76,15 @@ public final class Restore {
     }
 
     /**
-     * Returns when the whole backup is committed.
+     * Returns when the whole backup is committed and found in the state.
      *
      * @throws RegistryException {@code ILLEGAL_STATE}, before any change, if the cluster has state that the backup
      *     lacks; otherwise the Raft log's error, with the progress so far
      * @throws IOException if the file cannot be read
      */
     public void run(BackupFile file) throws IOException {
-        PersistentState present = store.state();
+        Steps steps = new Steps(file.counts().changes());
+        PersistentState present = steps.currentState().portable();
         Comparison comparison = new Comparison(present);
         file.read(comparison);
         if (!comparison.fits()) {
@@ -105,54 +103,92 @@ public final class Restore {
                             + " cluster, or what an"
                             + " unfinished restore of the same file has left)");
         }
-        Steps steps = new Steps(file.counts().changes());
-        if (file.counts().configuration() > 0) {
-            steps.await(configSupport.get());
-        }
-        if (file.counts().drains() > 0) {
-            steps.await(drainSupport.get());
-        }
-        file.read(new StateCommands(steps::propose));
+        progress = new Progress(0, steps.total);
+        // Proposals in flight may commit in any order, so a command waits for the stage that creates its target.
+        List<PersistentCommand> roles = new ArrayList<>();
+        List<PersistentCommand> permissions = new ArrayList<>();
+        List<PersistentCommand> administrator = new ArrayList<>();
+        file.read(new StateCommands(command -> {
+            if (command instanceof PersistentCommand.BindRole) {
+                roles.add(command);
+            } else if (command instanceof PersistentCommand.Grant) {
+                permissions.add(command);
+            } else if (command instanceof PersistentCommand.PutUser user
+                    && user.name().equals(Account.ADMINISTRATOR)
+                    && present.accounts().user(Account.ADMINISTRATOR) != null) {
+                administrator.add(command);
+            } else {
+                steps.propose(command);
+            }
+        }));
         steps.finish();
+        steps.stage(roles);
+        steps.stage(permissions);
+        MissingRecords missing = new MissingRecords(steps.currentState());
+        file.read(missing);
+        if (!missing.isEmpty()) {
+            throw steps.unfinished(ErrorCode.ILLEGAL_STATE, missing.describe() + "; something else writes here");
+        }
+        steps.stage(administrator);
     }
 
     private final class Steps {
 
-        private final Queue<CompletionStage<@Nullable Void>> pending = new ArrayDeque<>();
+        private record Pending(CompletionStage<CommandResult> result, int characters) {}
+
+        private final Queue<Pending> pending = new ArrayDeque<>();
         private final long total;
+        private long characters;
         private long done;
 
         Steps(long total) {
             this.total = total;
-            progress = new Progress(0, total);
+        }
+
+        PersistentState currentState() {
+            return await(log.whenCurrent(() -> CompletableFuture.completedFuture(store.state())));
         }
 
         void propose(PersistentCommand change) {
-            if (pending.size() == WINDOW) {
-                await();
+            int length = change instanceof PersistentCommand.PutConfig put
+                    ? put.entry().text().length()
+                    : 0;
+            while (pending.size() == WINDOW || characters > WINDOW_CHARACTERS) {
+                awaitOldest();
             }
             try {
-                pending.add(log.propose(change));
+                pending.add(new Pending(log.propose(change), length));
+                characters += length;
             } catch (RegistryException e) {
                 throw unfinished(e.code(), e.getMessage());
             }
         }
 
+        void stage(List<PersistentCommand> changes) {
+            changes.forEach(this::propose);
+            finish();
+        }
+
         void finish() {
             while (!pending.isEmpty()) {
-                await();
+                awaitOldest();
             }
         }
 
-        private void await() {
-            await(pending.remove());
+        private void awaitOldest() {
+            Pending oldest = pending.remove();
+            // A conflict is a role that an earlier attempt has bound.
+            if (await(oldest.result()) == CommandResult.ABSENT) {
+                throw unfinished(ErrorCode.ILLEGAL_STATE, "a user or role was removed meanwhile");
+            }
+            characters -= oldest.characters();
             done++;
             progress = new Progress(done, total);
         }
 
-        void await(CompletionStage<@Nullable Void> step) {
+        private <T> T await(CompletionStage<T> step) {
             try {
-                step.toCompletableFuture().get(AWAIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
+                return step.toCompletableFuture().get(AWAIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
             } catch (ExecutionException e) {
                 if (e.getCause() instanceof RegistryException refusal) {
                     throw unfinished(refusal.code(), refusal.getMessage());

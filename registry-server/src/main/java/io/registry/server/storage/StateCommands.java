@@ -5,6 +5,7 @@ import io.registry.server.core.persistent.Account;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.Permission;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -50,7 +51,9 @@ final class StateCommands implements StateCodec.Records {
 
     @Override
     public void setting(String entry, String value) {
-        changes.accept(new PersistentCommand.SetSwitch(entry, value));
+        if (!FeatureLevel.isSwitch(entry)) {
+            changes.accept(new PersistentCommand.SetSwitch(entry, value));
+        }
     }
 
     @Override

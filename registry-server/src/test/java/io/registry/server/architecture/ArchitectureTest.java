@@ -71,6 +71,7 @@ class ArchitectureTest {
     private static final Set<String> PRINT = Set.of(
             SERVER + "cli.AboutCommand",
             SERVER + "cli.BackupCommand",
+            SERVER + "cli.ForceNewClusterCommand",
             SERVER + "cli.StatusCommand",
             SERVER + "boot.NodeAuth");
 
@@ -119,7 +120,7 @@ class ArchitectureTest {
                 onlyIn("tools.jackson..", "http..", "cli.."),
                 onlyIn("io.micrometer..", "metrics..", "boot.."),
                 onlyIn("org.apache.ratis..", "raft.."),
-                onlyIn(SERVER + "raft..", "raft..", "boot.."),
+                onlyIn(SERVER + "raft..", "raft..", "boot..", "cli.."),
                 onlyIn(SERVER + "boot..", "boot.."),
                 onlyIn(SERVER + "grpc..", "grpc..", "boot.."),
                 onlyIn(SERVER + "cluster.peer..", "cluster.peer..", "boot.."),

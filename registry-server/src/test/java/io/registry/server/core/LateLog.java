@@ -2,6 +2,8 @@ package io.registry.server.core;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
@@ -9,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A log that lets tests decide when each command is committed, and what its caller receives before that. */
@@ -28,7 +31,7 @@ public final class LateLog implements PersistentLog {
     private final List<Proposed> waiting = new ArrayList<>();
     private Manner manner = Manner.AT_ONCE;
 
-    private record Proposed(PersistentCommand command, CompletableFuture<@Nullable Void> answer) {}
+    private record Proposed(PersistentCommand command, CompletableFuture<CommandResult> answer) {}
 
     /** Makes a log that commits at once. */
     public LateLog(PersistentStore store) {
@@ -46,8 +49,7 @@ public final class LateLog implements PersistentLog {
     }
 
     private void commit(Proposed proposed) {
-        store.apply(proposed.command());
-        proposed.answer().complete(null);
+        proposed.answer().complete(store.apply(proposed.command()).result());
     }
 
     @Override
@@ -56,7 +58,7 @@ public final class LateLog implements PersistentLog {
     }
 
     @Override
-    public CompletionStage<@Nullable Void> propose(PersistentCommand command) {
+    public CompletionStage<CommandResult> propose(PersistentCommand command) {
         Proposed proposed = new Proposed(command, new CompletableFuture<>());
         switch (manner) {
             case AT_ONCE -> commit(proposed);
@@ -67,6 +69,16 @@ public final class LateLog implements PersistentLog {
             }
         }
         return proposed.answer();
+    }
+
+    @Override
+    public <T extends @Nullable Object> CompletionStage<T> whenCurrent(Supplier<CompletionStage<T>> step) {
+        return step.get();
+    }
+
+    @Override
+    public int featureLevel() {
+        return FeatureLevel.SUPPORTED;
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.registry.server.core;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
@@ -11,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,14 +30,25 @@ public record UnkeptLog(
     }
 
     @Override
-    public CompletionStage<@Nullable Void> propose(PersistentCommand command) {
+    public CompletionStage<CommandResult> propose(PersistentCommand command) {
         if (!inOrder.getAsBoolean()) {
             return CompletableFuture.failedFuture(new RegistryException(ErrorCode.NO_LEADER, "out of order"));
         }
         return loop.call(() -> {
-            listener.accept(store.apply(command));
-            return null;
+            PersistentStore.Applied applied = store.apply(command);
+            listener.accept(applied.change());
+            return applied.result();
         });
+    }
+
+    @Override
+    public <T extends @Nullable Object> CompletionStage<T> whenCurrent(Supplier<CompletionStage<T>> step) {
+        return step.get();
+    }
+
+    @Override
+    public int featureLevel() {
+        return FeatureLevel.SUPPORTED;
     }
 
     @Override

@@ -12,15 +12,11 @@ import io.registry.server.auth.AccessConfig;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Authenticator;
 import io.registry.server.auth.DenialReport;
-import io.registry.server.cluster.MemberSupport;
-import io.registry.server.cluster.PeerCommand;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.UnkeptLog;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.core.command.SubscriberWait;
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.config.ConfigWrites;
-import io.registry.server.core.event.EventBus;
 import io.registry.server.core.service.ServiceCatalog;
 import io.registry.server.net.Sockets;
 import java.net.InetAddress;
@@ -101,13 +97,6 @@ final class GrpcFixture {
         ConfigOperator configuration = new ConfigOperator(
                 core.store,
                 new UnkeptLog(core.loop, core.store, core.services::changed, () -> true),
-                new ConfigWrites(new EventBus()),
-                new MemberSupport(
-                        "configuration",
-                        new PeerCommand.ReadsConfig(),
-                        () -> false,
-                        new CoreFixture.Lone(new NodeId("n1")),
-                        GrpcFixture::noPeer),
                 () -> 0,
                 () -> 1,
                 () -> true,

@@ -35,7 +35,9 @@ class NamingCallsTest {
                 .toCompletableFuture()
                 .join();
         Instance other = new Instance("", "10.0.0.9", 90, 1, true, true, false, "DEFAULT", Map.of());
-        core.services.changed(core.store.apply(new PersistentCommand.PutInstance(orders, other)));
+        core.services.changed(core.store
+                .apply(new PersistentCommand.PutInstance(orders, other))
+                .change());
         assertThat(core.services.hidden(orders)).containsOnlyKeys(client.client);
 
         calls.instance(caller, leaving("10.0.0.1")).toCompletableFuture().join();
@@ -47,7 +49,9 @@ class NamingCallsTest {
     @Test
     void whatIsNoAddressComesNotIntoTheLog() {
         Instance there = new Instance("", "10.0.0.9", 90, 1, true, true, false, "DEFAULT", Map.of());
-        core.services.changed(core.store.apply(new PersistentCommand.PutInstance(orders, there)));
+        core.services.changed(core.store
+                .apply(new PersistentCommand.PutInstance(orders, there))
+                .change());
 
         assertThatThrownBy(() -> calls.instance(caller, leaving("1".repeat(100_000))))
                 .isInstanceOf(RegistryException.class)
@@ -59,8 +63,9 @@ class NamingCallsTest {
         String name = "n".repeat(500);
         for (int i = 0; i < 21_000; i++) {
             ServiceKey service = new ServiceKey("public", "G", name + i);
-            core.services.changed(
-                    core.store.apply(new PersistentCommand.PutService(service, ServiceMetadata.plain(false))));
+            core.services.changed(core.store
+                    .apply(new PersistentCommand.PutService(service, ServiceMetadata.plain(false)))
+                    .change());
         }
 
         assertThatThrownBy(() -> calls.list(caller, request(Integer.MAX_VALUE)))

@@ -35,8 +35,10 @@ class OutboundBudgetTest {
     private void put(ServiceKey service, int number) {
         Instance instance = new Instance(
                 "", "127.1.0." + number, 80, 1, true, true, false, "DEFAULT", Map.of("pad", "x".repeat(950)));
-        node.core.loop.post(() -> node.core.services.changed(
-                node.core.store.apply(new PersistentCommand.PutInstance(service, instance))));
+        node.core.loop.post(() -> node.core.services.changed(node.core
+                .store
+                .apply(new PersistentCommand.PutInstance(service, instance))
+                .change()));
     }
 
     private GrpcFixture.Client subscriber(boolean deaf) {

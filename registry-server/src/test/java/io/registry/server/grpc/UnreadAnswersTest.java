@@ -67,7 +67,9 @@ class UnreadAnswersTest {
         Map<String, String> metadata = Map.of("pad", "x".repeat(900));
         for (int i = 0; i < 1_000; i++) {
             Instance instance = new Instance("", "10.0.0." + i, 80, 1, true, true, false, "DEFAULT", metadata);
-            core.services.changed(core.store.apply(new PersistentCommand.PutInstance(large, instance)));
+            core.services.changed(core.store
+                    .apply(new PersistentCommand.PutInstance(large, instance))
+                    .change());
         }
         server.start();
         channel = NettyChannelBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port()))

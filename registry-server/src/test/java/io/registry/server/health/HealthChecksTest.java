@@ -12,6 +12,8 @@ import io.registry.distro.port.DistroTimer;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.UnkeptLog;
 import io.registry.server.core.persistent.ClusterConfig;
+import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.HealthCheck;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
@@ -25,6 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -83,7 +86,7 @@ class HealthChecksTest {
     /** A log that has lost its leader on demand. */
     private final class Log implements PersistentLog {
         @Override
-        public CompletionStage<@Nullable Void> propose(PersistentCommand command) {
+        public CompletionStage<CommandResult> propose(PersistentCommand command) {
             proposals++;
             if (broken) {
                 throw new IllegalStateException("a log that fails");
@@ -91,6 +94,16 @@ class HealthChecksTest {
             return leader
                     ? kept.propose(command)
                     : CompletableFuture.failedFuture(new RegistryException(ErrorCode.NO_LEADER, "no leader"));
+        }
+
+        @Override
+        public <T extends @Nullable Object> CompletionStage<T> whenCurrent(Supplier<CompletionStage<T>> step) {
+            return step.get();
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.SUPPORTED;
         }
 
         @Override

@@ -33,15 +33,23 @@ class CatchUpTest {
         try (LogFixture stays = open(all.get(0));
                 PeerClients clients = new PeerClients(SECRET, null)) {
             try (LogFixture leaves = opening.join()) {
-                Await.until("both have caught up", SOON, () -> stays.log.isCaughtUp() && leaves.log.isCaughtUp());
+                Await.until(
+                        "both have caught up",
+                        SOON,
+                        () -> stays.log.staleness().isCurrent()
+                                && leaves.log.staleness().isCurrent());
             }
-            Await.until("stale", SOON, () -> !stays.log.isCaughtUp());
+            Await.until("stale", SOON, () -> !stays.log.staleness().isCurrent());
             byte[] response =
                     clients.to(all.get(0).raft()).call(PeerMessages.COMMIT_INDEX, new byte[0], (int) SOON.toMillis());
             assertThat(PeerMessages.outcomes(response).get(0).code()).isEqualTo("NO_LEADER");
 
             try (LogFixture back = open(all.get(1))) {
-                Await.until("both have caught up again", SOON, () -> stays.log.isCaughtUp() && back.log.isCaughtUp());
+                Await.until(
+                        "both have caught up again",
+                        SOON,
+                        () -> stays.log.staleness().isCurrent()
+                                && back.log.staleness().isCurrent());
             }
         }
     }

@@ -9,6 +9,7 @@ import io.registry.server.cluster.ClusterMember;
 import io.registry.server.cluster.ListedMembers;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.CommandCodec;
+import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.net.PeerSecret;
 import io.registry.server.testkit.Await;
@@ -27,7 +28,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -77,7 +77,12 @@ class ForwardingTest {
         RaftConfig config = new RaftConfig(directory.resolve("raft"), "test", self, 0, 20_000, several);
         group = new Group(config, several, new GroupMembership(config, loop));
         StoreStateMachine machine = new StoreStateMachine(
-                new PersistentStore(), loop, change -> {}, new NoOpEvents(), new DiskReserve(config.directory(), 0));
+                config,
+                new PersistentStore(),
+                loop,
+                change -> {},
+                new NoOpEvents(),
+                new DiskBudget(config.directory(), 0, () -> 0));
         GroupTransport transport = new GroupTransport(group.clients, PeerClients.socketAddress(self.raft()));
         transport.addMembers(List.of(self, other));
         member = RaftMember.open(config, machine, List.of(self, other), transport);
@@ -112,7 +117,7 @@ class ForwardingTest {
                     }
 
                     @Override
-                    public CompletableFuture<@Nullable Void> visible(long index) {
+                    public CompletableFuture<CommandResult> visible(long index) {
                         return new CompletableFuture<>();
                     }
                 },
@@ -131,7 +136,8 @@ class ForwardingTest {
 
     @Test
     void aChangeOfTheMembersWaitsForAThread() {
-        ForwardedChanges changes = new ForwardedChanges(group, new GroupChanges(group), () -> null, loop, threads);
+        ForwardedChanges changes =
+                new ForwardedChanges(group, new GroupChanges(group, () -> 0), () -> null, loop, threads);
         loop.after(Duration.ofMillis(500), busy::countDown);
 
         assertThatThrownBy(() -> changes.remove("self"))

@@ -1,20 +1,29 @@
 package io.registry.server.raft;
 
+import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.NodeId;
 import io.registry.server.cluster.ClusterMember;
+import io.registry.server.core.event.Failures;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.ConfigEntry;
+import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.testkit.Await;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -23,6 +32,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A log of one member over a directory, with a loop and threads of its own. */
 final class LogFixture implements AutoCloseable {
@@ -36,6 +46,7 @@ final class LogFixture implements AutoCloseable {
     final List<PersistentChange> changes = new CopyOnWriteArrayList<>();
     final List<String> unusable = new CopyOnWriteArrayList<>();
     final RaftLog log;
+    CompletableFuture<@Nullable Void> started = new CompletableFuture<>();
 
     private final ScheduledExecutorService loopThread = Executors.newSingleThreadScheduledExecutor();
     private final ExecutorService blocking = Executors.newSingleThreadExecutor();
@@ -44,11 +55,26 @@ final class LogFixture implements AutoCloseable {
     private LogFixture(RaftConfig config, Consumer<PersistentChange> first) throws IOException {
         RegistryLoop loop = new RegistryLoop(loopThread, 100_000);
         log = new RaftLog(
-                config, loop, System::nanoTime, store, first.andThen(changes::add), blocking, peers, unusable::add);
+                config,
+                loop,
+                System::nanoTime,
+                store,
+                first.andThen(changes::add),
+                blocking,
+                peers,
+                peers,
+                unusable::add);
     }
 
     static RaftConfig config(Path directory) {
         return new RaftConfig(directory, "test", NODE, 0, 20_000, null);
+    }
+
+    /** Begins to open a log; {@link #started} completes when it is loaded. */
+    static LogFixture launch(RaftConfig config) throws IOException {
+        LogFixture fixture = new LogFixture(config, change -> {});
+        fixture.started = fixture.log.start();
+        return fixture;
     }
 
     /** Opens a log and waits until it is loaded. */
@@ -78,8 +104,8 @@ final class LogFixture implements AutoCloseable {
     }
 
     /** Proposes a command and waits for the answer. */
-    void propose(PersistentCommand command) {
-        log.propose(command)
+    CommandResult propose(PersistentCommand command) {
+        return log.propose(command)
                 .toCompletableFuture()
                 .orTimeout(60, TimeUnit.SECONDS)
                 .join();
@@ -106,6 +132,44 @@ final class LogFixture implements AutoCloseable {
     static PersistentCommand put(int port) {
         Instance instance = Instance.builder("10.0.0.1", port).ephemeral(false).build();
         return new PersistentCommand.PutInstance(SERVICE, instance);
+    }
+
+    /** Returns a command that sets a configuration text of so many bytes, different for each version. */
+    static PersistentCommand text(String dataId, int bytes, int version) {
+        return new PersistentCommand.PutConfig(
+                new ConfigKey("", "g", dataId),
+                new ConfigEntry("x".repeat(bytes), "md5-" + version, "text", "", "", 0, 0, version),
+                null);
+    }
+
+    /** Returns the size of all files below a directory, of which some may vanish meanwhile. */
+    static long bytes(Path directory) {
+        File[] children = directory.toFile().listFiles();
+        return children == null
+                ? directory.toFile().length()
+                : Stream.of(children).mapToLong(child -> bytes(child.toPath())).sum();
+    }
+
+    /** Proposes a command; returns false if it was refused or its outcome is unknown. */
+    boolean accepts(PersistentCommand command) {
+        try {
+            propose(command);
+            return true;
+        } catch (RegistryException | CompletionException e) {
+            if (Failures.cause(e) instanceof RegistryException) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** Proposes an idempotent command until it is acknowledged. */
+    void insist(PersistentCommand command) {
+        Await.until("acknowledged: " + command, Duration.ofSeconds(60), () -> accepts(command));
+    }
+
+    int instances() {
+        return state().service(SERVICE).instances().size();
     }
 
     PersistentState state() {

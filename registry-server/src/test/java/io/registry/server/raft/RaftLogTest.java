@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,8 +106,8 @@ class RaftLogTest {
 
         assertThat(before.service(LogFixture.SERVICE).instances()).hasSize(3_000);
         assertThat(LogFixture.files(directory, "snapshot"))
-                .as("two, and their sums")
-                .hasSizeBetween(2, 4);
+                .as("the latest, and its sum")
+                .hasSize(2);
         assertThat(LogFixture.files(directory, "log_")).hasSizeLessThan(4);
         try (LogFixture again = LogFixture.open(config)) {
             assertThat(again.state()).isEqualTo(before);
@@ -151,6 +152,18 @@ class RaftLogTest {
         assertThatThrownBy(() -> LogFixture.open(directory))
                 .hasRootCauseInstanceOf(UnusableLogException.class)
                 .hasMessageContaining("version of an entry: 2");
+    }
+
+    @Test
+    void aLogThatRatisHasClosedIsOpenedAgain() throws IOException {
+        try (LogFixture log = LogFixture.open(directory)) {
+            RaftServer server = log.log.member().server();
+            server.getDivision(server.getGroupIds().iterator().next()).close();
+
+            log.insist(LogFixture.put(80));
+
+            assertThat(log.instances()).isEqualTo(1);
+        }
     }
 
     @Test

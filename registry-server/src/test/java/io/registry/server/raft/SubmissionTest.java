@@ -7,6 +7,7 @@ import io.registry.server.cluster.ClusterMember;
 import io.registry.server.cluster.ListedMembers;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.CommandCodec;
+import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.net.PeerSecret;
 import io.registry.server.testkit.Await;
@@ -29,7 +30,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.protocol.RaftClientReply;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -96,7 +96,7 @@ class SubmissionTest {
             }
 
             @Override
-            public CompletableFuture<@Nullable Void> visible(long index) {
+            public CompletableFuture<CommandResult> visible(long index) {
                 return new CompletableFuture<>();
             }
         };
@@ -107,7 +107,7 @@ class SubmissionTest {
         long index = log.getNextIndex();
 
         repliesAreLost = true;
-        CompletableFuture<@Nullable Void> write = forwarding.propose(CommandCodec.encode(LogFixture.put(80)));
+        CompletableFuture<CommandResult> write = forwarding.propose(CommandCodec.encode(LogFixture.put(80)));
         Await.until("the entry is stored", SOON, () -> log.getFlushIndex() >= index);
         leader.close();
 
@@ -136,16 +136,22 @@ class SubmissionTest {
         GroupTransport transport = new GroupTransport(group.clients, address);
         transport.addMembers(all);
         StoreStateMachine machine = new StoreStateMachine(
+                config,
                 new PersistentStore(),
                 loop,
                 change -> {},
                 new ForwardingTest.NoOpEvents(),
-                new DiskReserve(config.directory(), 0));
+                new DiskBudget(config.directory(), 0, () -> 0));
         RaftMember member = RaftMember.open(config, machine, all, transport);
         opened.push(member);
         groups.put(member, group);
-        GroupRequestHandler handler =
-                new GroupRequestHandler(self, group, membership, new GroupChanges(group), () -> member);
+        GroupRequestHandler handler = new GroupRequestHandler(
+                self,
+                group,
+                membership,
+                new GroupChanges(group, () -> 0),
+                new Admission(new DiskBudget(config.directory(), 0, () -> 0), new PersistentStore()),
+                () -> member);
         PeerServer server = new PeerServer(
                 SECRET,
                 null,

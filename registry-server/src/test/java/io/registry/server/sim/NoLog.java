@@ -2,10 +2,13 @@ package io.registry.server.sim;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A Raft log without a leader. Distro replication must work without it. */
@@ -17,8 +20,18 @@ final class NoLog implements PersistentLog {
     }
 
     @Override
-    public CompletionStage<@Nullable Void> propose(PersistentCommand command) {
+    public CompletionStage<CommandResult> propose(PersistentCommand command) {
         return CompletableFuture.failedFuture(new RegistryException(ErrorCode.NO_LEADER, "nobody leads"));
+    }
+
+    @Override
+    public <T extends @Nullable Object> CompletionStage<T> whenCurrent(Supplier<CompletionStage<T>> step) {
+        return CompletableFuture.failedFuture(new RegistryException(ErrorCode.NO_LEADER, "nobody leads"));
+    }
+
+    @Override
+    public int featureLevel() {
+        return FeatureLevel.SUPPORTED;
     }
 
     @Override

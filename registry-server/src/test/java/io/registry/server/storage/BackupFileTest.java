@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.Permission;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -13,8 +15,10 @@ import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.RandomCommands;
+import io.registry.server.core.persistent.SigningKey;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +26,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,7 +54,7 @@ class BackupFileTest {
         assertThat(file.counts().switches()).isEqualTo(state.switches().size());
         assertThat(file.counts().users()).isEqualTo(state.accounts().users().size());
         assertThat(state.accounts().keys()).isNotEmpty();
-        assertThat(store.state()).isEqualTo(state.withoutKeys());
+        assertThat(store.state()).isEqualTo(state.portable());
         assertThat(bytes(store.state())).isEqualTo(bytes(state));
     }
 
@@ -105,7 +110,7 @@ class BackupFileTest {
 
     @Test
     void anUnfinishedRestoreIsRepeatedWithTheSameFile() throws IOException {
-        PersistentState state = applied(4, 1_000).state().withoutKeys();
+        PersistentState state = applied(4, 1_000).state().portable();
         BackupFile file = check(bytes(state));
         PersistentStore store = new PersistentStore();
 
@@ -133,6 +138,75 @@ class BackupFileTest {
                         "persistent state: 0 services, 1 namespaces, 0 switches, 0 configuration entries, not all of them from");
 
         assertThat(store.state()).isSameAs(before);
+    }
+
+    @Test
+    void anInterruptedRestoreLeavesThePasswordOfTheAdministrator() throws IOException {
+        BackupFile file = saved(accounts("old").state());
+        for (int taken = 0; taken < file.counts().changes(); taken++) {
+            PersistentStore store = founded("new");
+            int committed = taken;
+
+            assertThatThrownBy(() -> restore(file, store, committed)).hasMessageContaining("repeat it");
+            assertThat(store.state().accounts().passwordHash("nacos")).isEqualTo("new");
+
+            restore(file, store, Long.MAX_VALUE);
+            assertThat(store.state().portable())
+                    .isEqualTo(accounts("old").state().portable());
+        }
+    }
+
+    @Test
+    void aRestoreWhoseOutcomeDiffersFromTheFileFails() throws IOException {
+        BackupFile file = saved(accounts("old").state());
+        PersistentStore store = founded("new");
+        PersistentLog losing = new ShortLog(store, Long.MAX_VALUE) {
+            @Override
+            public CompletionStage<CommandResult> propose(PersistentCommand command) {
+                return command instanceof PersistentCommand.Grant
+                        ? CompletableFuture.completedFuture(CommandResult.DONE)
+                        : super.propose(command);
+            }
+        };
+
+        assertThatThrownBy(() -> new Restore(losing, store).run(file))
+                .hasMessageContaining("1 items differ from the file, such as permission of role reader");
+    }
+
+    @Test
+    void theFeatureLevelIsNeitherSavedNorAnObstacle() throws IOException {
+        PersistentStore source = accounts("old");
+        source.apply(FeatureLevel.commit(2));
+        PersistentStore store = founded("new");
+        store.apply(FeatureLevel.commit(1));
+
+        BackupFile file = saved(source.state());
+        restore(file, store, Long.MAX_VALUE);
+
+        assertThat(file.counts().switches()).isZero();
+        assertThat(FeatureLevel.of(store.state())).isEqualTo(1);
+    }
+
+    private BackupFile saved(PersistentState state) throws IOException {
+        Path file = directory.resolve("saved");
+        try (OutputStream out = Files.newOutputStream(file)) {
+            BackupFile.write(new BackupSource(1, "c", "n"), state, BackupFile.stateBytes(state), out);
+        }
+        return BackupFile.check(file, "saved");
+    }
+
+    private static PersistentStore founded(String hash) {
+        PersistentStore store = new PersistentStore();
+        store.apply(new PersistentCommand.FoundAccess("nacos", hash, new SigningKey("k", "b25l", 1, 0)));
+        return store;
+    }
+
+    private static PersistentStore accounts(String administratorHash) {
+        PersistentStore store = founded(administratorHash);
+        store.apply(new PersistentCommand.PutUser("zoe", "hash", ""));
+        store.apply(new PersistentCommand.BindRole("reader", "zoe"));
+        store.apply(new PersistentCommand.Grant(new Permission("reader", "dev:*:*", "r")));
+        return store;
     }
 
     private void assertRefused(byte[] bytes, String what) {
@@ -164,16 +238,11 @@ class BackupFileTest {
     }
 
     private static void restore(BackupFile file, PersistentStore store, long taken) throws IOException {
-        new Restore(
-                        new ShortLog(store, taken),
-                        store,
-                        () -> CompletableFuture.completedFuture(null),
-                        () -> CompletableFuture.completedFuture(null))
-                .run(file);
+        new Restore(new ShortLog(store, taken), store).run(file);
     }
 
     /** A log that loses its leader after a number of changes. */
-    private static final class ShortLog implements PersistentLog {
+    private static class ShortLog implements PersistentLog {
 
         private final PersistentStore store;
         private long left;
@@ -189,12 +258,21 @@ class BackupFileTest {
         }
 
         @Override
-        public CompletionStage<@Nullable Void> propose(PersistentCommand command) {
+        public CompletionStage<CommandResult> propose(PersistentCommand command) {
             if (left-- <= 0) {
                 return CompletableFuture.failedFuture(new RegistryException(ErrorCode.NO_LEADER, "gone"));
             }
-            store.apply(command);
-            return CompletableFuture.completedFuture(null);
+            return CompletableFuture.completedFuture(store.apply(command).result());
+        }
+
+        @Override
+        public <T extends @Nullable Object> CompletionStage<T> whenCurrent(Supplier<CompletionStage<T>> step) {
+            return step.get();
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.SUPPORTED;
         }
 
         @Override

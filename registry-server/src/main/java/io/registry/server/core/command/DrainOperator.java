@@ -5,8 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.port.DistroClock;
-import io.registry.server.cluster.MemberSupport;
-import io.registry.server.core.event.Failures;
+import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.Drain;
 import io.registry.server.core.persistent.InstanceOverride;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -21,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Previews, starts and removes {@link Drain}s.
@@ -98,19 +96,12 @@ public final class DrainOperator {
     private final ClientCatalog clients;
     private final PersistentLog log;
     private final DistroClock clock;
-    private final MemberSupport support;
 
-    public DrainOperator(
-            ServiceManager services,
-            ClientCatalog clients,
-            PersistentLog log,
-            DistroClock clock,
-            MemberSupport support) {
+    public DrainOperator(ServiceManager services, ClientCatalog clients, PersistentLog log, DistroClock clock) {
         this.services = services;
         this.clients = clients;
         this.log = log;
         this.clock = clock;
-        this.support = support;
     }
 
     /** Returns the clock that expiry is measured against, in epoch milliseconds. */
@@ -148,10 +139,15 @@ public final class DrainOperator {
      * @throws RegistryException {@code INSTANCE_NOT_FOUND} if a client publishes nothing; {@code OVER_LIMIT}
      */
     public CompletionStage<Drain> start(Target target, long expiresAtMillis) {
+        List<Drain.Address> resolved = target.resolve(clients);
+        return log.whenCurrent(() -> start(target.id(), resolved, expiresAtMillis));
+    }
+
+    private CompletionStage<Drain> start(String id, List<Drain.Address> resolved, long expiresAtMillis) {
         // Extending a client's drain must not release the addresses that it has stopped publishing.
-        Set<Drain.Address> addresses = new LinkedHashSet<>(target.resolve(clients));
-        find(target.id()).ifPresent(earlier -> addresses.addAll(earlier.addresses()));
-        Drain drain = new Drain(target.id(), List.copyOf(addresses), expiresAtMillis);
+        Set<Drain.Address> addresses = new LinkedHashSet<>(resolved);
+        find(id).ifPresent(earlier -> addresses.addAll(earlier.addresses()));
+        Drain drain = new Drain(id, List.copyOf(addresses), expiresAtMillis);
         int added = drain.addresses().size();
         if (added == 0) {
             throw new RegistryException(
@@ -174,23 +170,18 @@ public final class DrainOperator {
                     "drained addresses: " + others + " and " + added + " more (expected: at most " + ADDRESSES_MAX
                             + ")");
         }
-        return propose(new PersistentCommand.PutDrain(drain)).thenApply(done -> drain);
+        return log.propose(new PersistentCommand.PutDrain(drain)).thenApply(done -> drain);
     }
 
     /** Removes a drain and returns it, if it was in force. */
     public CompletionStage<Optional<Drain>> remove(String id) {
-        if (find(id).isPresent()) {
-            return removeIfKnown(id);
-        }
-        // Another member may have acknowledged the drain a moment ago. A harmless write makes this one catch up.
-        return propose(new PersistentCommand.ExpireDrains(0)).thenCompose(done -> removeIfKnown(id));
-    }
-
-    private CompletionStage<Optional<Drain>> removeIfKnown(String id) {
-        Optional<Drain> drain = find(id);
-        return drain.isEmpty()
-                ? CompletableFuture.completedFuture(drain)
-                : propose(new PersistentCommand.RemoveDrain(id)).thenApply(done -> drain);
+        return log.whenCurrent(() -> {
+            Optional<Drain> drain = find(id);
+            return drain.isEmpty()
+                    ? CompletableFuture.completedFuture(drain)
+                    : log.propose(new PersistentCommand.RemoveDrain(id))
+                            .thenApply(result -> result == CommandResult.DONE ? drain : Optional.<Drain>empty());
+        });
     }
 
     /** Returns the drains in force, ordered by id. */
@@ -200,16 +191,5 @@ public final class DrainOperator {
 
     private Optional<Drain> find(String id) {
         return list().stream().filter(drain -> drain.id().equals(id)).findFirst();
-    }
-
-    private CompletionStage<@Nullable Void> propose(PersistentCommand command) {
-        return support.all()
-                .exceptionally(failure -> {
-                    // UNREACHABLE would mean that the outcome is unknown, but nothing has been proposed.
-                    throw new RegistryException(
-                            ErrorCode.NOT_READY,
-                            String.valueOf(Failures.cause(failure).getMessage()));
-                })
-                .thenCompose(supported -> log.propose(command));
     }
 }

@@ -73,6 +73,13 @@ public final class InstanceOperator {
         if (instance.ephemeral()) {
             return done(router.run(heartbeats.registration(origin, service, instance)));
         }
+        // The ephemeral service may just have been deleted through another member.
+        return Boolean.TRUE.equals(services.ephemeral(service))
+                ? log.whenCurrent(() -> registerPersistent(origin, service, instance))
+                : registerPersistent(origin, service, instance);
+    }
+
+    private CompletionStage<@Nullable Void> registerPersistent(Origin origin, ServiceKey service, Instance instance) {
         Boolean ephemeral = services.ephemeral(service);
         if (ephemeral != null && ephemeral) {
             throw new RegistryException(
@@ -84,7 +91,7 @@ public final class InstanceOperator {
                 services.viewOrAbsent(service).instance(instance.ip(), instance.port(), instance.cluster()) != null;
         limits.check(services, ephemeral == null, known ? 0 : 1);
         PersistentCommand command = new PersistentCommand.PutInstance(service, acceptance.accept(instance, service));
-        return origins.proposing(origin, service, instance.address(), () -> log.propose(command));
+        return done(origins.proposing(origin, service, instance.address(), () -> log.propose(command)));
     }
 
     /**
@@ -93,6 +100,17 @@ public final class InstanceOperator {
      * @throws RegistryException {@code INVALID_PARAMETER} if the instance exists and {@code ephemeral} does not match
      */
     public CompletionStage<@Nullable Void> deregister(Origin origin, ServiceKey service, InstanceRef instance) {
+        if (instance.ephemeral() != null || services.ephemeral(service) != null) {
+            return deregisterByKind(origin, service, instance);
+        }
+        // Another member may just have created a persistent service. Without a leader the default kind applies, because
+        // ephemeral writes never depend on Raft.
+        return log.whenCurrent(() -> CompletableFuture.completedFuture(true))
+                .exceptionally(noLeader -> false)
+                .thenCompose(current -> deregisterByKind(origin, service, instance));
+    }
+
+    private CompletionStage<@Nullable Void> deregisterByKind(Origin origin, ServiceKey service, InstanceRef instance) {
         Boolean ephemeral = services.ephemeral(service);
         if (services.viewOrAbsent(service).instance(instance.ip(), instance.port()) != null) {
             checkKind(service, ephemeral, instance);
@@ -102,11 +120,8 @@ public final class InstanceOperator {
         if (meantEphemeral) {
             return done(router.run(new PeerCommand.Deregister(origin, service, instance.ip(), instance.port())));
         }
-        if (Boolean.TRUE.equals(ephemeral)) {
-            return CompletableFuture.completedFuture(null);
-        }
         PersistentCommand command = new PersistentCommand.RemoveInstance(service, instance.ip(), instance.port());
-        return origins.proposing(origin, service, instance.toString(), () -> log.propose(command));
+        return done(origins.proposing(origin, service, instance.toString(), () -> log.propose(command)));
     }
 
     /** Returns false for an unknown service. */
@@ -139,6 +154,11 @@ public final class InstanceOperator {
      */
     public CompletionStage<@Nullable Void> update(
             ServiceKey service, InstanceRef instance, double weight, boolean enabled, Map<String, String> metadata) {
+        return log.whenCurrent(() -> replaceOverride(service, instance, weight, enabled, metadata));
+    }
+
+    private CompletionStage<@Nullable Void> replaceOverride(
+            ServiceKey service, InstanceRef instance, double weight, boolean enabled, Map<String, String> metadata) {
         ServiceView view = services.view(service);
         if (view == null) {
             throw new RegistryException(
@@ -168,10 +188,12 @@ public final class InstanceOperator {
 
     /** Changes part of the override of an instance's current registration. The instance must exist. */
     public CompletionStage<@Nullable Void> patch(ServiceKey service, InstanceRef instance, InstancePatch patch) {
-        OverrideTarget target =
-                OverrideTarget.incarnation(detail(service, instance).key());
-        overrides.checkRoom(service, target);
-        return overrides.patch(service, target, patch);
+        return log.whenCurrent(() -> {
+            OverrideTarget target =
+                    OverrideTarget.incarnation(detail(service, instance).key());
+            overrides.checkRoom(service, target);
+            return overrides.patch(service, target, patch);
+        });
     }
 
     /**
@@ -182,6 +204,11 @@ public final class InstanceOperator {
      * @throws RegistryException if an override would exceed the metadata limit
      */
     public CompletionStage<List<Instance>> mergeMetadata(
+            ServiceKey service, List<InstanceKey> wanted, Map<String, String> metadata, boolean remove) {
+        return log.whenCurrent(() -> mergeIntoOverrides(service, wanted, metadata, remove));
+    }
+
+    private CompletionStage<List<Instance>> mergeIntoOverrides(
             ServiceKey service, List<InstanceKey> wanted, Map<String, String> metadata, boolean remove) {
         ServiceView view = services.viewOrAbsent(service);
         Set<InstanceKey> chosen = new HashSet<>(wanted);

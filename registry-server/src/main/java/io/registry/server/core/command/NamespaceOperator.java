@@ -3,6 +3,7 @@ package io.registry.server.core.command;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
+import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
@@ -71,21 +72,30 @@ public final class NamespaceOperator {
      */
     public CompletionStage<Boolean> create(Namespace namespace) {
         check(namespace);
-        if (exists(namespace.id())) {
-            return CompletableFuture.completedFuture(false);
-        }
-        if (store.state().namespaces().size() >= NAMESPACES_MAX) {
-            throw new RegistryException(ErrorCode.OVER_LIMIT, "namespaces: " + NAMESPACES_MAX + " (expected: fewer)");
-        }
-        return log.propose(new PersistentCommand.PutNamespace(namespace)).thenApply(change -> true);
+        return log.whenCurrent(() -> {
+            if (exists(namespace.id())) {
+                return CompletableFuture.completedFuture(false);
+            }
+            if (store.state().namespaces().size() >= NAMESPACES_MAX) {
+                throw new RegistryException(
+                        ErrorCode.OVER_LIMIT, "namespaces: " + NAMESPACES_MAX + " (expected: fewer)");
+            }
+            return log.proposeOr(
+                            new PersistentCommand.CreateNamespace(namespace),
+                            new PersistentCommand.PutNamespace(namespace))
+                    .thenApply(result -> result == CommandResult.DONE);
+        });
     }
 
     /** Updates a namespace, if it was created. */
     public CompletionStage<@Nullable Void> update(Namespace namespace) {
         check(namespace);
-        return find(namespace.id()) == null
+        return log.whenCurrent(() -> find(namespace.id()) == null
                 ? CompletableFuture.completedFuture(null)
-                : log.propose(new PersistentCommand.PutNamespace(namespace)).thenApply(change -> null);
+                : log.proposeOr(
+                                new PersistentCommand.UpdateNamespace(namespace),
+                                new PersistentCommand.PutNamespace(namespace))
+                        .thenAccept(result -> {}));
     }
 
     /**
@@ -98,6 +108,10 @@ public final class NamespaceOperator {
             throw new RegistryException(
                     ErrorCode.NAMESPACE_IN_USE, "namespace " + id + " is always there (expected: another one)");
         }
+        return log.whenCurrent(() -> deleteIfUnused(id));
+    }
+
+    private CompletionStage<@Nullable Void> deleteIfUnused(String id) {
         if (find(id) == null) {
             return CompletableFuture.completedFuture(null);
         }
@@ -108,7 +122,7 @@ public final class NamespaceOperator {
                     "namespace " + id + " has " + instances + (instances == 1 ? " instance" : " instances")
                             + " (expected: none)");
         }
-        return log.propose(new PersistentCommand.RemoveNamespace(id));
+        return log.propose(new PersistentCommand.RemoveNamespace(id)).thenAccept(result -> {});
     }
 
     private int instances(String namespace) {

@@ -72,7 +72,7 @@ public record Operators(
                         limits),
                 new InstanceOperator(beats, router, services, log, clock, origins, acceptance, limits, overrides),
                 router,
-                new ServiceOperator(loop, services, store, log, origins, limits),
+                new ServiceOperator(services, store, log, origins, limits),
                 overrides);
     }
 }

@@ -6,6 +6,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.port.DistroClock;
+import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.InstanceOverride;
 import io.registry.server.core.persistent.InstancePatch;
 import io.registry.server.core.persistent.OverrideTarget;
@@ -18,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +85,16 @@ public final class OverrideOperator {
             throw invalid("end: " + expiresAtMillis + " (expected: after now, " + now + ", and within "
                     + TERM_MAX.toDays() + " days)");
         }
+        Map<String, String> metadata = set.metadata() == null ? Map.of() : set.metadata();
+        InstanceOverride override = new InstanceOverride(set.weight(), set.enabled(), metadata, now, expiresAtMillis);
+        return log.whenCurrent(() -> {
+            checkPresent(service, target);
+            checkRoom(service, target);
+            return put(service, target, override);
+        });
+    }
+
+    private void checkPresent(ServiceKey service, OverrideTarget target) {
         if (target.scope() == OverrideTarget.Scope.INCARNATION
                 && services.viewOrAbsent(service).instance(target.ip(), target.port(), target.cluster()) == null) {
             throw new RegistryException(
@@ -92,10 +102,6 @@ public final class OverrideOperator {
                     "instance " + target + " of " + service.groupedName()
                             + " is not there (expected: one that is, or scope=address)");
         }
-        checkRoom(service, target);
-        Map<String, String> metadata = set.metadata() == null ? Map.of() : set.metadata();
-        InstanceOverride override = new InstanceOverride(set.weight(), set.enabled(), metadata, now, expiresAtMillis);
-        return put(service, target, override);
     }
 
     CompletionStage<@Nullable Void> put(ServiceKey service, OverrideTarget target, InstanceOverride override) {
@@ -128,7 +134,7 @@ public final class OverrideOperator {
         long now = clock.wallMillis();
         PersistentCommand change = new PersistentCommand.MergeMetadata(service, instances, metadata, remove, now);
         if (remove) {
-            return log.propose(change);
+            return log.propose(change).thenAccept(result -> {});
         }
         List<Place> places = instances.stream()
                 .map(instance -> new Place(service, OverrideTarget.incarnation(instance)))
@@ -147,7 +153,9 @@ public final class OverrideOperator {
         reserve(places, length);
         try {
             check.run();
-            return log.propose(change).whenComplete((done, failure) -> reserve(places, -length));
+            return log.propose(change)
+                    .whenComplete((done, failure) -> reserve(places, -length))
+                    .thenAccept(result -> {});
         } catch (RuntimeException e) {
             reserve(places, -length);
             throw e;
@@ -161,13 +169,10 @@ public final class OverrideOperator {
         }
     }
 
-    /** Removes a target's override; returns whether there was one. */
+    /** Removes a target's override; returns whether one was stored, as an expired one is for a moment. */
     public CompletionStage<Boolean> remove(ServiceKey service, OverrideTarget target) {
-        if (!live(service).overrides().containsKey(target)) {
-            return CompletableFuture.completedFuture(false);
-        }
         return log.propose(new PersistentCommand.DropOverrides(service, List.of(target)))
-                .thenApply(done -> true);
+                .thenApply(result -> result == CommandResult.DONE);
     }
 
     /** Returns a service's unexpired overrides, in order. */

@@ -7,6 +7,7 @@ import io.registry.distro.port.DistroClock;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.event.LoopWatchdog;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.persistent.Staleness;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether this node serves clients. After a process pause, requests wait until it has caught up with the other
- * members. While the loop is stuck, it reports itself down.
+ * members. While the loop is stuck, or the persistent state is behind a leader, it reports itself down.
  *
  * <p><b>Threading</b>: listener methods on the loop, the others on any thread.
  */
@@ -41,6 +42,7 @@ public final class Readiness implements DistroListener<ServiceKey, ClientData> {
     private @Nullable RegistryLoop loop;
     private BooleanSupplier behind = () -> false;
     private BooleanSupplier stuck = () -> false;
+    private Supplier<Staleness> staleness = () -> Staleness.NONE;
     private Runnable onCurrent = () -> {};
 
     /** {@code overridden} supplies the status set by an operator, such as {@code DOWN}, or null. */
@@ -59,6 +61,16 @@ public final class Readiness implements DistroListener<ServiceKey, ClientData> {
         stuck = new LoopWatchdog(on, clock)::isStuck;
         behind = isBehind;
         onCurrent = whenCurrent;
+    }
+
+    /** Call once, before the node serves. {@code ofLog} is called on any thread. */
+    public void followLog(Supplier<Staleness> ofLog) {
+        staleness = ofLog;
+    }
+
+    /** Returns how old the persistent state may be. */
+    public Staleness staleness() {
+        return staleness.get();
     }
 
     /** Returns whether the node is catching up after a pause. Responses and pushes wait meanwhile. */
@@ -115,7 +127,7 @@ public final class Readiness implements DistroListener<ServiceKey, ClientData> {
 
     /**
      * Returns the Nacos server status. An operator's setting takes precedence. A node that is catching up reports
-     * {@code STARTING}, and one with a stuck loop {@code DOWN}.
+     * {@code STARTING}, and one with a stuck loop or behind the Raft log {@code DOWN}.
      */
     public String status() {
         String set = overridden.get();
@@ -124,7 +136,7 @@ public final class Readiness implements DistroListener<ServiceKey, ClientData> {
         }
         return switch (phase) {
             case STARTING -> "STARTING";
-            case UP -> stuck.getAsBoolean() ? "DOWN" : isBehind() ? "STARTING" : "UP";
+            case UP -> stuck.getAsBoolean() || staleness().isBehind() ? "DOWN" : isBehind() ? "STARTING" : "UP";
             case OUTSIDE, STOPPING -> "DOWN";
         };
     }

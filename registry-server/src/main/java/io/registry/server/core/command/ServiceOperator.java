@@ -6,8 +6,8 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.Origins;
-import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.ClusterConfig;
+import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.HealthCheck;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
@@ -32,7 +32,6 @@ public final class ServiceOperator {
     /** The limit on configured clusters per service; far above any real number of sites. */
     private static final int CLUSTERS_MAX = 1_000;
 
-    private final RegistryLoop loop;
     private final ServiceManager services;
     private final PersistentStore store;
     private final PersistentLog log;
@@ -40,13 +39,7 @@ public final class ServiceOperator {
     private final NodeLimits limits;
 
     ServiceOperator(
-            RegistryLoop loop,
-            ServiceManager services,
-            PersistentStore store,
-            PersistentLog log,
-            Origins origins,
-            NodeLimits limits) {
-        this.loop = loop;
+            ServiceManager services, PersistentStore store, PersistentLog log, Origins origins, NodeLimits limits) {
         this.services = services;
         this.store = store;
         this.log = log;
@@ -56,26 +49,54 @@ public final class ServiceOperator {
 
     /** Creates a service, which is kept until it is deleted. */
     public CompletionStage<@Nullable Void> create(ServiceKey service, ServiceMetadata metadata) {
-        if (services.view(service) != null) {
-            throw new RegistryException(
-                    ErrorCode.SERVICE_EXISTS, "specified service " + service.groupedName() + " already exists!");
-        }
-        limits.check(services, true, 0);
-        checkLength(metadata);
-        return done(log.propose(new PersistentCommand.PutService(service, metadata)));
+        return log.whenCurrent(() -> {
+            if (services.ephemeral(service) != null) {
+                throw exists(service);
+            }
+            limits.check(services, true, 0);
+            checkLength(metadata);
+            return log.proposeOr(
+                            new PersistentCommand.CreateService(service, metadata),
+                            new PersistentCommand.PutService(service, metadata))
+                    .thenAccept(result -> {
+                        if (result == CommandResult.CONFLICT) {
+                            throw exists(service);
+                        }
+                    });
+        });
+    }
+
+    private static RegistryException exists(ServiceKey service) {
+        return new RegistryException(
+                ErrorCode.SERVICE_EXISTS, "specified service " + service.groupedName() + " already exists!");
+    }
+
+    private static RegistryException notFound(ServiceKey service) {
+        return new RegistryException(ErrorCode.SERVICE_NOT_FOUND, "service " + service.groupedName() + " not found!");
     }
 
     /** Replaces a service's metadata. The service stays ephemeral or persistent. */
     public CompletionStage<@Nullable Void> update(ServiceKey service, ServiceMetadata metadata) {
-        ServiceView view = services.view(service);
-        if (view == null) {
-            throw new RegistryException(
-                    ErrorCode.SERVICE_NOT_FOUND, "service " + service.groupedName() + " not found!");
-        }
-        checkLength(metadata);
-        ServiceMetadata kept = new ServiceMetadata(
-                view.ephemeral(), metadata.protectThreshold(), metadata.metadata(), metadata.selector());
-        return done(log.propose(new PersistentCommand.PutService(service, kept)));
+        return log.whenCurrent(() -> {
+            Boolean ephemeral = services.ephemeral(service);
+            if (ephemeral == null) {
+                throw notFound(service);
+            }
+            checkLength(metadata);
+            ServiceMetadata kept = new ServiceMetadata(
+                    ephemeral, metadata.protectThreshold(), metadata.metadata(), metadata.selector());
+            PersistentCommand put = new PersistentCommand.PutService(service, kept);
+            // A service that only its instances have created has no metadata to replace.
+            boolean described = store.state().service(service).metadata() != null;
+            return (described
+                            ? log.proposeOr(new PersistentCommand.UpdateService(service, kept), put)
+                            : log.propose(put))
+                    .thenAccept(result -> {
+                        if (result == CommandResult.ABSENT) {
+                            throw notFound(service);
+                        }
+                    });
+        });
     }
 
     private void checkLength(ServiceMetadata metadata) {
@@ -83,27 +104,26 @@ public final class ServiceOperator {
         NodeLimits.checkText("selector expression", metadata.selector().expression(), Selector.EXPRESSION_MAX);
     }
 
-    /** Deletes a service that has no instances. */
+    /** Deletes a service that has no instances. Each member forgets it when it applies the command. */
     public CompletionStage<@Nullable Void> delete(ServiceKey service) {
-        ServiceView view = services.view(service);
-        if (view == null) {
-            throw new RegistryException(
-                    ErrorCode.SERVICE_NOT_FOUND, "service " + service.groupedName() + " not found!");
-        }
-        if (view.hasInstances()) {
-            throw new RegistryException(
-                    ErrorCode.SERVICE_NOT_EMPTY,
-                    "Service " + service.groupedName()
-                            + " is not empty, can't be delete. Please unregister instance first");
-        }
-        return log.propose(new PersistentCommand.RemoveService(service))
-                .thenCompose(change -> loop.call(() -> {
-                    ServiceView now = services.view(service);
-                    if (now != null && !now.hasInstances()) {
-                        services.remove(service);
-                    }
-                    return null;
-                }));
+        return log.whenCurrent(() -> {
+            boolean stored = store.state().services().containsKey(service);
+            ServiceView view = services.view(service);
+            if (view == null) {
+                throw notFound(service);
+            }
+            if (view.hasInstances()) {
+                throw new RegistryException(
+                        ErrorCode.SERVICE_NOT_EMPTY,
+                        "Service " + service.groupedName()
+                                + " is not empty, can't be delete. Please unregister instance first");
+            }
+            return log.propose(new PersistentCommand.RemoveService(service)).thenAccept(result -> {
+                if (stored && result == CommandResult.ABSENT) {
+                    throw notFound(service);
+                }
+            });
+        });
     }
 
     /** Returns a service, or throws {@code SERVICE_NOT_FOUND}. */
@@ -119,6 +139,10 @@ public final class ServiceOperator {
 
     /** Configures a cluster of an existing service. */
     public CompletionStage<@Nullable Void> updateCluster(ServiceKey service, String cluster, ClusterConfig config) {
+        return log.whenCurrent(() -> putCluster(service, cluster, config));
+    }
+
+    private CompletionStage<@Nullable Void> putCluster(ServiceKey service, String cluster, ClusterConfig config) {
         ServiceView view = services.view(service);
         if (view == null) {
             throw new RegistryException(ErrorCode.SERVICE_NOT_FOUND, "service not found:" + service.groupedName());
@@ -133,11 +157,17 @@ public final class ServiceOperator {
                     "described clusters of " + service.groupedName() + ": " + described.size()
                             + " (expected: fewer than " + CLUSTERS_MAX + " to add one)");
         }
-        return done(log.propose(new PersistentCommand.PutCluster(service, view.ephemeral(), cluster, config)));
+        return log.propose(new PersistentCommand.PutCluster(service, view.ephemeral(), cluster, config))
+                .thenAccept(result -> {});
     }
 
     /** Sets the health of a persistent instance whose cluster has no health check. */
     public CompletionStage<@Nullable Void> setHealth(
+            Origin origin, ServiceKey service, String ip, int port, String cluster, boolean healthy) {
+        return log.whenCurrent(() -> putHealth(origin, service, ip, port, cluster, healthy));
+    }
+
+    private CompletionStage<@Nullable Void> putHealth(
             Origin origin, ServiceKey service, String ip, int port, String cluster, boolean healthy) {
         ServiceView view = services.viewOrAbsent(service);
         if (view.cluster(cluster).check().type() != HealthCheck.Type.NONE) {
@@ -150,10 +180,12 @@ public final class ServiceOperator {
             throw new RegistryException(ErrorCode.INSTANCE_NOT_FOUND, "no matched ip found!");
         }
         PersistentCommand command = new PersistentCommand.SetHealth(service, ip, port, healthy);
-        return origins.proposing(origin, service, instance.address(), () -> log.propose(command));
-    }
-
-    private static <T> CompletionStage<@Nullable Void> done(CompletionStage<T> stage) {
-        return stage.thenApply(ignored -> null);
+        return origins.proposing(origin, service, instance.address(), () -> log.propose(command))
+                .thenAccept(result -> {
+                    // An ephemeral instance is never stored: its health follows its client.
+                    if (result == CommandResult.ABSENT && !instance.ephemeral()) {
+                        throw new RegistryException(ErrorCode.INSTANCE_NOT_FOUND, "no matched ip found!");
+                    }
+                });
     }
 }

@@ -2,8 +2,8 @@ package io.registry.server.core.config;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.server.cluster.MemberSupport;
 import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -15,7 +15,6 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -38,8 +37,6 @@ public final class ConfigOperator {
 
     private final PersistentStore store;
     private final PersistentLog log;
-    private final ConfigWrites writes;
-    private final MemberSupport readers;
     private final LongSupplier wallMillis;
     private final LongSupplier ids;
     private final BooleanSupplier complete;
@@ -73,16 +70,12 @@ public final class ConfigOperator {
     public ConfigOperator(
             PersistentStore store,
             PersistentLog log,
-            ConfigWrites writes,
-            MemberSupport readers,
             LongSupplier wallMillis,
             LongSupplier ids,
             BooleanSupplier complete,
             Limits limits) {
         this.store = store;
         this.log = log;
-        this.writes = writes;
-        this.readers = readers;
         this.wallMillis = wallMillis;
         this.ids = ids;
         this.complete = complete;
@@ -156,7 +149,12 @@ public final class ConfigOperator {
             checkRoom(1);
         }
         String condition = replaces.isBlank() ? null : replaces;
-        return readers.all().thenCompose(can -> write(new PersistentCommand.PutConfig(key, entry, condition)));
+        return log.propose(new PersistentCommand.PutConfig(key, entry, condition))
+                .thenAccept(result -> {
+                    if (result == CommandResult.CONFLICT) {
+                        throw new RegistryException(ErrorCode.ILLEGAL_STATE, CAS_FAILED);
+                    }
+                });
     }
 
     /** Throws if {@link #publish} would reject the draft. */
@@ -215,42 +213,9 @@ public final class ConfigOperator {
         return value;
     }
 
-    private CompletionStage<@Nullable Void> write(PersistentCommand.PutConfig command) {
-        if (command.replaces() == null) {
-            return log.propose(command);
-        }
-        long id = command.entry().writeId();
-        writes.begin(id);
-        CompletionStage<@Nullable Void> written;
-        try {
-            written = log.propose(command);
-        } catch (RegistryException e) {
-            writes.end(id);
-            throw e;
-        }
-        CompletableFuture<@Nullable Void> result = new CompletableFuture<>();
-        var unused = written.whenComplete((done, failure) -> {
-            ConfigWrites.Outcome outcome = writes.end(id);
-            if (failure != null) {
-                result.completeExceptionally(failure);
-                return;
-            }
-            switch (outcome) {
-                case DONE -> result.complete(null);
-                case CONFLICT ->
-                    result.completeExceptionally(new RegistryException(ErrorCode.ILLEGAL_STATE, CAS_FAILED));
-                case UNSEEN ->
-                    result.completeExceptionally(new RegistryException(
-                            ErrorCode.NO_LEADER, "cannot tell whether it was written: this node is still loading"));
-            }
-        });
-        return result;
-    }
-
     /** Removes an entry if it exists. */
     public CompletionStage<@Nullable Void> remove(ConfigKey key) {
-        // Propose even if the entry is absent locally: this member may lag.
-        return readers.all().thenCompose(can -> log.propose(new PersistentCommand.RemoveConfig(key)));
+        return log.propose(new PersistentCommand.RemoveConfig(key)).thenAccept(result -> {});
     }
 
     private static String md5(byte[] text) {

@@ -5,6 +5,7 @@ import io.registry.api.error.RegistryException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +44,7 @@ public final class BoundedLog implements PersistentLog {
      * @throws RegistryException {@code OVER_LIMIT} if the state would exceed the limit; nothing is proposed
      */
     @Override
-    public CompletionStage<@Nullable Void> propose(PersistentCommand command) {
+    public CompletionStage<CommandResult> propose(PersistentCommand command) {
         long growth = command.ignoresSizeLimit() ? 0 : store.growth(command);
         if (growth <= 0) {
             return log.propose(command);
@@ -62,6 +63,16 @@ public final class BoundedLog implements PersistentLog {
             pendingBytes.addAndGet(-growth);
             throw e;
         }
+    }
+
+    @Override
+    public <T extends @Nullable Object> CompletionStage<T> whenCurrent(Supplier<CompletionStage<T>> step) {
+        return log.whenCurrent(step);
+    }
+
+    @Override
+    public int featureLevel() {
+        return log.featureLevel();
     }
 
     @Override

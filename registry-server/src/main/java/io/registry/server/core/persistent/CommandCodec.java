@@ -49,7 +49,11 @@ public final class CommandCodec {
             kind(26, PersistentCommand.RemoveConfig.class),
             kind(27, PersistentCommand.PutDrain.class),
             kind(28, PersistentCommand.RemoveDrain.class),
-            kind(29, PersistentCommand.ExpireDrains.class));
+            kind(29, PersistentCommand.ExpireDrains.class),
+            kind(30, PersistentCommand.CreateNamespace.class),
+            kind(31, PersistentCommand.UpdateNamespace.class),
+            kind(32, PersistentCommand.CreateService.class),
+            kind(33, PersistentCommand.UpdateService.class));
 
     private static final int VERSION_FIELD = 1;
 

@@ -7,17 +7,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param before null if the entry did not exist
  * @param after null if the entry was removed
- * @param conflictId the write id of a compare-and-set that failed, otherwise 0
  */
 public record ConfigChange(
         ConfigKey key,
         @Nullable ConfigEntry before,
-        @Nullable ConfigEntry after,
-        long conflictId) {
-
-    public ConfigChange(ConfigKey key, @Nullable ConfigEntry before, @Nullable ConfigEntry after) {
-        this(key, before, after, 0);
-    }
+        @Nullable ConfigEntry after) {
 
     /** Returns whether the text changed. */
     public boolean textChanged() {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>To add a command, declare its record here and give it a number in {@link CommandCodec}. The order of its
  * components is its stored format (see {@link RecordCodec}). Tests then require its message in {@code persistent.proto}
- * and a golden sample. Older members halt at an unknown command, so propose a new one only when all members support it.
+ * and a golden sample. Older members halt at an unknown command, so a new one needs a new {@link FeatureLevel}.
  */
 public sealed interface PersistentCommand {
 
@@ -28,6 +28,11 @@ public sealed interface PersistentCommand {
         return false;
     }
 
+    /** Returns the {@link FeatureLevel} that members need to apply this command. */
+    default int featureLevel() {
+        return FeatureLevel.BASE;
+    }
+
     /** Registers or replaces a persistent instance. */
     record PutInstance(ServiceKey service, Instance instance) implements PersistentCommand {
         @Override
@@ -40,7 +45,10 @@ public sealed interface PersistentCommand {
     record RemoveInstance(ServiceKey service, String ip, int port) implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
-            return editor.setInstance(service, ip + ":" + port, null);
+            String address = ip + ":" + port;
+            return editor.state().service(service).instances().containsKey(address)
+                    ? editor.setInstance(service, address, null)
+                    : editor.absent();
         }
 
         @Override
@@ -55,7 +63,7 @@ public sealed interface PersistentCommand {
         public PersistentChange applyTo(StateEditor editor) {
             Instance instance = editor.state().service(service).instances().get(ip + ":" + port);
             return instance == null
-                    ? PersistentChange.ELSEWHERE
+                    ? editor.absent()
                     : editor.setInstance(service, instance.address(), instance.withHealthy(healthy));
         }
     }
@@ -68,13 +76,50 @@ public sealed interface PersistentCommand {
         }
     }
 
-    /** Removes a service's metadata, cluster settings and overrides, but not its instances. */
+    /** Creates a service, unless it has metadata or persistent instances. */
+    record CreateService(ServiceKey service, ServiceMetadata metadata) implements PersistentCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            PersistentState.Service before = editor.state().service(service);
+            return before.metadata() == null && before.instances().isEmpty()
+                    ? editor.setMetadata(service, metadata)
+                    : editor.conflict();
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.CONDITIONS;
+        }
+    }
+
+    /** Replaces a service's metadata if it has some. */
+    record UpdateService(ServiceKey service, ServiceMetadata metadata) implements PersistentCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.state().service(service).metadata() == null
+                    ? editor.absent()
+                    : editor.setMetadata(service, metadata);
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.CONDITIONS;
+        }
+    }
+
+    /**
+     * Removes a service's metadata, cluster settings and overrides, but not its instances. Listeners receive the change
+     * even if nothing was stored, because members also know services that once had ephemeral instances.
+     */
     record RemoveService(ServiceKey service) implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             PersistentState.Service before = editor.state().service(service);
             before.clusters().keySet().forEach(name -> editor.setCluster(service, name, null));
             before.overrides().keySet().forEach(target -> editor.setOverride(service, target, null));
+            if (before.isEmpty()) {
+                editor.absent();
+            }
             return editor.setMetadata(service, null);
         }
     }
@@ -144,6 +189,9 @@ public sealed interface PersistentCommand {
 
         @Override
         public PersistentChange applyTo(StateEditor editor) {
+            if (targets.stream().noneMatch(editor.state().service(service).overrides()::containsKey)) {
+                return editor.absent();
+            }
             targets.forEach(target -> editor.setOverride(service, target, null));
             return editor.serviceChange(service);
         }
@@ -179,11 +227,41 @@ public sealed interface PersistentCommand {
         }
     }
 
+    /** Creates a namespace unless it exists. */
+    record CreateNamespace(Namespace namespace) implements PersistentCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.state().namespaces().containsKey(namespace.id())
+                    ? editor.conflict()
+                    : editor.setNamespace(namespace.id(), namespace);
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.CONDITIONS;
+        }
+    }
+
+    /** Renames a namespace if it exists. */
+    record UpdateNamespace(Namespace namespace) implements PersistentCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.state().namespaces().containsKey(namespace.id())
+                    ? editor.setNamespace(namespace.id(), namespace)
+                    : editor.absent();
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.CONDITIONS;
+        }
+    }
+
     /** Removes a namespace if it exists. */
     record RemoveNamespace(String id) implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
-            return editor.setNamespace(id, null);
+            return editor.state().namespaces().containsKey(id) ? editor.setNamespace(id, null) : editor.absent();
         }
     }
 
@@ -204,7 +282,9 @@ public sealed interface PersistentCommand {
     record FoundAccess(String administrator, String passwordHash, SigningKey key) implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
-            return editor.updateAccounts(accounts -> accounts.founded(administrator, passwordHash, key));
+            return editor.state().accounts().keys().isEmpty()
+                    ? editor.updateAccounts(accounts -> accounts.founded(administrator, passwordHash, key))
+                    : editor.conflict();
         }
 
         @Override
@@ -227,8 +307,9 @@ public sealed interface PersistentCommand {
             String name, String passwordHash, @Nullable String replaces) implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
-            if (replaces != null && !replaces.equals(editor.state().accounts().passwordHash(name))) {
-                return PersistentChange.ELSEWHERE;
+            String present = editor.state().accounts().passwordHash(name);
+            if (replaces != null && !replaces.equals(present)) {
+                return present.isEmpty() ? editor.absent() : editor.conflict();
             }
             return editor.updateUser(name, accounts -> accounts.withPassword(name, passwordHash));
         }
@@ -243,15 +324,23 @@ public sealed interface PersistentCommand {
     record RemoveUser(String name) implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
-            return editor.updateAccounts(accounts -> accounts.without(name));
+            return editor.state().accounts().user(name) == null
+                    ? editor.absent()
+                    : editor.updateAccounts(accounts -> accounts.without(name));
         }
     }
 
-    /** Gives a role to a user if the user exists. */
+    /** Gives a role to a user if the user exists and does not have it. */
     record BindRole(String role, String user) implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
-            return editor.updateUser(user, accounts -> accounts.withRole(role, user));
+            Account account = editor.state().accounts().user(user);
+            if (account == null) {
+                return editor.absent();
+            }
+            return account.roles().contains(role)
+                    ? editor.conflict()
+                    : editor.updateUser(user, accounts -> accounts.withRole(role, user));
         }
     }
 
@@ -259,7 +348,10 @@ public sealed interface PersistentCommand {
     record UnbindRole(String role, String user) implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
-            return editor.updateAccounts(accounts -> accounts.withoutRole(role, user));
+            Account account = editor.state().accounts().user(user);
+            return account == null || !account.roles().contains(role)
+                    ? editor.absent()
+                    : editor.updateAccounts(accounts -> accounts.withoutRole(role, user));
         }
     }
 
@@ -267,7 +359,9 @@ public sealed interface PersistentCommand {
     record Grant(Permission permission) implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
-            return editor.updatePermission(permission, accounts -> accounts.with(permission));
+            return editor.state().accounts().hasRole(permission.role())
+                    ? editor.updatePermission(permission, accounts -> accounts.with(permission))
+                    : editor.absent();
         }
     }
 
@@ -275,7 +369,9 @@ public sealed interface PersistentCommand {
     record Revoke(Permission permission) implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
-            return editor.updatePermission(permission, accounts -> accounts.without(permission));
+            return editor.state().accounts().permissions().contains(permission)
+                    ? editor.updatePermission(permission, accounts -> accounts.without(permission))
+                    : editor.absent();
         }
     }
 
@@ -304,9 +400,14 @@ public sealed interface PersistentCommand {
         public PersistentChange applyTo(StateEditor editor) {
             ConfigEntry before = editor.state().configuration().get(key);
             if (before != null && replaces != null && !before.md5().equals(replaces)) {
-                return PersistentChange.of(new ConfigChange(key, before, before, entry.writeId()));
+                return editor.conflict();
             }
             return editor.setConfig(key, before == null ? entry : entry.createdAt(before.createdMillis()));
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.CONFIGURATION;
         }
     }
 
@@ -314,9 +415,12 @@ public sealed interface PersistentCommand {
     record RemoveConfig(ConfigKey key) implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
-            return editor.state().configuration().containsKey(key)
-                    ? editor.setConfig(key, null)
-                    : PersistentChange.ELSEWHERE;
+            return editor.state().configuration().containsKey(key) ? editor.setConfig(key, null) : editor.absent();
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.CONFIGURATION;
         }
     }
 
@@ -326,13 +430,23 @@ public sealed interface PersistentCommand {
         public PersistentChange applyTo(StateEditor editor) {
             return editor.setDrain(drain.id(), drain);
         }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.CONFIGURATION;
+        }
     }
 
     /** Removes a drain if it exists. */
     record RemoveDrain(String id) implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
-            return editor.setDrain(id, null);
+            return editor.state().drains().containsKey(id) ? editor.setDrain(id, null) : editor.absent();
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.CONFIGURATION;
         }
     }
 
@@ -346,6 +460,11 @@ public sealed interface PersistentCommand {
                 }
             }
             return PersistentChange.ELSEWHERE;
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.CONFIGURATION;
         }
     }
 }

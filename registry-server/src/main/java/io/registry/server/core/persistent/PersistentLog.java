@@ -2,6 +2,7 @@ package io.registry.server.core.persistent;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,13 +24,35 @@ public interface PersistentLog extends AutoCloseable {
     /**
      * Proposes a command without blocking.
      *
-     * @return completes when the command is committed, applied on this member and delivered to the listener
+     * @return the state machine's result, once the command is committed, applied on this member and delivered to the
+     *     listener
      * @throws io.registry.api.error.RegistryException directly or through the stage: {@code NO_LEADER} without a
      *     quorum, {@code STORAGE} if this member cannot store it, {@code OVERLOADED} if too many proposals are pending,
-     *     {@code OVER_LIMIT} if the command or state is too large. Except after {@code OVER_LIMIT}, the command may
-     *     still commit
+     *     {@code OVER_LIMIT} if the command or state is too large, {@code NOT_READY} if a member lacks its
+     *     {@link FeatureLevel}. Except after the last two, the command may still commit
      */
-    CompletionStage<@Nullable Void> propose(PersistentCommand command);
+    CompletionStage<CommandResult> propose(PersistentCommand command);
+
+    /**
+     * Runs a step once this member shows everything that was committed before the call. A write that is refused, skipped
+     * or shaped by what this member knows must run as such a step: otherwise it would miss a write that another member
+     * has just acknowledged. A standalone node runs the step at once; a member runs all steps on one thread, so they
+     * must not block.
+     *
+     * @return the step's result; fails with {@code NO_LEADER}, without running the step, if no leader confirms in time
+     */
+    <T extends @Nullable Object> CompletionStage<T> whenCurrent(Supplier<CompletionStage<T>> step);
+
+    /** Returns the {@link FeatureLevel} up to which commands may be proposed now. Thread-safe. */
+    int featureLevel();
+
+    /**
+     * Proposes a conditional command. While a member is too old for it, proposes one that writes without the condition;
+     * the caller has checked that in {@link #whenCurrent}, so only a concurrent write can go unnoticed.
+     */
+    default CompletionStage<CommandResult> proposeOr(PersistentCommand conditional, PersistentCommand unconditional) {
+        return propose(conditional.featureLevel() <= featureLevel() ? conditional : unconditional);
+    }
 
     /** Returns whether this member is the leader, as a standalone node is. Thread-safe. */
     boolean leads();

@@ -101,8 +101,9 @@ public record PersistentState(
         return new PersistentState(services, namespaces, newSwitches, accounts, configuration, drains);
     }
 
-    public PersistentState withoutKeys() {
-        return withAccounts(accounts.withoutKeys());
+    /** Returns what a backup holds: all but the signing keys and the feature level, which belong to one cluster. */
+    public PersistentState portable() {
+        return withAccounts(accounts.withoutKeys()).withSwitches(switches.minus(FeatureLevel.SWITCH));
     }
 
     PersistentState withAccounts(Accounts newAccounts) {

@@ -14,6 +14,9 @@ public final class PersistentStore {
     private volatile PersistentState state = PersistentState.EMPTY;
     private volatile long bytes;
 
+    /** What a command did: the result for its caller, and the change for listeners. */
+    public record Applied(CommandResult result, PersistentChange change) {}
+
     /** Returns the state after the last applied command. */
     public PersistentState state() {
         return state;
@@ -32,13 +35,13 @@ public final class PersistentStore {
     }
 
     /** Readers see all edits of the command at once. */
-    public PersistentChange apply(PersistentCommand command) {
+    public Applied apply(PersistentCommand command) {
         StateEditor editor = new StateEditor(state);
         PersistentChange change = command.applyTo(editor);
         long size = bytes + editor.growth();
         state = editor.state();
         bytes = size;
-        return change;
+        return new Applied(editor.result(), change);
     }
 
     /**

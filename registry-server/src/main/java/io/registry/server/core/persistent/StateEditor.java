@@ -19,6 +19,7 @@ import org.pcollections.TreePMap;
 final class StateEditor {
     private PersistentState state;
     private long growth;
+    private CommandResult result = CommandResult.DONE;
 
     StateEditor(PersistentState state) {
         this.state = state;
@@ -31,6 +32,22 @@ final class StateEditor {
     /** Returns the bytes that the edits have added; negative if the state has shrunk. */
     long growth() {
         return growth;
+    }
+
+    CommandResult result() {
+        return result;
+    }
+
+    /** Ends a command whose target does not exist. */
+    PersistentChange absent() {
+        result = CommandResult.ABSENT;
+        return PersistentChange.ELSEWHERE;
+    }
+
+    /** Ends a command whose condition does not hold. */
+    PersistentChange conflict() {
+        result = CommandResult.CONFLICT;
+        return PersistentChange.ELSEWHERE;
     }
 
     /** Returns a change that may affect any instance of the service. */

@@ -375,6 +375,10 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
                 entry,
                 new ServiceState(
                         ++revision, kind, state.publications(), state.held(), persistent, stored, drains, onPurpose));
+        if (change.after() == null && change.address() == null && entry.state().isBare()) {
+            // The service was deleted.
+            remove(key);
+        }
     }
 
     /** Applies the stored drains that have not expired. Scans all instances if they have changed. On the loop. */

@@ -4,15 +4,19 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.proto.json.Utf8Json;
 import io.registry.server.core.command.Readiness;
+import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.http.Access;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Audit;
 import io.registry.server.http.Dialect;
+import io.registry.server.http.HttpCall;
 import io.registry.server.http.HttpErrors;
+import io.registry.server.http.HttpParams;
 import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
+import io.registry.server.http.Values;
 import io.registry.server.storage.BackupCounts;
 import io.registry.server.storage.BackupFile;
 import io.registry.server.storage.BackupSource;
@@ -31,6 +35,7 @@ import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -47,6 +52,8 @@ public final class BackupRoutes {
     private static final Logger LOG = LoggerFactory.getLogger(BackupRoutes.class);
     private static final String RESTORE = "/v3/admin/core/ops/restore";
 
+    private static final String ALLOW_STALE = "allowStale";
+
     /** The deadline for one upload or download. */
     private static final Duration TRANSFER_MAX = Duration.ofMinutes(10);
 
@@ -55,6 +62,7 @@ public final class BackupRoutes {
 
     private static final int CHUNK = 1 << 16;
 
+    private final PersistentLog log;
     private final PersistentStore store;
     private final Restore restore;
     private final Readiness readiness;
@@ -83,12 +91,14 @@ public final class BackupRoutes {
      * @param nanos a monotonic clock
      */
     public BackupRoutes(
+            PersistentLog log,
             PersistentStore store,
             Restore restore,
             Readiness readiness,
             Source source,
             LongSupplier nanos,
             Place place) {
+        this.log = log;
         this.store = store;
         this.restore = restore;
         this.readiness = readiness;
@@ -100,7 +110,10 @@ public final class BackupRoutes {
     public void addTo(Routes routes) {
         Access export = Access.ADMINISTER.audited(Audit.ALWAYS);
         routes.stream("GET", "/v3/admin/core/ops/backup", export, Dialect.ENVELOPE, (request, response) -> {
-            return exclusively(() -> download(response));
+            String stale =
+                    HttpParams.parse(request.getQueryString(), new byte[0]).text(ALLOW_STALE, "false");
+            boolean allowStale = Values.bool(ALLOW_STALE, stale);
+            return exclusively(() -> download(allowStale ? store.state() : currentState(), response));
         });
         routes.stream(
                 "POST",
@@ -147,8 +160,19 @@ public final class BackupRoutes {
         }
     }
 
-    private @Nullable Answer download(HttpServletResponse response) throws IOException {
-        PersistentState state = store.state();
+    private PersistentState currentState() {
+        try {
+            return HttpCall.await(log.whenCurrent(() -> CompletableFuture.completedFuture(store.state())), "backup");
+        } catch (RegistryException e) {
+            throw new RegistryException(
+                    ErrorCode.NOT_READY,
+                    "a backup of this member could lack acknowledged changes: " + e.getMessage()
+                            + " (expected: a member that has caught up, or " + ALLOW_STALE
+                            + "=true, which is --allow-stale in the backup command)");
+        }
+    }
+
+    private @Nullable Answer download(PersistentState state, HttpServletResponse response) throws IOException {
         BackupSource origin = source.now();
         response.setStatus(200);
         response.setContentType("application/octet-stream");

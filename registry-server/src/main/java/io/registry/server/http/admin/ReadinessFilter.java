@@ -8,7 +8,7 @@ import io.registry.server.http.ResultBody;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects naming calls that the node's status forbids, and paths that an operator has blocked. Setting a switch is
+ * Rejects calls that the node's status forbids, and paths that an operator has blocked. Setting a switch is
  * always allowed; otherwise a disabled node could not be enabled again.
  */
 public final class ReadinessFilter implements Gate {
@@ -28,6 +28,11 @@ public final class ReadinessFilter implements Gate {
         if (path.startsWith("/prometheus") && (readiness.phase() == Readiness.Phase.STARTING || readiness.isBehind())) {
             // After an error Prometheus keeps its current targets.
             return Answer.bare(503, refusal("STARTING"));
+        }
+        if ((path.startsWith("/v1/cs/") || path.startsWith("/v2/cs/") || path.startsWith("/v3/admin/cs/"))
+                && readiness.staleness().isBehind()) {
+            // Clients then try another member, where listeners hear of changes.
+            return Answer.bare(503, refusal("DOWN"));
         }
         if (!envelope && !path.startsWith("/v1/ns/")) {
             return null;

@@ -68,7 +68,11 @@ class PersistentFormatTest {
             new PersistentCommand.PutDrain(new Drain(
                     "d", List.of(new Drain.Address("a", 80), new Drain.Address("b", Drain.Address.ALL_PORTS)), 21)),
             new PersistentCommand.RemoveDrain("d"),
-            new PersistentCommand.ExpireDrains(22));
+            new PersistentCommand.ExpireDrains(22),
+            new PersistentCommand.CreateNamespace(new Namespace("a", "b", "c")),
+            new PersistentCommand.UpdateNamespace(new Namespace("a", "b", "c")),
+            new PersistentCommand.CreateService(SERVICE, ServiceMetadata.plain(true)),
+            new PersistentCommand.UpdateService(SERVICE, ServiceMetadata.plain(true)));
 
     static Stream<PersistentCommand> samples() {
         return Stream.concat(WRITES.stream(), OTHERS.stream());

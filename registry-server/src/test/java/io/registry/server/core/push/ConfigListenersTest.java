@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.UnkeptLog;
-import io.registry.server.core.config.ConfigWrites;
+import io.registry.server.core.config.ConfigEvents;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
@@ -26,7 +26,7 @@ class ConfigListenersTest {
 
     private final CoreFixture core = new CoreFixture();
     private final ConfigListeners listeners = core.configListeners;
-    private final UnkeptLog log = new UnkeptLog(core.loop, core.store, new ConfigWrites(core.events), () -> true);
+    private final UnkeptLog log = new UnkeptLog(core.loop, core.store, new ConfigEvents(core.events), () -> true);
 
     ConfigListenersTest() {
         core.start(List.of());

@@ -7,9 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
-import io.registry.distro.model.NodeId;
-import io.registry.server.cluster.MemberSupport;
-import io.registry.server.cluster.PeerCommand;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.UnkeptLog;
 import io.registry.server.core.command.ClientCatalog;
@@ -48,18 +45,7 @@ class DrainTest extends Publishers {
             },
             () -> core.logInOrder);
     private final DrainOperator drains = new DrainOperator(
-            core.services,
-            new ClientCatalog(core.clients, core.services, core.store),
-            log,
-            core.time,
-            new MemberSupport(
-                    "drains",
-                    new PeerCommand.ReadsDrains(),
-                    () -> false,
-                    new CoreFixture.Lone(new NodeId("n1")),
-                    (peer, command, deadline) -> {
-                        throw new AssertionError("no other member");
-                    }));
+            core.services, new ClientCatalog(core.clients, core.services, core.store), log, core.time);
 
     @BeforeEach
     void start() {

@@ -125,7 +125,7 @@ class ListsOfEverythingTest {
     }
 
     private void keep(PersistentCommand command) {
-        node.services.changed(node.store.apply(command));
+        node.services.changed(node.store.apply(command).change());
     }
 
     @Test

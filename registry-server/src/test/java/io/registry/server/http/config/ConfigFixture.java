@@ -1,17 +1,13 @@
 package io.registry.server.http.config;
 
-import io.registry.distro.model.NodeId;
 import io.registry.server.auth.AccessConfig;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Authenticator;
 import io.registry.server.auth.DenialReport;
-import io.registry.server.cluster.MemberSupport;
-import io.registry.server.cluster.PeerCommand;
-import io.registry.server.core.CoreFixture;
 import io.registry.server.core.ManualTime;
 import io.registry.server.core.UnkeptLog;
+import io.registry.server.core.config.ConfigEvents;
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.config.ConfigWrites;
 import io.registry.server.core.event.EventBus;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.ConfigKey;
@@ -28,21 +24,11 @@ final class ConfigFixture {
     private final RegistryLoop loop = new RegistryLoop(time, 1_000);
     private final PersistentStore store = new PersistentStore();
     private final EventBus events = new EventBus();
-    private final ConfigWrites writes = new ConfigWrites(events);
     private long lastId;
     BooleanSupplier complete = () -> true;
     final ConfigOperator configuration = new ConfigOperator(
             store,
-            new UnkeptLog(loop, store, writes, () -> true),
-            writes,
-            new MemberSupport(
-                    "configuration",
-                    new PeerCommand.ReadsConfig(),
-                    () -> false,
-                    new CoreFixture.Lone(new NodeId("n1")),
-                    (peer, command, deadline) -> {
-                        throw new AssertionError("there is no other node");
-                    }),
+            new UnkeptLog(loop, store, new ConfigEvents(events), () -> true),
             time::wallMillis,
             () -> ++lastId,
             () -> complete.getAsBoolean(),

@@ -1,0 +1,46 @@
+package io.registry.server.core.persistent;
+
+/**
+ * Versions of what members can store. An older member halts at a command that it does not know, so each command names
+ * the level that it needs, and may be proposed only when the cluster has committed that level.
+ *
+ * <p>The level is stored as a switch that no route sets. Every release can store a switch, so a level can be committed
+ * while members of several versions run, and committing it does not by itself prevent a downgrade.
+ */
+public final class FeatureLevel {
+
+    public static final int BASE = 0;
+
+    /** Configuration entries and drains. */
+    public static final int CONFIGURATION = 1;
+
+    /** Commands that create or update a namespace or service only if it is absent or present. */
+    public static final int CONDITIONS = 2;
+
+    /** The highest level that this server supports. */
+    public static final int SUPPORTED = CONDITIONS;
+
+    static final String SWITCH = "featureLevel";
+
+    private FeatureLevel() {}
+
+    /** Returns the level that all members have confirmed. */
+    public static int of(PersistentState state) {
+        String stored = state.switches().get(SWITCH);
+        if (stored != null) {
+            return Integer.parseInt(stored);
+        }
+        // Members that commit no level stored these only after all had confirmed them.
+        return state.configuration().isEmpty() && state.drains().isEmpty() ? BASE : CONFIGURATION;
+    }
+
+    /** Returns the command that commits a level. */
+    public static PersistentCommand commit(int level) {
+        return new PersistentCommand.SetSwitch(SWITCH, Integer.toString(level));
+    }
+
+    /** Returns whether a stored switch holds the level. It describes one cluster's members, so restores skip it. */
+    public static boolean isSwitch(String entry) {
+        return entry.equals(SWITCH);
+    }
+}

@@ -1,0 +1,29 @@
+package io.registry.server.raft;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.server.core.persistent.CommandCodec;
+import io.registry.server.core.persistent.PersistentStore;
+import java.nio.ByteBuffer;
+
+/**
+ * Checks that the local disk has room for a command: on the member that is called, and again on the leader.
+ *
+ * <p><b>Threading</b>: thread-safe.
+ */
+record Admission(DiskBudget disk, PersistentStore store) {
+
+    /** Any command that only names its target is shorter. */
+    private static final int REMOVAL_BYTES_MAX = 4 << 10;
+
+    /** Throws {@code STORAGE} unless there is room. A removal may use the reserve, because it makes room. */
+    void check(byte[] entry) {
+        if (!disk.hasRoom() && !(isRemoval(entry) && disk.fits(entry.length))) {
+            throw new RegistryException(ErrorCode.STORAGE, disk.refusal());
+        }
+    }
+
+    private boolean isRemoval(byte[] entry) {
+        return entry.length <= REMOVAL_BYTES_MAX && store.growth(CommandCodec.decode(ByteBuffer.wrap(entry))) < 0;
+    }
+}

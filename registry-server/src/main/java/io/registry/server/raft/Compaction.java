@@ -1,0 +1,143 @@
+package io.registry.server.raft;
+
+import io.registry.server.core.persistent.PersistentState;
+import java.io.IOException;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces the applied part of the Raft log by a snapshot when the {@link DiskBudget} or the number of entries asks for
+ * it. That normally happens beside the apply thread. If entries come faster, as in a replay, the apply thread waits for
+ * it, which bounds both the files and what Ratis caches of them.
+ *
+ * <p><b>Threading</b>: thread-safe; blocks while a snapshot is written.
+ */
+final class Compaction {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Compaction.class);
+
+    /** The calls of {@link #whenDue} that are skipped after a write has failed. */
+    private static final int CHECKS_BEFORE_RETRY = 5;
+
+    /**
+     * The state after an entry.
+     *
+     * @param logBytes the sum of all entries applied since the log was opened
+     */
+    record Position(TermIndex at, PersistentState state, long stateBytes, long logBytes) {}
+
+    interface Log {
+
+        /** Returns the latest applied position, or null while no snapshot may be taken. */
+        @Nullable
+        Position position();
+
+        void purge(long index) throws IOException;
+    }
+
+    /** What the latest snapshot covers. It does not retain the state. */
+    private record Baseline(long index, long stateBytes, long logBytes) {}
+
+    private final SnapshotFiles files;
+    private final DiskBudget disk;
+    private final int entriesMax;
+    private final Log log;
+    private final ReentrantLock writing = new ReentrantLock();
+    private volatile Baseline baseline = new Baseline(-1, 0, 0);
+
+    /** Whether the last attempt has failed, which leaves the retries to {@link #whenDue}. */
+    private volatile boolean failing;
+
+    private int checksToSkip;
+
+    Compaction(SnapshotFiles files, DiskBudget disk, int entriesMax, Log log) {
+        this.files = files;
+        this.disk = disk;
+        this.entriesMax = entriesMax;
+        this.log = log;
+    }
+
+    /** Records a snapshot that was written, loaded or installed. */
+    void covered(Position position) {
+        baseline = new Baseline(position.at().getIndex(), position.stateBytes(), position.logBytes());
+    }
+
+    /** Call about once a second. */
+    void whenDue() {
+        exclusively(() -> {
+            Position now = log.position();
+            if (checksToSkip > 0) {
+                checksToSkip--;
+            } else if (now != null
+                    && (entries(now) >= entriesMax || disk.isCompactionDue(surplus(now), now.stateBytes()))) {
+                compact(now);
+            }
+        });
+    }
+
+    /** Call on the apply thread after each command. */
+    void whenOverdue(Position now) {
+        if (isOverdue(now)) {
+            exclusively(() -> {
+                if (isOverdue(now) && log.position() != null) {
+                    compact(now);
+                }
+            });
+        }
+    }
+
+    /** Runs a step while no snapshot is being written. */
+    void exclusively(Runnable step) {
+        writing.lock();
+        try {
+            step.run();
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    private boolean isOverdue(Position now) {
+        return !failing
+                && (entries(now) >= entriesMax * 3L / 2 || surplus(now) >= disk.surplusMax(now.stateBytes()) * 3 / 2);
+    }
+
+    private long entries(Position now) {
+        return now.at().getIndex() - baseline.index();
+    }
+
+    /** Returns the entries since the snapshot, plus what has been removed from the state that it holds. */
+    private long surplus(Position now) {
+        Baseline covered = baseline;
+        return now.logBytes() - covered.logBytes() + Math.max(0, covered.stateBytes() - now.stateBytes());
+    }
+
+    private void compact(Position now) {
+        if (!disk.fits(now.stateBytes())) {
+            failed("no room for " + now.stateBytes() + " bytes");
+            return;
+        }
+        try {
+            files.write(now.state(), now.at());
+            covered(now);
+            log.purge(now.at().getIndex());
+        } catch (IOException | RuntimeException e) {
+            checksToSkip = CHECKS_BEFORE_RETRY;
+            failed(e.toString());
+            return;
+        }
+        if (failing) {
+            failing = false;
+            LOG.info("the Raft log is compacted again");
+        }
+    }
+
+    private void failed(String cause) {
+        if (!failing) {
+            failing = true;
+            LOG.warn("snapshot not written, keeping the Raft log and retrying: cause={}", cause);
+        }
+    }
+}

@@ -1,0 +1,210 @@
+package io.registry.server.raft;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.rpc.CallId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppenderBase;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.util.TimeDuration;
+import org.apache.ratis.util.Timestamp;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replicates the leader's log to one follower, one request at a time. It replaces the default appender of Ratis, which
+ * sends an empty request instead of waiting entries when asked for a heartbeat, and ends at a timeout. Ratis then starts
+ * another one that treats the follower as a joining server for the rest of the term, so this one outlives every failure.
+ *
+ * <p><b>Threading</b>: {@link #run} on a thread of Ratis; {@link #confirmsLeader} from any thread.
+ */
+final class FollowerAppender extends LogAppenderBase {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FollowerAppender.class);
+
+    private static final long HEARTBEAT_MILLIS = RaftSettings.ELECTION_MILLIS_MIN / 2;
+
+    /** A follower votes for nobody else during the election timeout; the rest allows for clock drift. */
+    private static final long LEASE_MILLIS = RaftSettings.ELECTION_MILLIS_MIN * 9 / 10;
+
+    private static final int RETRY_MILLIS = 100;
+
+    /** Each attempt reads the whole file. */
+    private static final int SNAPSHOT_RETRY_MILLIS = 2_000;
+
+    /** The signal of the superclass is lost unless its thread is waiting at that moment. */
+    private final Semaphore signals = new Semaphore(0);
+
+    /** After a failure only heartbeats are sent, until one is answered. */
+    private boolean failing;
+
+    private long announcedCommit = RaftLog.INVALID_LOG_INDEX;
+    private Timestamp snapshotNotBefore = Timestamp.currentTime();
+
+    FollowerAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+        super(server, leader, follower);
+    }
+
+    @Override
+    public long getCallId() {
+        return CallId.get();
+    }
+
+    @Override
+    public Comparator<Long> getCallIdComparator() {
+        return CallId.getComparator();
+    }
+
+    @Override
+    public void notifyLogAppender() {
+        if (signals.availablePermits() == 0) {
+            signals.release();
+        }
+    }
+
+    /** Returns whether the follower has accepted a request so recently that it cannot have elected another leader. */
+    boolean confirmsLeader() {
+        return isRunning()
+                && getFollower().getLastRespondedAppendEntriesSendTime().elapsedTimeMs() < LEASE_MILLIS;
+    }
+
+    @Override
+    public void run() throws InterruptedException {
+        while (isRunning()) {
+            signals.drainPermits();
+            long idleMillis;
+            try {
+                idleMillis = step();
+                failing = false;
+            } catch (IOException | RuntimeException e) {
+                // The transport logs a follower that does not answer; closing the log or purging it also ends up here.
+                LOG.debug("replication failed, retrying: follower={}", getFollowerId(), e);
+                failing = true;
+                // New entries must not shorten this pause.
+                TimeDuration.valueOf(RETRY_MILLIS, TimeUnit.MILLISECONDS).sleep();
+                continue;
+            }
+            if (idleMillis > 0) {
+                var unused = signals.tryAcquire(idleMillis, TimeUnit.MILLISECONDS);
+            }
+        }
+    }
+
+    /** Sends one request or snapshot if one is due. Otherwise returns the time until the next heartbeat. */
+    private long step() throws IOException {
+        SnapshotInfo snapshot = failing ? null : shouldInstallSnapshot();
+        if (snapshot != null && snapshotNotBefore.elapsedTimeMs() >= 0) {
+            install(snapshot);
+            return 0;
+        }
+        long next = getFollower().getNextIndex();
+        TermIndex previous = getPrevious(next);
+        boolean continues = previous != null || next == RaftLog.LEAST_VALID_LOG_INDEX;
+        List<LogEntryProto> entries = !failing && snapshot == null && continues ? entriesFrom(next) : List.of();
+        long commit = getRaftLog().getLastCommittedIndex();
+        long idleMillis = HEARTBEAT_MILLIS - getFollower().getLastRpcSendTime().elapsedTimeMs();
+        if (!failing && entries.isEmpty() && commit <= announcedCommit && idleMillis > 0) {
+            return idleMillis;
+        }
+        append(entries, previous);
+        announcedCommit = commit;
+        return 0;
+    }
+
+    private List<LogEntryProto> entriesFrom(long first) throws IOException {
+        List<LogEntryProto> entries = new ArrayList<>();
+        long bytes = 0;
+        for (long index = first; index < getRaftLog().getNextIndex(); index++) {
+            LogEntryProto entry = getRaftLog().get(index);
+            if (entry == null) {
+                // Purged meanwhile; the snapshot follows.
+                break;
+            }
+            bytes += entry.getSerializedSize();
+            if (bytes > RaftSettings.ENTRY_BYTES_MAX && !entries.isEmpty()) {
+                break;
+            }
+            entries.add(entry);
+        }
+        return entries;
+    }
+
+    private void append(List<LogEntryProto> entries, @Nullable TermIndex previous) throws IOException {
+        FollowerInfo follower = getFollower();
+        AppendEntriesRequestProto request =
+                getLeaderState().newAppendEntriesRequestProto(follower, entries, previous, CallId.getAndIncrement());
+        Timestamp sent = Timestamp.currentTime();
+        follower.updateLastRpcSendTime(entries.isEmpty());
+        AppendEntriesReplyProto reply = getServerRpc().appendEntries(request);
+        if (reply.getResult() == AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
+            throw deposed(reply.getTerm());
+        }
+        follower.updateLastRpcResponseTime();
+        follower.updateLastRespondedAppendEntriesSendTime(sent);
+        getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
+        if (reply.getResult() != AppendEntriesReplyProto.AppendResult.SUCCESS) {
+            long first = entries.isEmpty()
+                    ? RaftLog.INVALID_LOG_INDEX
+                    : entries.get(0).getIndex();
+            follower.setNextIndex(getNextIndexForInconsistency(first, reply.getNextIndex()));
+        } else if (!entries.isEmpty()) {
+            long last = entries.get(entries.size() - 1).getIndex();
+            follower.updateMatchIndex(last);
+            follower.increaseNextIndex(last + 1);
+            getLeaderState().onFollowerSuccessAppendEntries(follower);
+        }
+    }
+
+    private void install(SnapshotInfo snapshot) throws IOException {
+        FollowerInfo follower = getFollower();
+        Iterator<InstallSnapshotRequestProto> chunks = newInstallSnapshotRequests(
+                        getServer().getId() + "-" + CallId.getAndIncrement(), snapshot)
+                .iterator();
+        try {
+            while (chunks.hasNext()) {
+                follower.updateLastRpcSendTime(false);
+                InstallSnapshotReplyProto reply = getServerRpc().installSnapshot(chunks.next());
+                if (reply.getResult() == InstallSnapshotResult.NOT_LEADER) {
+                    throw deposed(reply.getTerm());
+                }
+                follower.updateLastRpcResponseTime();
+                if (reply.getResult() == InstallSnapshotResult.ALREADY_INSTALLED) {
+                    break;
+                }
+                if (reply.getResult() != InstallSnapshotResult.SUCCESS || !isRunning()) {
+                    throw new IOException("snapshot not installed: " + reply.getResult());
+                }
+            }
+        } catch (IOException | RuntimeException e) {
+            snapshotNotBefore = Timestamp.currentTime().addTimeMs(SNAPSHOT_RETRY_MILLIS);
+            throw e;
+        } finally {
+            // Ratis closes the file only after its last chunk, and an open file keeps its space when it is deleted.
+            chunks.forEachRemaining(unsent -> {});
+        }
+        follower.setSnapshotIndex(snapshot.getIndex());
+        follower.setAttemptedToInstallSnapshot();
+    }
+
+    /** Tells Ratis of a follower's later term. It steps down, unless the follower is still joining. */
+    private IOException deposed(long term) {
+        var unused = onFollowerTerm(term);
+        return new IOException("the follower is in the later term " + term);
+    }
+}

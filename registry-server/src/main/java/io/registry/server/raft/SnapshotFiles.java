@@ -1,0 +1,136 @@
+package io.registry.server.raft;
+
+import io.registry.server.codec.DecodeException;
+import io.registry.server.core.persistent.PersistentState;
+import io.registry.server.core.persistent.StateCodec;
+import io.registry.server.storage.AtomicFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.ratis.io.MD5Hash;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.util.FileUtils;
+import org.apache.ratis.util.MD5FileUtil;
+
+/**
+ * The snapshots of one Raft log on disk. Only the latest is kept, because the log before it is gone. Ratis receives a
+ * leader's snapshot below {@code tmp} and then puts that directory in the place of {@code sm}; it neither syncs the file
+ * nor removes what a broken transfer leaves.
+ *
+ * <p><b>Threading</b>: thread-safe, if writing and installing exclude each other.
+ */
+final class SnapshotFiles {
+
+    private static final SnapshotRetentionPolicy LATEST_ONLY = new SnapshotRetentionPolicy() {
+        @Override
+        public int getNumSnapshotsRetained() {
+            return 1;
+        }
+    };
+
+    private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
+    private final Path root;
+    private final Path snapshots;
+    private final Path transfers;
+
+    /** {@code root} is the directory of the Raft group. */
+    SnapshotFiles(Path root) {
+        this.root = root;
+        this.snapshots = root.resolve("sm");
+        this.transfers = root.resolve("tmp");
+    }
+
+    SimpleStateMachineStorage storage() {
+        return storage;
+    }
+
+    /** Removes what an interrupted write or transfer has left. Call before Ratis opens the log. */
+    void recover() throws IOException {
+        discardTransfers();
+        for (Path aside : list(root, "sm.tmp*")) {
+            if (list(snapshots, "snapshot.*").isEmpty()) {
+                // An installation ended between moving the old snapshot aside and moving the new one in.
+                Files.deleteIfExists(snapshots);
+                Files.move(aside, snapshots);
+            } else {
+                FileUtils.deleteFully(aside);
+            }
+        }
+        for (Path unfinished : list(snapshots, "*.tmp")) {
+            Files.delete(unfinished);
+        }
+    }
+
+    /** Reads a snapshot, or throws {@link UnusableLogException}. */
+    static PersistentState read(SingleFileSnapshotInfo snapshot) throws UnusableLogException {
+        Path file = snapshot.getFile().getPath();
+        try (InputStream in = Files.newInputStream(file)) {
+            return StateCodec.read(in);
+        } catch (IOException | DecodeException e) {
+            throw new UnusableLogException("the snapshot cannot be read: " + file + ": " + e.getMessage()
+                    + "; restore the data directory from a backup, or, in a cluster, let this member join again"
+                    + " without it");
+        }
+    }
+
+    /** Writes a snapshot and deletes the earlier ones. After a failure nothing of it is left. */
+    void write(PersistentState state, TermIndex at) throws IOException {
+        Path file = storage.getSnapshotFile(at.getTerm(), at.getIndex()).toPath();
+        AtomicFile.write(file, out -> StateCodec.write(state, out));
+        MD5Hash sum;
+        try {
+            sum = MD5FileUtil.computeAndSaveMd5ForFile(file.toFile());
+        } catch (RuntimeException e) {
+            Files.delete(file);
+            throw e;
+        }
+        // The checksum file must be durable before the earlier snapshot goes.
+        AtomicFile.syncDirectory(snapshots);
+        storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file, sum), at));
+        storage.cleanupOldSnapshots(LATEST_ONLY);
+    }
+
+    void discardTransfers() throws IOException {
+        for (Path transfer : list(transfers, "*")) {
+            FileUtils.deleteFully(transfer);
+        }
+    }
+
+    /** Makes a received snapshot durable, before Ratis deletes the one that it replaces and the log. */
+    void syncTransfers() throws IOException {
+        for (Path transfer : list(transfers, "*")) {
+            for (Path file : list(transfer, "*")) {
+                try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                    channel.force(true);
+                }
+            }
+            AtomicFile.syncDirectory(transfer);
+        }
+    }
+
+    /** Makes the installation of a snapshot durable, and makes it the latest. */
+    void installed() {
+        AtomicFile.syncDirectory(root);
+        storage.loadLatestSnapshot();
+    }
+
+    private static List<Path> list(Path directory, String glob) throws IOException {
+        List<Path> found = new ArrayList<>();
+        if (Files.isDirectory(directory)) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, glob)) {
+                files.forEach(found::add);
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,113 @@
+package io.registry.server.storage;
+
+import io.registry.api.model.Instance;
+import io.registry.api.model.ServiceKey;
+import io.registry.server.core.persistent.Account;
+import io.registry.server.core.persistent.ConfigEntry;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.persistent.FeatureLevel;
+import io.registry.server.core.persistent.InstanceOverride;
+import io.registry.server.core.persistent.Namespace;
+import io.registry.server.core.persistent.OverrideTarget;
+import io.registry.server.core.persistent.Permission;
+import io.registry.server.core.persistent.PersistentState;
+import io.registry.server.core.persistent.SigningKey;
+import io.registry.server.core.persistent.StateCodec;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Finds what a backup holds and a state lacks. It allows for what the cluster changes by itself: the health of instances,
+ * and overrides and drains that can end. The administrator's password is not compared, because it is restored last.
+ */
+final class MissingRecords implements StateCodec.Records {
+
+    private static final int NAMED_MAX = 5;
+
+    private final PersistentState state;
+    private final List<String> named = new ArrayList<>();
+    private long count;
+
+    MissingRecords(PersistentState state) {
+        this.state = state;
+    }
+
+    boolean isEmpty() {
+        return count == 0;
+    }
+
+    /** Returns their number and the first few. */
+    String describe() {
+        return count + " items differ from the file, such as " + String.join(", ", named);
+    }
+
+    private void expect(boolean present, String kind, Object name) {
+        if (!present && count++ < NAMED_MAX) {
+            named.add(kind + " " + name);
+        }
+    }
+
+    @Override
+    public void service(ServiceKey key, PersistentState.Service service) {
+        PersistentState.Service here = state.service(key);
+        String name = key.groupedName();
+        expect(service.metadata() == null || service.metadata().equals(here.metadata()), "service", name);
+        expect(here.clusters().entrySet().containsAll(service.clusters().entrySet()), "clusters of", name);
+        service.instances().forEach((address, instance) -> {
+            Instance found = here.instances().get(address);
+            expect(found != null && found.withHealthy(instance.healthy()).equals(instance), "instance", address);
+        });
+        service.overrides().forEach((target, override) -> {
+            InstanceOverride found = here.overrides().get(target);
+            boolean canEnd = override.expiresAtMillis() != InstanceOverride.NEVER
+                    || target.scope() == OverrideTarget.Scope.INCARNATION;
+            expect(found == null ? canEnd : found.equals(override), "override of", name);
+        });
+    }
+
+    @Override
+    public void namespace(Namespace namespace) {
+        expect(namespace.equals(state.namespaces().get(namespace.id())), "namespace", namespace.id());
+    }
+
+    @Override
+    public void setting(String entry, String value) {
+        expect(FeatureLevel.isSwitch(entry) || value.equals(state.switches().get(entry)), "switch", entry);
+    }
+
+    @Override
+    public void account(Account account) {
+        Account here = state.accounts().user(account.name());
+        expect(
+                here != null
+                        && here.roles().containsAll(account.roles())
+                        && (account.name().equals(Account.ADMINISTRATOR)
+                                || here.passwordHash().equals(account.passwordHash())),
+                "user",
+                account.name());
+    }
+
+    @Override
+    public void permission(Permission permission) {
+        expect(state.accounts().permissions().contains(permission), "permission of role", permission.role());
+    }
+
+    @Override
+    public void config(ConfigKey key, ConfigEntry entry) {
+        ConfigEntry here = state.configuration().get(key);
+        expect(here != null && here.writeId() == entry.writeId() && here.md5().equals(entry.md5()), "entry", key);
+    }
+
+    @Override
+    public void drain(Drain drain) {
+        Drain here = state.drains().get(drain.id());
+        boolean canEnd = drain.expiresAtMillis() != InstanceOverride.NEVER;
+        expect(here == null ? canEnd : here.equals(drain), "drain", drain.id());
+    }
+
+    @Override
+    public void key(SigningKey key) {
+        // Backups contain no signing keys.
+    }
+}

@@ -1,0 +1,195 @@
+package io.registry.server.storage;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.distro.port.DistroTimer;
+import io.registry.server.core.event.Failures;
+import io.registry.server.core.persistent.PersistentLog;
+import io.registry.server.core.persistent.PersistentState;
+import io.registry.server.core.persistent.PersistentStore;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes a backup at an interval, reads it back, and then deletes the oldest. A file gets its name only when it is
+ * verified. Names hold the node's id, and a node deletes only its own files: members may share a directory, and the empty
+ * cluster that follows a disaster must not rotate away the backups that it is to be restored from.
+ *
+ * <p><b>Threading</b>: {@link #start} once; files are written on the executor; the rest from any thread.
+ */
+public final class ScheduledBackups {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ScheduledBackups.class);
+
+    private static final Duration RETRY_MAX = Duration.ofMinutes(1);
+
+    /** Added to the age at which backups count as stale, because writing one takes time. */
+    private static final Duration GRACE = Duration.ofMinutes(1);
+
+    private static final DateTimeFormatter STAMP =
+            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+    private static final String PREFIX = "registry-";
+    private static final int ID_CHARACTERS = 8;
+
+    private final BackupSchedule schedule;
+    private final PersistentLog log;
+    private final PersistentStore store;
+    private final Supplier<BackupSource> source;
+    private final DistroTimer timer;
+    private final Executor files;
+    private final String suffix;
+    private final long createdMillis;
+    private volatile long latestMillis;
+    private volatile @Nullable String failure;
+
+    /** {@code source} supplies this node and the current time. */
+    public ScheduledBackups(
+            BackupSchedule schedule,
+            PersistentLog log,
+            PersistentStore store,
+            Supplier<BackupSource> source,
+            DistroTimer timer,
+            Executor files) {
+        this.schedule = schedule;
+        this.log = log;
+        this.store = store;
+        this.source = source;
+        this.timer = timer;
+        this.files = files;
+        BackupSource self = source.get();
+        this.suffix = "-"
+                + self.node().substring(0, Math.min(ID_CHARACTERS, self.node().length())) + ".backup";
+        this.createdMillis = self.madeMillis();
+    }
+
+    /** Continues the schedule of the files that are there, so that restarts neither add nor postpone backups. */
+    public void start() {
+        files.execute(() -> {
+            try {
+                List<Path> own = ownFiles();
+                if (!own.isEmpty()) {
+                    Path latest = own.get(own.size() - 1);
+                    latestMillis =
+                            BackupFile.check(latest, latest.toString()).source().madeMillis();
+                }
+            } catch (IOException e) {
+                LOG.warn("the latest backup cannot be read, writing a new one: cause={}", e.toString());
+            }
+            long interval = schedule.interval().toMillis();
+            long rest = latestMillis + interval - source.get().madeMillis();
+            later(Duration.ofMillis(Math.max(0, Math.min(rest, interval))));
+        });
+    }
+
+    /** Returns when the latest verified backup was made, in epoch milliseconds; 0 if there is none. */
+    public long latestMillis() {
+        return latestMillis;
+    }
+
+    /** Returns why backups cannot be relied on, or null: the last attempt has failed, or two are overdue. */
+    public @Nullable String problem() {
+        String failed = failure;
+        if (failed != null) {
+            return "the last attempt failed: " + failed;
+        }
+        long age = source.get().madeMillis() - Math.max(latestMillis, createdMillis);
+        return age > schedule.interval().multipliedBy(2).plus(GRACE).toMillis()
+                ? "none has been completed for " + age / 1_000 + " s"
+                : null;
+    }
+
+    private void later(Duration delay) {
+        var unused = timer.after(delay, () -> files.execute(this::attempt));
+    }
+
+    private void attempt() {
+        try {
+            write(log.whenCurrent(() -> CompletableFuture.completedFuture(store.state()))
+                    .toCompletableFuture()
+                    .join());
+            deleteOldest();
+            failure = null;
+            later(schedule.interval());
+        } catch (IOException | RuntimeException e) {
+            Throwable cause = Failures.cause(e);
+            String text = cause instanceof RegistryException ? String.valueOf(cause.getMessage()) : cause.toString();
+            if (failure == null) {
+                LOG.error("scheduled backup failed, retrying: directory={} cause={}", schedule.directory(), text);
+            }
+            failure = text;
+            later(schedule.interval().compareTo(RETRY_MAX) < 0 ? schedule.interval() : RETRY_MAX);
+        }
+    }
+
+    private void write(PersistentState state) throws IOException {
+        Path directory = schedule.directory();
+        PrivateFiles.makeDirectory(directory);
+        BackupSource origin = source.get();
+        long stateBytes = BackupFile.stateBytes(state);
+        Path unverified = directory.resolve("unfinished" + suffix + ".tmp");
+        Files.deleteIfExists(unverified);
+        long length = BackupFile.length(origin, stateBytes);
+        long room = Files.getFileStore(directory).getUsableSpace();
+        if (room < length + schedule.reserveBytes()) {
+            throw new RegistryException(
+                    ErrorCode.STORAGE,
+                    "bytes left on the disk: " + room + " (expected: " + length + " and a reserve of "
+                            + schedule.reserveBytes() + ")");
+        }
+        Path file = file(origin.madeMillis());
+        try {
+            try (FileChannel channel = PrivateFiles.create(unverified)) {
+                BackupFile.write(origin, state, stateBytes, Channels.newOutputStream(channel));
+                channel.force(true);
+            }
+            BackupFile verified = BackupFile.check(unverified, file.toString());
+            AtomicFile.replace(unverified, file);
+            latestMillis = origin.madeMillis();
+            LOG.info("backup written: file={} bytes={} sha256={}", file, length, verified.checksum());
+        } finally {
+            Files.deleteIfExists(unverified);
+        }
+    }
+
+    private void deleteOldest() throws IOException {
+        List<Path> own = new ArrayList<>(ownFiles());
+        // The one just written stays even if the clock was set back.
+        own.remove(file(latestMillis));
+        for (Path old : own.subList(0, Math.max(0, own.size() - (schedule.keep() - 1)))) {
+            Files.delete(old);
+        }
+    }
+
+    private Path file(long millis) {
+        return schedule.directory().resolve(PREFIX + STAMP.format(Instant.ofEpochMilli(millis)) + suffix);
+    }
+
+    /** Returns this node's backups, the oldest first. */
+    private List<Path> ownFiles() throws IOException {
+        if (!Files.isDirectory(schedule.directory())) {
+            return List.of();
+        }
+        try (Stream<Path> all = Files.list(schedule.directory())) {
+            return all.filter(file -> file.getFileName().toString().startsWith(PREFIX)
+                            && file.getFileName().toString().endsWith(suffix))
+                    .sorted()
+                    .toList();
+        }
+    }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package io.registry.server.core.config;
-
-import org.jspecify.annotations.NullMarked;

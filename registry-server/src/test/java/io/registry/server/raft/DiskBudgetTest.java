@@ -1,0 +1,130 @@
+package io.registry.server.raft;
+
+import static io.registry.server.raft.GroupFixture.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.PersistentState;
+import io.registry.server.raft.GroupFixture.Node;
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.SmallDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The Raft log's files stay bounded in bytes, and a disk without room heals. */
+class DiskBudgetTest {
+
+    private static final int MB = 1 << 20;
+
+    @TempDir
+    Path directory;
+
+    private static RaftConfig config(Path directory, int reserve) {
+        return new RaftConfig(directory.resolve("raft"), "test", LogFixture.NODE, reserve, 20_000, null);
+    }
+
+    @Test
+    void theFilesStayWithinAMultipleOfTheState() {
+        PersistentState last;
+        try (LogFixture log = LogFixture.open(config(directory, 0))) {
+            for (int version = 0; version < 150; version++) {
+                log.propose(LogFixture.text("entry" + version % 4, 900_000, version));
+                assertThat(LogFixture.bytes(directory)).isLessThan(log.store.bytes() * 5 / 2 + 40 * MB);
+            }
+            last = log.state();
+        }
+        try (LogFixture again = LogFixture.open(config(directory, 0))) {
+            assertThat(again.state()).isEqualTo(last);
+        }
+    }
+
+    @Test
+    void rewritingDoesNotFillADiskAndRemovalsMakeRoom() throws IOException {
+        try (SmallDisk disk = SmallDisk.of(directory.resolve("disk"), 64 * MB);
+                LogFixture log = LogFixture.open(config(disk.path(), 32 * MB))) {
+            for (int version = 0; version < 80; version++) {
+                log.insist(LogFixture.text("same", 900_000, version));
+            }
+            int entries = 0;
+            while (log.accepts(LogFixture.text("entry" + entries, 900_000, 0))) {
+                entries++;
+            }
+            assertThat(entries).isPositive();
+
+            for (int i = 0; i < entries; i++) {
+                assertThat(log.propose(new PersistentCommand.RemoveConfig(new ConfigKey("", "g", "entry" + i))))
+                        .isEqualTo(CommandResult.DONE);
+            }
+
+            log.insist(LogFixture.text("next", 900_000, 0));
+        }
+    }
+
+    @Test
+    void whatAnInterruptedSnapshotLeftIsRemovedAtTheStart() throws IOException {
+        try (LogFixture log = LogFixture.open(config(directory, 0))) {
+            log.propose(LogFixture.put(1));
+        }
+        Path left = RaftMember.directory(config(directory, 0)).resolve("sm/snapshot.1_20000.tmp");
+        Files.writeString(left, "half a snapshot");
+
+        try (LogFixture again = LogFixture.open(config(directory, 0))) {
+            assertThat(again.instances()).isEqualTo(1);
+            assertThat(left).doesNotExist();
+        }
+    }
+
+    @Test
+    void aStandaloneNodeOnAFullDiskServesWhatItHasAndHeals() throws IOException, InterruptedException {
+        try (SmallDisk disk = SmallDisk.of(directory.resolve("disk"), 24 * MB)) {
+            try (LogFixture log = LogFixture.open(config(disk.path(), 8 * MB))) {
+                log.register(1, 100);
+                log.propose(new PersistentCommand.SetSwitch("check", "true"));
+            }
+            // Enough for a lock file and a vote, but not for a segment.
+            Path spare = Files.write(disk.path().resolve("spare"), new byte[16 << 10]);
+            Path ballast = disk.fill();
+            Files.delete(spare);
+
+            try (LogFixture again = LogFixture.open(config(disk.path(), 8 * MB))) {
+                assertThat(again.instances()).isEqualTo(100);
+                assertThat(again.accepts(LogFixture.put(200))).isFalse();
+
+                Files.delete(ballast);
+                again.insist(LogFixture.put(200));
+                assertThat(again.log.staleness().isCurrent()).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void aLeaderWithoutRoomGivesUpTheLead() throws IOException {
+        List<SmallDisk> disks = new ArrayList<>();
+        try (GroupFixture group = new GroupFixture(directory, 3, 16 * MB)) {
+            for (Node node : group.nodes()) {
+                disks.add(SmallDisk.of(node.data, 32 * MB));
+            }
+            List<Node> nodes = group.start();
+            Node leader = nodes.get(0);
+
+            Files.write(leader.data.resolve("ballast"), new byte[20 * MB]);
+
+            Await.until("another leader", SOON, () -> !leader.log().leads());
+            nodes.get(1).fixture().insist(LogFixture.put(1));
+            assertThat(leader.log().writeProblem()).contains("bytes left");
+            Await.until(
+                    "it follows within its reserve",
+                    SOON,
+                    () -> leader.fixture().instances() == 1);
+        } finally {
+            disks.forEach(SmallDisk::close);
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.registry.server.raft;
+
+import static io.registry.server.raft.GroupFixture.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.persistent.FeatureLevel;
+import io.registry.server.core.persistent.InstanceOverride;
+import io.registry.server.core.persistent.Namespace;
+import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.raft.GroupFixture.Node;
+import io.registry.server.raft.GroupMembership.Known;
+import io.registry.server.testkit.Await;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LevelAgreementTest {
+
+    private static final PersistentCommand DRAIN = new PersistentCommand.PutDrain(
+            new Drain("d", List.of(new Drain.Address("127.0.0.8", 80)), InstanceOverride.NEVER));
+
+    @TempDir
+    Path directory;
+
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+
+    @AfterEach
+    void close() {
+        threads.shutdownNow();
+    }
+
+    @Test
+    void aMemberThatRestartsWhileAnotherIsDownNeedsNoConfirmation() throws IOException {
+        try (GroupFixture group = new GroupFixture(directory, 3, 0)) {
+            List<Node> nodes = group.start();
+            nodes.get(2).stop();
+            nodes.get(1).stop();
+            nodes.get(1).launch();
+            nodes.get(1).awaitStarted();
+
+            assertThat(nodes.get(1).fixture().propose(DRAIN)).isEqualTo(CommandResult.DONE);
+            assertThat(nodes.get(1).log().featureLevel()).isEqualTo(FeatureLevel.SUPPORTED);
+        }
+    }
+
+    @Test
+    void theLevelIsThatOfTheOldestMemberUntilItIsUpgraded() throws IOException {
+        try (GroupFixture group = new GroupFixture(directory, 3, 0)) {
+            List<Node> nodes = group.start();
+            LogFixture leader = nodes.get(0).fixture();
+            Node old = nodes.get(2);
+            old.stop();
+            leader.insist(FeatureLevel.commit(FeatureLevel.BASE));
+            assertThatThrownBy(() -> leader.propose(DRAIN))
+                    .hasMessageContaining(
+                            "needs feature level 1, and member " + old.member.http() + " has not confirmed");
+
+            try (PeerServer port = olderServer(old, Known.NOTHING)) {
+                port.open(old.listen());
+                leader.insist(DRAIN);
+                assertThatThrownBy(() ->
+                                leader.propose(new PersistentCommand.CreateNamespace(new Namespace("a", "a", ""))))
+                        .hasMessageContaining("member " + old.member.http() + " supports only level 1");
+            }
+
+            old.launch();
+            Await.until("raised", SOON, () -> leader.log.featureLevel() == FeatureLevel.SUPPORTED);
+        }
+    }
+
+    @Test
+    void aServerBelowTheCommittedLevelIsNotAdded() throws IOException {
+        try (GroupFixture group = new GroupFixture(directory, 1, 0)) {
+            Node only = group.start().get(0);
+            Node old = group.add();
+            try (PeerServer port = olderServer(old, new Known(0, List.of(only.member), false))) {
+                port.open(old.listen());
+
+                assertThatThrownBy(() -> only.log().changes().add(old.member.http()))
+                        .hasMessageContaining("a server of feature level 1 (expected: at least the cluster's, 2");
+            }
+        }
+    }
+
+    /** Knows the requests of the release before feature levels, and stores nothing. */
+    private PeerServer olderServer(Node node, Known known) throws IOException {
+        return new PeerServer(
+                GroupFixture.SECRET,
+                null,
+                (kind, request) -> switch (kind) {
+                    case PeerMessages.HELLO ->
+                        PeerMessages.encode(new PeerMessages.Hello(node.member, known, 0, List.of()));
+                    case PeerMessages.COMMIT_INDEX ->
+                        PeerMessages.encodeOutcomes(List.of(PeerMessages.Outcome.refused(Refusal.noLeader())));
+                    default -> throw new IOException("request type: " + kind);
+                },
+                threads);
+    }
+}

@@ -1,0 +1,73 @@
+package io.registry.server.raft;
+
+import static io.registry.server.raft.GroupFixture.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.distro.model.NodeId;
+import io.registry.server.cluster.ClusterMember;
+import io.registry.server.raft.GroupFixture.Node;
+import io.registry.server.testkit.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LostMajorityTest {
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void nodesThatWereAllEmptiedOneAfterTheOtherFormANewCluster() throws IOException {
+        try (GroupFixture group = new GroupFixture(directory, 3, 0)) {
+            List<Node> nodes = group.start();
+            for (Node lost : nodes.subList(1, 3)) {
+                lost.wipe();
+            }
+            for (Node lost : nodes.subList(1, 3)) {
+                lost.launch();
+                Await.until("told the old list", SOON, () -> Files.exists(lost.data.resolve("cluster.properties")));
+            }
+
+            nodes.get(0).wipe();
+            nodes.get(0).launch();
+
+            nodes.forEach(Node::awaitStarted);
+            nodes.get(1).fixture().insist(LogFixture.put(1));
+        }
+    }
+
+    @Test
+    void lostMembersThatReturnDoNotOverwriteTheSurvivor() throws IOException {
+        try (GroupFixture group = new GroupFixture(directory, 3, 0)) {
+            List<Node> nodes = group.start();
+            Node survivor = nodes.get(2);
+            survivor.fixture().insist(LogFixture.put(1));
+            nodes.forEach(Node::stop);
+            // The second run stands for one that repeats an interrupted first.
+            for (String id : List.of("interrupted", "forced")) {
+                ForcedCluster.read(survivor.data.resolve("raft"), survivor.member.id())
+                        .force(new NodeId(id));
+            }
+            ClusterMember before = survivor.member;
+            survivor.member = new ClusterMember(new NodeId("forced"), before.http(), before.cluster(), before.raft());
+            for (Node lost : nodes.subList(0, 2)) {
+                lost.launch();
+            }
+            nodes.get(0).awaitStarted();
+            nodes.get(0).fixture().insist(LogFixture.put(2));
+
+            survivor.launch();
+            survivor.awaitStarted();
+            long answered = survivor.proxy.answeredBytes();
+            Await.until("they call it", SOON, () -> survivor.proxy.answeredBytes() > answered + 1_000);
+            survivor.fixture().insist(LogFixture.put(3));
+
+            assertThat(survivor.fixture().state().service(LogFixture.SERVICE).instances())
+                    .containsOnlyKeys("10.0.0.1:1", "10.0.0.1:3");
+            assertThat(survivor.log().membership().members()).containsExactly(survivor.member);
+        }
+    }
+}
