@@ -15,6 +15,18 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} cannot write its Raft log: the disk is full or failing"
+      - alert: RegistryStateStale
+        expr: registry_problems{kind="state-stale"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} does not follow the Raft log: its configuration and accounts may be out of date"
+      - alert: RegistryBackup
+        expr: registry_problems{kind="backup"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The scheduled backups of {{ $labels.instance }} fail or are overdue"
       - alert: RegistryNotServing
         expr: registry_problems{kind="not-serving"} > 0
         for: 1m

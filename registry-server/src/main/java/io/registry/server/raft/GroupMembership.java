@@ -1,6 +1,5 @@
 package io.registry.server.raft;
 
-import com.alibaba.nacos.api.config.listener.Listener;
 import io.registry.distro.model.NodeId;
 import io.registry.server.cluster.ClusterMember;
 import io.registry.server.cluster.Membership;

@@ -57,6 +57,9 @@ class RegistryPropertiesTest {
         expected.put("registry.grpc.workers", "2");
         expected.put("registry.raft.port", "7848");
         expected.put("registry.raft.disk-reserve", "64MB");
+        expected.put("registry.backup.directory", "");
+        expected.put("registry.backup.interval", "1h");
+        expected.put("registry.backup.keep", "24");
         expected.put("registry.cluster.name", "registry");
         expected.put("registry.cluster.members", "");
         expected.put("registry.cluster.file", "");

@@ -34,6 +34,8 @@ class AnyMemberWritesTest {
     private static final int ROUNDS = 30;
     private static final Duration SOON = Duration.ofSeconds(60);
 
+    private static final String USERS = "/v3/auth/user/list?pageNo=1&pageSize=1";
+
     private static TestCluster cluster;
     private static List<Http> members;
 
@@ -45,9 +47,7 @@ class AnyMemberWritesTest {
             Await.until(
                     "the administrator",
                     SOON,
-                    () -> member.exchange("GET", "/v3/admin/core/cluster/member")
-                                    .statusCode()
-                            == 200);
+                    () -> member.exchange("GET", USERS).statusCode() == 200);
         }
     }
 
@@ -90,6 +90,17 @@ class AnyMemberWritesTest {
                         .contains("not found");
                 assertThat(member.exchange("GET", service).body()).contains("not found");
             }
+        }
+    }
+
+    @Test
+    void aDrainIsRemovedOnce() {
+        String drain = "/v3/admin/ns/drain?ip=127.0.0.8";
+        for (int round = 0; round < ROUNDS; round++) {
+            at(round).send("PUT", drain);
+
+            assertThat(at(round + 1).send("DELETE", drain)).contains("\"data\":true");
+            assertThat(at(round + 2).send("DELETE", drain)).contains("\"data\":false");
         }
     }
 
@@ -151,9 +162,7 @@ class AnyMemberWritesTest {
                 Await.until(
                         "the administrator",
                         SOON,
-                        () -> http.exchange("GET", "/v3/admin/core/cluster/member")
-                                        .statusCode()
-                                == 200);
+                        () -> http.exchange("GET", USERS).statusCode() == 200);
 
                 HttpResponse<String> response =
                         http.anonymous(Administrator.request(node.url("/v3/admin/core/ops/restore"))

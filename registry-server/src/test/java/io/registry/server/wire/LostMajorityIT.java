@@ -32,7 +32,9 @@ class LostMajorityIT {
             Await.until(
                     "the administrator",
                     SOON,
-                    () -> http.exchange("GET", MEMBERS).statusCode() == 200);
+                    () -> http.exchange("GET", "/v3/auth/user/list?pageNo=1&pageSize=1")
+                                    .statusCode()
+                            == 200);
             http.send("POST", "/v3/auth/user", "username", "zoe", "password", "not a real password");
             http.send("POST", "/v1/ns/instance?serviceName=db&ip=127.0.0.9&port=9&ephemeral=false");
             http.send("POST", ENTRY + "before&content=kept");

@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -211,15 +210,6 @@ class DrainTest extends Publishers {
         assertThat(served(orders)).containsExactly(address(0));
         core.loop.post(() -> core.store.restore(drained).forEach(core.services::changed));
         assertThat(served(orders)).isEmpty();
-    }
-
-    @Test
-    void aMemberThatIsBehindStillRemovesTheDrain() {
-        Drain drain = new Drain(HOST.id(), List.of(new Drain.Address(IP, Drain.Address.ALL_PORTS)), 0);
-        core.store.apply(new PersistentCommand.PutDrain(drain));
-
-        assertThat(drains.remove(HOST.id())).isCompletedWithValue(Optional.of(drain));
-        assertThat(core.store.state().drains()).isEmpty();
     }
 
     @Test
