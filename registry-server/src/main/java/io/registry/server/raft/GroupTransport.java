@@ -47,7 +47,7 @@ final class GroupTransport implements RaftServerRpc {
         this.own = own;
     }
 
-    /** Tracks a follower's latest appender for {@link #confirmsLeader}. */
+    /** Tracks a follower's latest appender. */
     void track(FollowerAppender appender) {
         appenders.put(appender.getFollowerId(), appender);
     }
@@ -56,6 +56,12 @@ final class GroupTransport implements RaftServerRpc {
     boolean confirmsLeader(RaftPeerId follower) {
         FollowerAppender appender = appenders.get(follower);
         return appender != null && appender.confirmsLeader();
+    }
+
+    /** Returns the last entry that a follower is known to have. */
+    long matchIndex(RaftPeerId follower) {
+        FollowerAppender appender = appenders.get(follower);
+        return appender == null ? -1 : appender.getFollower().getMatchIndex();
     }
 
     /** Records member addresses, which need not be committed yet. */

@@ -434,7 +434,9 @@ public final class RaftLog implements PersistentLog {
                     "bytes of one change: " + entry.length + " (expected: at most " + RaftSettings.COMMAND_BYTES_MAX
                             + ")");
         }
-        checkMember();
+        if (membership.left()) {
+            throw noLongerMember();
+        }
         admission.check(entry);
         if (group != null) {
             return command.featureLevel() <= featureLevel()
@@ -457,19 +459,18 @@ public final class RaftLog implements PersistentLog {
     @Override
     public <T extends @Nullable Object> CompletionStage<T> whenCurrent(Supplier<CompletionStage<T>> step) {
         if (group == null) {
-            if (!loaded) {
-                throw new RegistryException(ErrorCode.STORAGE, CLOSED);
-            }
-            return step.get();
+            return loaded
+                    ? step.get()
+                    : CompletableFuture.failedFuture(new RegistryException(ErrorCode.STORAGE, CLOSED));
         }
-        checkMember();
+        if (membership.left()) {
+            return CompletableFuture.failedFuture(noLongerMember());
+        }
         return group.catchUp().current().thenComposeAsync(current -> step.get(), steps);
     }
 
-    private void checkMember() {
-        if (membership.left()) {
-            throw new RegistryException(ErrorCode.NOT_READY, "this node is no longer a member of the cluster");
-        }
+    private static RegistryException noLongerMember() {
+        return new RegistryException(ErrorCode.NOT_READY, "this node is no longer a member of the cluster");
     }
 
     /** A standalone node has nobody to agree with, and stores no level. */

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
@@ -279,13 +281,16 @@ final class RaftMember implements AutoCloseable {
     }
 
     /**
-     * Transfers leadership, trying the candidates in order. Any new leader counts as success.
+     * Transfers leadership, trying the candidates with the most entries first. Any new leader counts as success.
      *
      * @throws IOException if this member is still the leader
+     * @throws io.registry.api.error.RegistryException if the caller should try again
      */
     void transferLeadership(List<NodeId> others) throws IOException {
         String cause = "there is none";
-        for (NodeId other : others) {
+        Comparator<NodeId> byEntries = Comparator.comparingLong(
+                other -> transport == null ? 0 : transport.matchIndex(RaftPeerId.valueOf(other.value())));
+        for (NodeId other : others.stream().sorted(byEntries.reversed()).toList()) {
             RaftClientReply reply = server.transferLeadership(new TransferLeadershipRequest(
                     proposer,
                     server.getId(),
@@ -295,6 +300,10 @@ final class RaftMember implements AutoCloseable {
                     TRANSFER_MILLIS));
             if (reply.isSuccess() || !leads()) {
                 return;
+            }
+            if (reply.getException() instanceof LeaderNotReadyException) {
+                // The attempt before ended with this member elected again.
+                throw Refusal.noLeader();
             }
             cause = String.valueOf(reply.getException());
         }

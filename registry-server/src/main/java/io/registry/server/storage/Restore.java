@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -146,7 +145,7 @@ public final class Restore {
         }
 
         PersistentState currentState() {
-            return await(log.whenCurrent(() -> CompletableFuture.completedFuture(store.state())));
+            return await(log.catchUp().thenApply(current -> store.state()));
         }
 
         void propose(PersistentCommand change) {

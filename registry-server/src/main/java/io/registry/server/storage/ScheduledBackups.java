@@ -18,7 +18,6 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -120,9 +119,8 @@ public final class ScheduledBackups {
 
     private void attempt() {
         try {
-            write(log.whenCurrent(() -> CompletableFuture.completedFuture(store.state()))
-                    .toCompletableFuture()
-                    .join());
+            log.catchUp().toCompletableFuture().join();
+            write(store.state());
             deleteOldest();
             failure = null;
             later(schedule.interval());

@@ -105,8 +105,8 @@ public final class InstanceOperator {
         }
         // Another member may just have created a persistent service. Without a leader the default kind applies, because
         // ephemeral writes never depend on Raft.
-        return log.whenCurrent(() -> CompletableFuture.completedFuture(true))
-                .exceptionally(noLeader -> false)
+        return log.catchUp()
+                .exceptionally(noLeader -> null)
                 .thenCompose(current -> deregisterByKind(origin, service, instance));
     }
 

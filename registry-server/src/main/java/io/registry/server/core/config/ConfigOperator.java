@@ -157,6 +157,11 @@ public final class ConfigOperator {
                 });
     }
 
+    /** Completes once reads show every acknowledged write. A write that depends on a read waits for this first. */
+    public CompletionStage<@Nullable Void> catchUp() {
+        return log.catchUp();
+    }
+
     /** Throws if {@link #publish} would reject the draft. */
     public void check(Draft draft) {
         var unused = entry(draft);

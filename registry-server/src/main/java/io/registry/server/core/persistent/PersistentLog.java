@@ -43,6 +43,11 @@ public interface PersistentLog extends AutoCloseable {
      */
     <T extends @Nullable Object> CompletionStage<T> whenCurrent(Supplier<CompletionStage<T>> step);
 
+    /** Completes once this member shows everything that was committed before the call; see {@link #whenCurrent}. */
+    default CompletionStage<@Nullable Void> catchUp() {
+        return this.<@Nullable Void>whenCurrent(() -> CompletableFuture.completedFuture(null));
+    }
+
     /** Returns the {@link FeatureLevel} up to which commands may be proposed now. Thread-safe. */
     int featureLevel();
 

@@ -35,7 +35,6 @@ import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -162,7 +161,7 @@ public final class BackupRoutes {
 
     private PersistentState currentState() {
         try {
-            return HttpCall.await(log.whenCurrent(() -> CompletableFuture.completedFuture(store.state())), "backup");
+            return HttpCall.await(log.catchUp().thenApply(current -> store.state()), "backup");
         } catch (RegistryException e) {
             throw new RegistryException(
                     ErrorCode.NOT_READY,

@@ -77,6 +77,7 @@ final class ConfigImport {
         ConfigOperator configuration = calls.configuration();
         ConfigArchive archive = ConfigArchive.read(upload.file(), namespace(upload), configuration::check);
         Map<ConfigKey, ConfigOperator.Draft> wanted = new LinkedHashMap<>(archive.entries());
+        call.await(configuration.catchUp());
         List<ConfigKey> present = wanted.keySet().stream()
                 .filter(key -> configuration.get(key) != null)
                 .toList();
