@@ -35,9 +35,8 @@ final class LoginRateLimiter {
         lock.lock();
         try {
             long now = nanos.getAsLong();
-            Long full = fullAt.get(bucket);
-            long debt = full == null ? 0 : Math.max(0, full - now);
-            long wait = debt + pauseNanos - burst * pauseNanos;
+            long debt = debt(bucket, now);
+            long wait = waitFor(debt);
             if (wait > 0) {
                 return wait;
             }
@@ -49,6 +48,26 @@ final class LoginRateLimiter {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Returns what {@link #take} would, without taking an attempt. */
+    long waitNanos(String bucket) {
+        lock.lock();
+        try {
+            return waitFor(debt(bucket, nanos.getAsLong()));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns the nanoseconds until a bucket is full. */
+    private long debt(String bucket, long now) {
+        Long full = fullAt.get(bucket);
+        return full == null ? 0 : Math.max(0, full - now);
+    }
+
+    private long waitFor(long debt) {
+        return Math.max(0, debt + pauseNanos - burst * pauseNanos);
     }
 
     void giveBack(String bucket) {

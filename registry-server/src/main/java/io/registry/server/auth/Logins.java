@@ -6,7 +6,6 @@ import io.registry.server.core.event.LogSanitizer;
 import io.registry.server.core.persistent.Account;
 import io.registry.server.core.persistent.PersistentStore;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,9 +23,12 @@ import org.slf4j.LoggerFactory;
  * Authenticates callers by token or password. A wrong password and an unknown user get the same error at the same cost.
  * Failed logins are rate-limited by network and by user name.
  *
- * <p>Three rules keep the failures of others from locking a user out. A recently verified password bypasses the limits.
- * A user has a separate limit for each network they have logged in from. Repeating one wrong password, as a
- * misconfigured process does, costs a single attempt.
+ * <p>A verified password needs no comparison, but it is subject to the limits: otherwise a blocked caller could go on
+ * guessing, and tell the right password by its response.
+ *
+ * <p>Two rules keep the failures of others from locking a user out. A user has a separate, generous limit for each
+ * network they have logged in from. Repeating one wrong password, as a misconfigured process does, costs a single
+ * attempt.
  *
  * <p><b>Threading</b>: see {@link Authenticator}.
  */
@@ -69,11 +71,17 @@ public final class Logins implements Authenticator {
     /** Replaces the other limits for a user on a network they have logged in from. */
     private final LoginRateLimiter byKnown;
 
+    /** Limits the comparisons on such a network. Beyond it, only a verified password is accepted. */
+    private final LoginRateLimiter comparisons;
+
     /** Maps the salted digest of a name and password to the stored hash that they matched. */
     private final VerifiedCache<String, String> verified = new VerifiedCache<>(CACHED_MAX);
 
     /** Maps the same digest to the stored hash that they did not match. */
     private final VerifiedCache<String, String> rejected = new VerifiedCache<>(CACHED_MAX);
+
+    /** Maps a network and digest that have used an attempt to the stored hash of that time. */
+    private final VerifiedCache<String, String> charged = new VerifiedCache<>(CACHED_MAX);
 
     /** The pairs of network and user with a successful login. */
     private final VerifiedCache<String, Boolean> known = new VerifiedCache<>(CACHED_MAX);
@@ -94,7 +102,8 @@ public final class Logins implements Authenticator {
         this.byBoth = new LoginRateLimiter(10_000, 10, Duration.ofSeconds(6), nanos);
         this.byAddress = new LoginRateLimiter(10_000, 50, Duration.ofSeconds(1), nanos);
         this.byName = new LoginRateLimiter(10_000, 100, Duration.ofSeconds(1), nanos);
-        this.byKnown = new LoginRateLimiter(10_000, 10, Duration.ofSeconds(6), nanos);
+        this.byKnown = new LoginRateLimiter(10_000, 1_000, Duration.ofSeconds(1), nanos);
+        this.comparisons = new LoginRateLimiter(10_000, 10, Duration.ofSeconds(6), nanos);
     }
 
     @Override
@@ -119,18 +128,18 @@ public final class Logins implements Authenticator {
      *     in progress
      */
     public @Nullable Account account(String user, String password, String address) {
-        Account account = find(user, password, address);
+        Source source = new Source(CallerNetworks.of(address), truncate(user));
+        Account account = find(user, password, source);
         if (account == null) {
-            logFailure(user, address);
+            logFailure(user, address, source);
         }
         return account;
     }
 
     /** Logs once per user and network, because a misconfigured application retries forever. */
-    private void logFailure(String user, String address) {
-        String both = CallerNetworks.of(address) + " " + truncate(user);
-        if (loggedFailures.get(both) == null) {
-            loggedFailures.put(both, true);
+    private void logFailure(String user, String address, Source source) {
+        if (loggedFailures.get(source.both()) == null) {
+            loggedFailures.put(source.both(), true);
             LOG.warn(
                     "login refused, unknown user or wrong password: user={} address={}",
                     LogSanitizer.sanitize(user),
@@ -142,26 +151,33 @@ public final class Logins implements Authenticator {
         return user.length() > NAME_MAX ? user.substring(0, NAME_MAX) : user;
     }
 
-    private @Nullable Account find(String user, String password, String address) {
+    private @Nullable Account find(String user, String password, Source source) {
         String digest = HexFormat.of().formatHex(Digests.sha256(salt, user, password));
-        Account before = verified(user, digest);
-        if (before != null || hash(present(user)).equals(rejected.get(digest))) {
-            return before;
+        if (verified(user, digest) == null && !hash(present(user)).equals(rejected.get(digest))) {
+            compareOnce(user, password, source, digest);
         }
+        Account account = verified(user, digest);
+        if (account != null) {
+            limits(source).forEach(Limit::check);
+            known.put(source.both(), true);
+        }
+        return account;
+    }
+
+    /** The processes of an application send the same credentials at once; they share one comparison. */
+    private void compareOnce(String user, String password, Source source, String digest) {
         CompletableFuture<@Nullable Void> mine = new CompletableFuture<>();
         CompletableFuture<@Nullable Void> others = inProgress.putIfAbsent(digest, mine);
         if (others != null) {
-            // The processes of an application send the same credentials at once; they share one check.
             await(others);
-            return verified(user, digest);
+            return;
         }
         try {
             // Another thread may have just finished the same check.
             if (verified(user, digest) == null) {
-                compare(user, password, address, digest);
+                compare(user, password, source, digest);
             }
             mine.complete(null);
-            return verified(user, digest);
         } catch (RuntimeException | Error e) {
             mine.completeExceptionally(e);
             throw e;
@@ -198,47 +214,91 @@ public final class Logins implements Authenticator {
         }
     }
 
-    /** Checks a password and caches the result. Only a wrong password uses up attempts. */
-    private void compare(String user, String password, String address, String digest) {
+    /**
+     * Checks a password and caches the result. Only the right password gets its attempts back: a caller whose
+     * comparison is refused has still learned that the password is not the verified one.
+     */
+    private void compare(String user, String password, Source source, String digest) {
         Account account = present(user);
         String hash = hash(account);
-        String name = truncate(user);
-        String network = CallerNetworks.of(address);
-        String both = network + " " + name;
-        List<Runnable> taken = new ArrayList<>();
+        String guess = source.network() + " " + digest;
+        List<Limit> attempts = hash.equals(charged.get(guess)) ? List.of() : limits(source);
+        take(attempts);
+        charged.put(guess, hash);
+
+        List<Limit> comparison = isKnown(source) ? List.of(new Limit(comparisons, source.both())) : List.of();
+        take(comparison);
         boolean wrong = false;
         try {
-            if (known.get(both) != null) {
-                taken.add(take(byKnown, both));
-            } else {
-                // The address comes first, so a blocked network cannot use up a user's attempts.
-                taken.add(take(byAddress, network));
-                taken.add(take(byBoth, both));
-                taken.add(take(byName, name));
-            }
-            boolean right = passwords.matches(password, hash);
-            if (right && account != null) {
-                verified.put(digest, hash);
-                known.put(both, true);
-            } else {
-                rejected.put(digest, hash);
-                wrong = true;
-            }
+            wrong = !passwords.matches(password, hash) || account == null;
         } finally {
             if (!wrong) {
-                taken.forEach(Runnable::run);
+                comparison.forEach(Limit::giveBack);
+            }
+        }
+        if (wrong) {
+            rejected.put(digest, hash);
+        } else {
+            attempts.forEach(Limit::giveBack);
+            known.put(source.both(), true);
+            verified.put(digest, hash);
+        }
+    }
+
+    private boolean isKnown(Source source) {
+        return known.get(source.both()) != null;
+    }
+
+    private List<Limit> limits(Source source) {
+        // The address comes first, so a blocked network cannot use up a user's attempts.
+        return isKnown(source)
+                ? List.of(new Limit(byKnown, source.both()))
+                : List.of(
+                        new Limit(byAddress, source.network()),
+                        new Limit(byBoth, source.both()),
+                        new Limit(byName, source.name()));
+    }
+
+    /** Takes an attempt from each limit, or throws and takes none. */
+    private static void take(List<Limit> limits) {
+        for (int i = 0; i < limits.size(); i++) {
+            long wait = limits.get(i).take();
+            if (wait > 0) {
+                limits.subList(0, i).forEach(Limit::giveBack);
+                throw overLimit(wait);
             }
         }
     }
 
-    /** Takes an attempt and returns the action that refunds it. */
-    private static Runnable take(LoginRateLimiter attempts, String key) {
-        long wait = attempts.take(key);
-        if (wait > 0) {
-            throw new RegistryException(
-                    ErrorCode.OVER_LIMIT,
-                    "too many failed logins, try again in " + (TimeUnit.NANOSECONDS.toSeconds(wait) + 1) + " s");
+    private static RegistryException overLimit(long waitNanos) {
+        return new RegistryException(
+                ErrorCode.OVER_LIMIT,
+                "too many failed logins, try again in " + (TimeUnit.NANOSECONDS.toSeconds(waitNanos) + 1) + " s");
+    }
+
+    /** Where a login comes from, and the user that it names. */
+    private record Source(String network, String name) {
+        String both() {
+            return network + " " + name;
         }
-        return () -> attempts.giveBack(key);
+    }
+
+    /** One bucket of a limiter. */
+    private record Limit(LoginRateLimiter limiter, String bucket) {
+        long take() {
+            return limiter.take(bucket);
+        }
+
+        void giveBack() {
+            limiter.giveBack(bucket);
+        }
+
+        /** Throws if no attempt is left; takes none. */
+        void check() {
+            long wait = limiter.waitNanos(bucket);
+            if (wait > 0) {
+                throw overLimit(wait);
+            }
+        }
     }
 }

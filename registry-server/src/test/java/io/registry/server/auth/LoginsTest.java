@@ -2,6 +2,7 @@ package io.registry.server.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
@@ -235,11 +236,75 @@ class LoginsTest {
         assertThat(logins.account("nacos", RIGHT, "2001:db8:0:2::1")).isNotNull();
     }
 
-    private void assertRefused(String user, String password, String address) {
+    @Test
+    void aBlockedNetworkCannotTellAVerifiedPasswordFromAWrongOne() {
+        assertThat(logins.account("nacos", RIGHT, "10.0.0.1")).isNotNull();
+        for (int i = 0; i < 10; i++) {
+            assertThat(logins.account("nacos", "guess" + i, "10.0.0.7")).isNull();
+        }
+
+        assertThat(assertRefused("nacos", RIGHT, "10.0.0.7")).isEqualTo(assertRefused("nacos", "guess", "10.0.0.7"));
+        assertThat(logins.account("nacos", RIGHT, "10.0.0.1")).isNotNull();
+        assertThat(logins.account("nacos", RIGHT, "10.0.0.2")).isNotNull();
+
+        nanos.addAndGet(Duration.ofSeconds(6).toNanos());
+        assertThat(logins.account("nacos", RIGHT, "10.0.0.7")).isNotNull();
+    }
+
+    @Test
+    void guessesFromManyNetworksBlockOnlyNetworksThatAreNewToTheUser() {
+        assertThat(logins.account("nacos", RIGHT, "10.0.0.1")).isNotNull();
+        // Needs no comparison, and still makes the network known.
+        assertThat(logins.account("nacos", RIGHT, "10.0.0.2")).isNotNull();
+        for (int i = 0; i < 100; i++) {
+            assertThat(logins.account("nacos", "guess" + i, "10.0.1." + i)).isNull();
+        }
+
+        assertRefused("nacos", RIGHT, "10.0.0.3");
+        assertThat(logins.account("nacos", RIGHT, "10.0.0.2")).isNotNull();
+    }
+
+    @Test
+    void aKnownNetworkLosesItsExemptionAfterAThousandDistinctWrongPasswords() {
+        assertThat(logins.account("nacos", RIGHT, "10.0.0.1")).isNotNull();
+        for (int i = 0; i < 10; i++) {
+            assertThat(logins.account("nacos", "guess" + i, "10.0.0.1")).isNull();
+        }
+        for (int i = 10; i < 999; i++) {
+            assertRefused("nacos", "guess" + i, "10.0.0.1");
+            assertRefused("nacos", "guess10", "10.0.0.1");
+        }
+        assertThat(logins.account("nacos", RIGHT, "10.0.0.1")).isNotNull();
+
+        assertRefused("nacos", "guess999", "10.0.0.1");
+
+        assertThat(assertRefused("nacos", RIGHT, "10.0.0.1")).isEqualTo(assertRefused("nacos", "more", "10.0.0.1"));
+        nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+        assertThat(logins.account("nacos", RIGHT, "10.0.0.1")).isNotNull();
+        // A guess that was refused without using an attempt uses one when it is repeated.
+        assertRefused("nacos", "more", "10.0.0.1");
+        assertRefused("nacos", RIGHT, "10.0.0.1");
+    }
+
+    /** The verified password needs no comparison, so "overloaded" tells a guesser that a password is wrong. */
+    @Test
+    void guessesCountWhileTheNodeIsOverloaded() {
+        assertThat(logins.account("nacos", RIGHT, "10.0.0.1")).isNotNull();
+        passwords.overloaded = true;
+        for (int i = 0; i < 10; i++) {
+            String guess = "guess" + i;
+            assertThatThrownBy(() -> logins.account("nacos", guess, "10.0.0.7")).hasMessage("too many");
+        }
+
+        assertRefused("nacos", RIGHT, "10.0.0.7");
+    }
+
+    private String assertRefused(String user, String password, String address) {
         int before = passwords.compared.get();
-        assertThatThrownBy(() -> logins.account(user, password, address))
-                .isInstanceOfSatisfying(
-                        RegistryException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OVER_LIMIT));
+        RegistryException refusal =
+                assertThrows(RegistryException.class, () -> logins.account(user, password, address));
+        assertThat(refusal.code()).isEqualTo(ErrorCode.OVER_LIMIT);
         assertThat(passwords.compared).hasValue(before);
+        return refusal.getMessage();
     }
 }
