@@ -3,6 +3,7 @@ package io.registry.api.check;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.PreservedMetadata;
+import io.registry.api.model.ServiceKey;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Map;
@@ -43,6 +44,9 @@ public final class Names {
 
     /** The greatest weight. */
     public static final double WEIGHT_MAX = 10_000;
+
+    /** Long enough for an address, a cluster and the longest service name. */
+    private static final int INSTANCE_ID_MAX = 1_024;
 
     private static final char CJK_FIRST = '\u4e00';
     private static final char CJK_LAST = '\u9fa5';
@@ -171,11 +175,58 @@ public final class Names {
         return true;
     }
 
+    /** Requires a valid namespace, group and name; none may be blank. */
+    public static void checkService(ServiceKey service) {
+        checkNamespace(service.namespace());
+        reject(formatService(required("serviceName", service.name())));
+        reject(formatGroup(required("group", service.group())));
+    }
+
+    /** Requires a namespace id, see {@link #formatNamespace}. */
+    public static void checkNamespace(String namespace) {
+        reject(formatNamespace(required("namespaceId", namespace)));
+    }
+
+    /** Requires a cluster name, see {@link #formatCluster}. That of an instance must also pass {@link #checkInstance}. */
+    public static void checkCluster(String cluster) {
+        reject(formatCluster(required("cluster", cluster)));
+    }
+
+    /** Bounds a comma-separated list of clusters, which may be empty. A malformed name in it matches no instance. */
+    public static void checkClusterFilter(String clusters) {
+        if (clusters.length() > CLUSTERS_MAX) {
+            reject(tooLong("clusters", CLUSTERS_MAX));
+        }
+        reject(isText(clusters) ? null : malformed("clusters"));
+    }
+
+    /** Rejects a port outside 0..65535. */
+    public static void checkPort(int port) {
+        reject(formatPort(port));
+    }
+
+    /** Checks an address that refers to an instance, by {@link #formatIp}: it may predate {@link #checkAddress}. */
+    public static void checkReference(String ip, int port) {
+        reject(formatIp(ip));
+        checkPort(port);
+    }
+
+    /** Rejects an oversized or malformed instance id. It may be empty. */
+    public static void checkInstanceId(String id) {
+        if (id.length() > INSTANCE_ID_MAX) {
+            reject(tooLong("instanceId", INSTANCE_ID_MAX));
+        }
+        reject(isText(id) ? null : malformed("instanceId"));
+    }
+
+    /** Rejects metadata with an unpaired surrogate. */
+    public static void checkTexts(Map<String, String> metadata) {
+        reject(formatTexts(metadata));
+    }
+
     /** Requires a host name, an IPv4 address, or an IPv6 address with optional brackets and zone. */
     public static void checkAddress(String ip) {
-        if (ip.isBlank()) {
-            throw new RegistryException(ErrorCode.MISSING_PARAMETER, "Param 'ip' is required.");
-        }
+        required("ip", ip);
         boolean wellFormed = ip.indexOf(':') < 0 ? only(ip, "-_.") : isIpv6(ip);
         if (!wellFormed || ip.length() > IP_MAX) {
             throw new RegistryException(
@@ -221,6 +272,19 @@ public final class Names {
         checkWeight(weight);
         checkInstanceCluster(cluster);
         checkBeatTimes(metadata);
+    }
+
+    private static String required(String name, String value) {
+        if (value.isBlank()) {
+            throw new RegistryException(ErrorCode.MISSING_PARAMETER, "Param '" + name + "' is required.");
+        }
+        return value;
+    }
+
+    private static void reject(@Nullable String message) {
+        if (message != null) {
+            throw new RegistryException(ErrorCode.INVALID_PARAMETER, message);
+        }
     }
 
     private static boolean only(String value, String more) {

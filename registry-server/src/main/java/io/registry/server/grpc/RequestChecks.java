@@ -9,11 +9,11 @@ import io.registry.proto.payload.NamingRequest;
 import io.registry.proto.payload.WireInstance;
 import org.jspecify.annotations.Nullable;
 
-/** Validates the parameters of naming requests and applies defaults. Invalid input throws {@link RegistryException}. */
+/**
+ * Applies defaults to the parameters of naming requests, and makes Nacos's format checks in its order. The core
+ * validates what it stores. Invalid input throws {@link RegistryException}.
+ */
 final class RequestChecks {
-
-    /** Long enough for an address, a cluster and the longest service name. */
-    private static final int INSTANCE_ID_MAX = 1_024;
 
     private RequestChecks() {}
 
@@ -68,17 +68,6 @@ final class RequestChecks {
         address(instance);
         check(Names.formatCluster(cluster));
         check(Names.formatTexts(instance.metadata()));
-        if (id.length() > INSTANCE_ID_MAX) {
-            throw new RegistryException(
-                    ErrorCode.INVALID_PARAMETER,
-                    "Param 'instanceId' is illegal, the param length should not exceed " + INSTANCE_ID_MAX + ".");
-        }
-        if (!Names.isText(id)) {
-            throw new RegistryException(
-                    ErrorCode.INVALID_PARAMETER,
-                    "Param 'instanceId' is illegal, illegal characters should not appear in the param.");
-        }
-        Names.checkInstance(instance.weight(), cluster, instance.metadata());
         return new Instance(
                 id,
                 instance.ip(),

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Validates parameter formats before any handler runs. {@link Names} defines the rules and messages; the choice and
- * order of parameters follow Nacos.
+ * order of parameters follow Nacos. The core validates what it stores, and does not rely on this.
  */
 final class FormatCheck {
 
@@ -95,9 +95,9 @@ final class FormatCheck {
         return pattern == null ? value : pattern.replace("*", "");
     }
 
+    /** Handlers read a blank parameter as absent, and then use the other one. */
     private static @Nullable String first(HttpParams params, String name, String otherName) {
-        String value = params.raw(name);
-        return value == null ? params.raw(otherName) : value;
+        return params.raw(params.text(name) == null ? otherName : name);
     }
 
     private static void refuse(@Nullable String text) {

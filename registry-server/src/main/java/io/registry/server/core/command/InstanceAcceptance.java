@@ -8,11 +8,13 @@ import io.registry.api.model.PreservedMetadata;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.core.client.InstanceInterner;
+import io.registry.server.core.persistent.InstancePatch;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Validates a caller's instance, generates its id as its metadata specify, and interns its strings. Instances from disk
- * or from other members bypass this class, so they are never rejected for their address.
+ * or from other members bypass this class, so they are never rejected.
  *
  * <p><b>Threading</b>: any thread.
  */
@@ -34,16 +36,20 @@ final class InstanceAcceptance {
     /**
      * Returns the instance as it will be stored.
      *
-     * @throws RegistryException for an invalid address, oversized metadata or an unknown id generator
+     * @throws RegistryException if the service name or any field is invalid
      */
     Instance accept(Instance instance, ServiceKey service) {
+        Names.checkService(service);
+        Names.checkPort(instance.port());
+        Names.checkInstanceId(instance.id());
+        checkSettings(instance.weight(), instance.cluster(), instance.metadata());
         Names.checkAddress(instance.ip());
         limits.checkMetadata(instance.metadata());
         String generator = instance.metadata()
                 .getOrDefault(PreservedMetadata.INSTANCE_ID_GENERATOR, PreservedMetadata.SIMPLE_GENERATOR);
         boolean simple = generator.isEmpty() || generator.equals(PreservedMetadata.SIMPLE_GENERATOR);
         if (!simple && !generator.equals(PreservedMetadata.SNOWFLAKE_GENERATOR)) {
-            throw new RegistryException(ErrorCode.INSTANCE, "The InstanceIdGenerator type is not found ");
+            throw new RegistryException(ErrorCode.INSTANCE, InstanceOperator.UNKNOWN_GENERATOR);
         }
         String id = instance.id();
         if (id.isEmpty() && !simple) {
@@ -59,6 +65,20 @@ final class InstanceAcceptance {
                 instance.ephemeral(),
                 shared.text(instance.cluster()),
                 shared.metadata(instance.metadata()));
+    }
+
+    /** Checks the fields that a caller also sends with a heartbeat or an update of a registered instance. */
+    static void checkSettings(double weight, String cluster, Map<String, String> metadata) {
+        Names.checkCluster(cluster);
+        Names.checkInstance(weight, cluster, metadata);
+    }
+
+    /** Checks the weight of a partial update, if it has one. */
+    static void checkPatch(InstancePatch patch) {
+        Double weight = patch.weight();
+        if (weight != null) {
+            Names.checkWeight(weight);
+        }
     }
 
     private long next() {

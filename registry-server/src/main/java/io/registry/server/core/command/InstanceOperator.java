@@ -1,5 +1,6 @@
 package io.registry.server.core.command;
 
+import io.registry.api.check.Names;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
@@ -36,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Errors</b>: a method that throws or fails with a {@link RegistryException} has changed nothing.
  */
 public final class InstanceOperator {
+
+    /** Nacos's message for metadata that name an unknown generator of ids. */
+    public static final String UNKNOWN_GENERATOR = "The InstanceIdGenerator type is not found ";
 
     private final HeartbeatOperator heartbeats;
     private final ResponsibleRouter router;
@@ -87,8 +91,7 @@ public final class InstanceOperator {
                     "Current service " + service.groupedName()
                             + " is ephemeral service, can't register persistent instance.");
         }
-        boolean known =
-                services.viewOrAbsent(service).instance(instance.ip(), instance.port(), instance.cluster()) != null;
+        boolean known = isRegistered(service, instance.ip(), instance.port());
         limits.check(services, ephemeral == null, known ? 0 : 1);
         PersistentCommand command = new PersistentCommand.PutInstance(service, acceptance.accept(instance, service));
         return done(origins.proposing(origin, service, instance.address(), () -> log.propose(command)));
@@ -112,7 +115,8 @@ public final class InstanceOperator {
 
     private CompletionStage<@Nullable Void> deregisterByKind(Origin origin, ServiceKey service, InstanceRef instance) {
         Boolean ephemeral = services.ephemeral(service);
-        if (services.viewOrAbsent(service).instance(instance.ip(), instance.port()) != null) {
+        checkRemovable(service, instance);
+        if (kindsDiffer(ephemeral, instance) && isRegistered(service, instance.ip(), instance.port())) {
             checkKind(service, ephemeral, instance);
         }
         // Prefer the caller's flag: the instance may not be replicated yet, or be hidden by the other kind.
@@ -129,8 +133,29 @@ public final class InstanceOperator {
         return Boolean.FALSE.equals(services.ephemeral(service));
     }
 
+    /** In an ephemeral service this builds the whole list, once per revision. */
+    private boolean isRegistered(ServiceKey service, String ip, int port) {
+        return services.viewOrAbsent(service).instance(ip, port) != null;
+    }
+
+    /** A deregistration stores its names in a tombstone or the log. Invalid ones pass only if they are stored already. */
+    private void checkRemovable(ServiceKey service, InstanceRef instance) {
+        try {
+            Names.checkService(service);
+            Names.checkReference(instance.ip(), instance.port());
+        } catch (RegistryException e) {
+            if (!isRegistered(service, instance.ip(), instance.port())) {
+                throw e;
+            }
+        }
+    }
+
+    private static boolean kindsDiffer(@Nullable Boolean ephemeral, InstanceRef instance) {
+        return ephemeral != null && instance.ephemeral() != null && !ephemeral.equals(instance.ephemeral());
+    }
+
     private static void checkKind(ServiceKey service, @Nullable Boolean ephemeral, InstanceRef instance) {
-        if (ephemeral != null && instance.ephemeral() != null && !ephemeral.equals(instance.ephemeral())) {
+        if (ephemeral != null && kindsDiffer(ephemeral, instance)) {
             throw new RegistryException(
                     ErrorCode.INVALID_PARAMETER,
                     "Parameter 'ephemeral': " + instance.ephemeral() + ", and the instances of " + service.groupedName()
@@ -142,7 +167,19 @@ public final class InstanceOperator {
     /** Processes a heartbeat. {@code full} is the instance that it carries; null for a light heartbeat. */
     public CompletionStage<HeartbeatResult> beat(
             Origin origin, ServiceKey service, String ip, int port, @Nullable Instance full) {
+        if (full != null) {
+            checkBeat(ip, port, full);
+        }
         return router.run(new PeerCommand.Heartbeat(origin, service, ip, port, full));
+    }
+
+    /** The other rules apply only if the heartbeat registers, so that it can renew an instance that predates them. */
+    private static void checkBeat(String ip, int port, Instance full) {
+        if (!full.ip().equals(ip) || full.port() != port) {
+            throw new RegistryException(
+                    ErrorCode.INVALID_PARAMETER, "beat: " + full.address() + " (expected: " + ip + ":" + port + ")");
+        }
+        InstanceAcceptance.checkSettings(full.weight(), full.cluster(), full.metadata());
     }
 
     /**
@@ -154,6 +191,8 @@ public final class InstanceOperator {
      */
     public CompletionStage<@Nullable Void> update(
             ServiceKey service, InstanceRef instance, double weight, boolean enabled, Map<String, String> metadata) {
+        InstanceAcceptance.checkSettings(
+                weight, Objects.requireNonNullElse(instance.cluster(), Instance.DEFAULT_CLUSTER), metadata);
         return log.whenCurrent(() -> replaceOverride(service, instance, weight, enabled, metadata));
     }
 
@@ -188,6 +227,7 @@ public final class InstanceOperator {
 
     /** Changes part of the override of an instance's current registration. The instance must exist. */
     public CompletionStage<@Nullable Void> patch(ServiceKey service, InstanceRef instance, InstancePatch patch) {
+        InstanceAcceptance.checkPatch(patch);
         return log.whenCurrent(() -> {
             OverrideTarget target =
                     OverrideTarget.incarnation(detail(service, instance).key());
@@ -205,6 +245,7 @@ public final class InstanceOperator {
      */
     public CompletionStage<List<Instance>> mergeMetadata(
             ServiceKey service, List<InstanceKey> wanted, Map<String, String> metadata, boolean remove) {
+        Names.checkTexts(metadata);
         return log.whenCurrent(() -> mergeIntoOverrides(service, wanted, metadata, remove));
     }
 

@@ -220,7 +220,10 @@ public final class ConfigRoutes {
         headers.put("Config-Type", entry.type());
         headers.put("Content-MD5", entry.md5());
         headers.put("Last-Modified", DATE.format(Instant.ofEpochMilli(entry.changedMillis())));
-        headers.put("Encrypted-Data-Key", entry.encryptedDataKey());
+        // Older versions stored any text. Tomcat would drop such a header, and log the key on every read.
+        if (entry.encryptedDataKey().chars().allMatch(c -> c <= 0xff)) {
+            headers.put("Encrypted-Data-Key", entry.encryptedDataKey());
+        }
         return answer.with(headers).uncached();
     }
 

@@ -1,6 +1,5 @@
 package io.registry.server.http.naming;
 
-import io.registry.api.check.Names;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
@@ -147,7 +146,6 @@ public final class DrainRoutes {
             throw new RegistryException(
                     ErrorCode.MISSING_PARAMETER, "Required parameter 'ip' or 'clientId' is not present");
         }
-        Names.checkAddress(ip);
         return new DrainOperator.OfAddress(new Drain.Address(ip, params.integer("port", Drain.Address.ALL_PORTS)));
     }
 

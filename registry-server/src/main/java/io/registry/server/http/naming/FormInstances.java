@@ -1,6 +1,5 @@
 package io.registry.server.http.naming;
 
-import io.registry.api.check.Names;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
@@ -73,13 +72,10 @@ public final class FormInstances {
     /**
      * Parses a patch for any API version; null leaves a field unchanged.
      *
-     * @throws RegistryException if the weight or metadata is invalid
+     * @throws RegistryException if the weight or metadata is malformed
      */
     static InstancePatch patch(@Nullable String weight, @Nullable Boolean enabled, @Nullable String metadata) {
         Double wanted = weight == null ? null : Values.decimal("weight", weight);
-        if (wanted != null) {
-            Names.checkWeight(wanted);
-        }
         return new InstancePatch(wanted, enabled, metadata == null ? null : MetadataText.parse(metadata));
     }
 
@@ -89,7 +85,6 @@ public final class FormInstances {
         double weight = params.decimal("weight", 1);
         Map<String, String> metadata = MetadataText.parse(params.text("metadata"));
         String cluster = params.text("clusterName", Instance.DEFAULT_CLUSTER);
-        Names.checkInstance(weight, cluster, metadata);
         return new Instance(
                 "",
                 ip,

@@ -1,6 +1,5 @@
 package io.registry.server.http.naming;
 
-import io.registry.api.check.Names;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
@@ -58,6 +57,5 @@ public final class HeartbeatApi {
         if (full.ip().isEmpty()) {
             throw new RegistryException(ErrorCode.MISSING_PARAMETER, "Param 'ip' is required.");
         }
-        Names.checkInstance(full.weight(), full.cluster(), full.metadata());
     }
 }

@@ -1,5 +1,7 @@
 package io.registry.server.http.naming;
 
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.Utf8Json;
@@ -66,8 +68,14 @@ public final class V1InstanceRoutes {
         V1Params params = new V1Params(call);
         ServiceKey service = params.service();
         Instance instance = reader.read(params);
-        InstanceReader.checkGenerator(instance);
-        call.await(instances.register(call.origin(), service, instance));
+        try {
+            call.await(instances.register(call.origin(), service, instance));
+        } catch (RegistryException e) {
+            // In v1, Nacos reports this as a failure of the server.
+            throw InstanceOperator.UNKNOWN_GENERATOR.equals(e.getMessage())
+                    ? new RegistryException(ErrorCode.INTERNAL, e.getMessage())
+                    : e;
+        }
         return Answer.OK;
     }
 
