@@ -1,15 +1,20 @@
 package io.registry.server.auth;
 
+import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.Accounts;
 import io.registry.server.core.persistent.PersistentStore;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates and authorizes every call of every protocol.
+ * Authenticates and authorizes every call of every protocol. Passwords are rate-limited on the way, and each denial is
+ * either counted and audited, or listed in the report. Adapters only describe the {@link Attempt} and word the error.
  *
  * <p><b>Threading</b>: thread-safe. Checking a password blocks, see {@link Authenticator}.
  */
@@ -22,6 +27,7 @@ public final class AccessPolicy {
     private final Authenticator authenticator;
     private final AccessConfig config;
     private final DenialReport report;
+    private final Consumer<? super RegistryEvent> audit;
     private final LongAdder refused = new LongAdder();
 
     /** Replaced as a whole when the accounts change. */
@@ -41,11 +47,22 @@ public final class AccessPolicy {
         }
     }
 
-    public AccessPolicy(PersistentStore store, Authenticator authenticator, AccessConfig config, DenialReport report) {
+    /**
+     * Creates the policy.
+     *
+     * @param audit receives the denials; called from any thread, must not block
+     */
+    public AccessPolicy(
+            PersistentStore store,
+            Authenticator authenticator,
+            AccessConfig config,
+            DenialReport report,
+            Consumer<? super RegistryEvent> audit) {
         this.store = store;
         this.authenticator = authenticator;
         this.config = config;
         this.report = report;
+        this.audit = audit;
     }
 
     /**
@@ -54,18 +71,55 @@ public final class AccessPolicy {
      * @param resource ignored unless the rule has a verb
      * @throws RegistryException as {@link Authenticator#identify} does
      */
-    public Decision decide(Rule rule, Credentials credentials, Resource resource) {
-        Decision decision = evaluate(rule, credentials, resource);
-        if (!decision.allowed()) {
-            refused.increment();
-        }
-        return decision;
+    public Decision decide(Attempt attempt, Rule rule, Resource resource) {
+        return decide(attempt, rule, identify(attempt, rule), resource);
     }
 
-    /** Returns and counts a denial that another check has decided. */
-    public Decision refuse(Principal principal, String why) {
+    /** Like {@link #decide}, for a call about several resources: authenticates once, and then decides for each. */
+    public Function<Resource, Decision> decideEach(Attempt attempt, Rule rule) {
+        Authenticator.Identity identity = identify(attempt, rule);
+        return resource -> decide(attempt, rule, identity, resource);
+    }
+
+    /** Like {@link #decide}, for something that a user was granted earlier and still holds. Ignores the credentials. */
+    public Decision decideAgain(Attempt attempt, Principal user, Rule rule, Resource resource) {
+        return decide(attempt, rule, Authenticator.Identity.of(user), resource);
+    }
+
+    private Decision decide(Attempt attempt, Rule rule, Authenticator.Identity identity, Resource resource) {
+        Principal principal = identity.principal();
+        AccessConfig.Login login = login(rule);
+        String problem = identity.problem();
+        if (login == AccessConfig.Login.OPEN || (problem == null && allows(principal, rule, resource))) {
+            return new Decision(principal, null);
+        }
+        String why = problem == null ? NOT_ALLOWED : problem;
+        if (login == AccessConfig.Login.REPORT) {
+            report.add(principal, attempt.credentials().address(), rule, resource, why);
+            return new Decision(principal, null);
+        }
+        return deny(attempt, principal, why);
+    }
+
+    /** Counts and audits a denial. Public for those that no {@link Rule} expresses, such as of a cross-site call. */
+    public Decision deny(Attempt attempt, Principal principal, String why) {
         refused.increment();
+        String user =
+                principal.isKnown() ? principal.name() : attempt.credentials().user();
+        audit.accept(new RegistryEvent.Refused(attempt.origin().as(user), attempt.action(), attempt.service(), why));
         return new Decision(principal, why);
+    }
+
+    /**
+     * Counts and audits a call whose password was not checked because of a limit. Ignores other errors. The reason is
+     * constant, so that the audit log can aggregate it.
+     */
+    public void denyIfLimited(Attempt attempt, ErrorCode code) {
+        if (code == ErrorCode.OVER_LIMIT) {
+            deny(attempt, Principal.ANONYMOUS, "too many failed logins");
+        } else if (code == ErrorCode.OVERLOADED) {
+            deny(attempt, Principal.ANONYMOUS, "too many logins in progress");
+        }
     }
 
     /** Returns the number of denied calls. */
@@ -88,52 +142,33 @@ public final class AccessPolicy {
         };
     }
 
-    private Decision evaluate(Rule rule, Credentials credentials, Resource resource) {
-        if (rule.need() == Rule.Need.NOTHING) {
-            return new Decision(Principal.ANONYMOUS, null);
+    private Authenticator.Identity identify(Attempt attempt, Rule rule) {
+        Credentials credentials = attempt.credentials();
+        AccessConfig.Login login = login(rule);
+        if (login == AccessConfig.Login.OPEN) {
+            // A token identifies the caller even if no login is required. Passwords are too expensive to check for
+            // that.
+            return rule.need() == Rule.Need.NOTHING || credentials.token() == null
+                    ? Authenticator.Identity.of(Principal.ANONYMOUS)
+                    : authenticator.identify(Credentials.of(credentials.token(), credentials.address()));
         }
-        return switch (login(rule)) {
-            case OPEN -> new Decision(open(credentials), null);
-            case REQUIRED -> authorize(rule, credentials, resource);
-            case REPORT -> {
-                Decision decision = authorizeForReport(rule, credentials, resource);
-                if (decision.refusal() != null) {
-                    report.add(decision.principal(), credentials.address(), rule, resource, decision.refusal());
-                }
-                yield new Decision(decision.principal(), null);
-            }
-        };
-    }
-
-    /** Report mode also admits a call whose password cannot be checked right now. */
-    private Decision authorizeForReport(Rule rule, Credentials credentials, Resource resource) {
         try {
-            return authorize(rule, credentials, resource);
+            return authenticator.identify(credentials);
         } catch (RegistryException e) {
-            return new Decision(Principal.ANONYMOUS, String.valueOf(e.getMessage()));
+            if (login == AccessConfig.Login.REPORT) {
+                // Report mode also admits a call whose password cannot be checked right now.
+                return Authenticator.Identity.unknown(String.valueOf(e.getMessage()));
+            }
+            denyIfLimited(attempt, e.code());
+            throw e;
         }
     }
 
-    /** A token identifies the caller even if no login is required. Passwords are too expensive to check for that. */
-    private Principal open(Credentials credentials) {
-        String token = credentials.token();
-        return token == null
-                ? Principal.ANONYMOUS
-                : authenticator
-                        .identify(Credentials.of(token, credentials.address()))
-                        .principal();
-    }
-
-    private Decision authorize(Rule rule, Credentials credentials, Resource resource) {
-        Authenticator.Identity identity = authenticator.identify(credentials);
-        Principal principal = identity.principal();
-        if (identity.problem() != null) {
-            return new Decision(principal, identity.problem());
-        }
-        return new Decision(principal, mayDo(rule, principal, resource) ? null : NOT_ALLOWED);
-    }
-
-    private boolean mayDo(Rule rule, Principal principal, Resource resource) {
+    /**
+     * Returns whether a user holds a permission, whatever the mode. Nothing is counted, reported or audited, so this only
+     * chooses what a response shows; a call is admitted by {@link #decide}.
+     */
+    public boolean allows(Principal principal, Rule rule, Resource resource) {
         Rights rights = rights(principal.name());
         Verb verb = rule.verb();
         if (verb != null) {
@@ -150,7 +185,7 @@ public final class AccessPolicy {
 
     /** Returns whether a list may show a resource to a caller. Denials are neither counted nor reported. */
     public boolean mayInspect(Principal caller, Resource resource) {
-        return config.operators() != AccessConfig.Login.REQUIRED || mayDo(Rule.INSPECT, caller, resource);
+        return config.operators() != AccessConfig.Login.REQUIRED || allows(caller, Rule.INSPECT, resource);
     }
 
     /** Returns whether clients must log in and hold permissions. */
@@ -161,11 +196,6 @@ public final class AccessPolicy {
     /** Returns the current accounts: the same object until they change. */
     public Accounts accounts() {
         return store.state().accounts();
-    }
-
-    /** Checks the permission of an already authenticated user. Denials are neither counted nor reported. */
-    public boolean allows(Principal user, Rule rule, Resource resource) {
-        return mayDo(rule, user, resource);
     }
 
     // Compares accounts by identity: the object is replaced on each change, and {@code equals} is expensive.

@@ -14,9 +14,11 @@ import io.registry.server.auth.Secrets;
 import io.registry.server.auth.Tokens;
 import io.registry.server.core.LocalState;
 import io.registry.server.core.command.Readiness;
+import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /** The parts of a node that authenticate and authorize callers. */
 record NodeAuth(
@@ -28,7 +30,12 @@ record NodeAuth(
         AccountOperator accounts,
         AdminBootstrap bootstrap) {
 
-    static NodeAuth create(RegistryProperties properties, LocalState local, PersistentLog log, SystemClock clock) {
+    static NodeAuth create(
+            RegistryProperties properties,
+            LocalState local,
+            PersistentLog log,
+            SystemClock clock,
+            Consumer<? super RegistryEvent> audit) {
         AccessSettings settings = properties.access();
         PersistentStore store = local.store();
         Secrets secrets = new Secrets();
@@ -44,7 +51,7 @@ record NodeAuth(
             }
             return identity;
         };
-        AccessPolicy policy = new AccessPolicy(store, authenticator, settings.config(), denials);
+        AccessPolicy policy = new AccessPolicy(store, authenticator, settings.config(), denials, audit);
         // The first password goes to a terminal or a private file, never to a log: logs are collected.
         Path passwordFile = properties.dataDir().toAbsolutePath().normalize().resolve("admin-password");
         AdminBootstrap bootstrap = new AdminBootstrap(

@@ -1,10 +1,13 @@
 package io.registry.server.grpc;
 
+import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
 import io.registry.proto.envelope.Envelope;
+import io.registry.server.auth.Attempt;
 import io.registry.server.auth.Credentials;
 import io.registry.server.auth.Principal;
 import io.registry.server.core.event.Origin;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sender of one request.
@@ -12,7 +15,7 @@ import io.registry.server.core.event.Origin;
  * @param origin for the audit log; names the user once the request is authorized
  * @param requestType the wire type, for the audit log
  */
-record Caller(ClientId client, Origin origin, String application, Credentials credentials, String requestType) {
+record Caller(Connection connection, Origin origin, String application, Credentials credentials, String requestType) {
 
     /** Accepts only tokens, because hashing a password would block an I/O thread that many connections share. */
     static Caller of(Connection connection, Envelope message) {
@@ -21,16 +24,25 @@ record Caller(ClientId client, Origin origin, String application, Credentials cr
             token = Credentials.bearer(message.header("Authorization"));
         }
         return new Caller(
-                connection.client(),
+                connection,
                 connection.origin(),
                 connection.application(),
                 Credentials.of(token, connection.remoteIp()),
                 message.type());
     }
 
+    ClientId client() {
+        return connection.client();
+    }
+
+    /** Describes the request for the policy; {@code service} is null if it names none. */
+    Attempt attempt(@Nullable ServiceKey service) {
+        return new Attempt(credentials, origin, requestType, service);
+    }
+
     Caller as(Principal user) {
         return user.isKnown()
-                ? new Caller(client, origin.as(user.name()), application, credentials, requestType)
+                ? new Caller(connection, origin.as(user.name()), application, credentials, requestType)
                 : this;
     }
 }

@@ -8,6 +8,7 @@ import io.registry.proto.payload.ConfigRequest;
 import io.registry.proto.payload.ConfigRequest.Entry;
 import io.registry.proto.payload.ConfigRequest.Known;
 import io.registry.proto.payload.NamingFuzzyWatchRequest;
+import io.registry.server.audit.WriteOutcomes;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
@@ -29,6 +30,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Serves the configuration requests of {@link RequestTable}.
@@ -74,13 +77,13 @@ public final class ConfigRequests {
                 publish.additions().getOrDefault("type", ""),
                 publish.additions().getOrDefault("encryptedDataKey", ""),
                 application.isBlank() ? caller.application() : application);
-        return configuration.publish(key, draft, publish.casMd5()).thenApply(done -> changed(publish, caller, key));
+        return audited(publish, caller, key, configuration.publish(key, draft, publish.casMd5()));
     }
 
     CompletionStage<OutboundEnvelope> remove(Caller caller, ConfigRequest.Remove remove) {
         ConfigKey key = key(remove.entry());
         checkPlain("tag", remove.tag());
-        return configuration.remove(key).thenApply(done -> changed(remove, caller, key));
+        return audited(remove, caller, key, configuration.remove(key));
     }
 
     /** Variants are not supported. Ignoring the parameter would change the entry for all clients. */
@@ -92,11 +95,13 @@ public final class ConfigRequests {
         }
     }
 
-    private OutboundEnvelope changed(ConfigRequest request, Caller caller, ConfigKey key) {
-        authorizer
+    private CompletionStage<OutboundEnvelope> audited(
+            ConfigRequest request, Caller caller, ConfigKey key, CompletionStage<?> write) {
+        Consumer<String> record = detail -> authorizer
                 .audit()
-                .accept(new RegistryEvent.Operated(caller.origin(), caller.requestType(), null, "", 0, key.toString()));
-        return ConfigAnswers.done(request.answerType());
+                .accept(new RegistryEvent.Operated(caller.origin(), caller.requestType(), null, "", 0, detail));
+        return WriteOutcomes.audited(write, key.toString(), record)
+                .thenApply(done -> ConfigAnswers.done(request.answerType()));
     }
 
     /** Skips entries that are invalid or denied under the rule, and fails only if none remains. */
@@ -109,13 +114,11 @@ public final class ConfigRequests {
         List<Map.Entry<Named, Known>> admitted = new ArrayList<>();
         List<Named> refused = new ArrayList<>();
         RegistryException refusal = null;
+        Function<Resource, AccessPolicy.Decision> access = authorizer.policy().decideEach(caller.attempt(null), rule);
         for (Known each : listen.entries()) {
             try {
                 Named named = new Named(key(each.entry()), each.entry().tenant());
-                if (listen.listen()
-                        && !authorizer
-                                .check(caller, rule, Resource.of(named.key()), null)
-                                .allowed()) {
+                if (listen.listen() && !admits(caller, access.apply(Resource.of(named.key())))) {
                     refused.add(named);
                     // One exception for many denials, because each costs a stack trace.
                     if (refusal == null || refusal.code() != ErrorCode.FORBIDDEN) {
@@ -150,6 +153,14 @@ public final class ConfigRequests {
         return listeners
                 .listen(caller.client(), all)
                 .thenApply(begun -> ConfigAnswers.changed(stale(caller, admitted)));
+    }
+
+    /** A listener outlasts its request, so {@link RightsWatch} must know whose it is. */
+    private static boolean admits(Caller caller, AccessPolicy.Decision decision) {
+        if (decision.allowed()) {
+            caller.connection().usedBy(decision.principal());
+        }
+        return decision.allowed();
     }
 
     private List<Entry> stale(Caller caller, List<Map.Entry<Named, Known>> entries) {

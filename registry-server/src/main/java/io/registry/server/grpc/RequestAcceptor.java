@@ -125,8 +125,12 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
         }
         connection.active(nanos.getAsLong());
         Caller caller = Caller.of(connection, message);
-        AccessPolicy.Decision decision =
-                authorizer.check(caller, row.rule(), row.resource().apply(request), service(request));
+        AccessPolicy.Decision decision = authorizer
+                .policy()
+                .decide(
+                        caller.attempt(service(request)),
+                        row.rule(),
+                        row.resource().apply(request));
         String denial = decision.refusal();
         if (denial != null) {
             return now(rejected(row, ErrorCode.FORBIDDEN, denial));

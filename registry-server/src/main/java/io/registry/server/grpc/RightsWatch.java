@@ -4,14 +4,17 @@ import io.grpc.Status;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.port.DistroTimer;
 import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Attempt;
+import io.registry.server.auth.Credentials;
 import io.registry.server.auth.Principal;
 import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
 import io.registry.server.core.command.ConnectionOperator;
 import io.registry.server.core.command.ConnectionResources;
-import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.Accounts;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -19,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes connections whose user was deleted or lost a permission in use. Instances, subscriptions and watches last as
- * long as their connection and are authorized only once. The client may reconnect with its remaining permissions. A
- * changed password or an expired token closes nothing, because that would take running applications down.
+ * Closes connections whose user was deleted or lost a permission in use. Instances, subscriptions, listeners and
+ * watches last as long as their connection and are authorized only once. The client may reconnect with its remaining
+ * permissions. A changed password or an expired token closes nothing, because that would take running applications down.
  *
  * <p>A round costs one comparison. After accounts change, every connection is checked twice.
  *
@@ -96,48 +99,48 @@ final class RightsWatch {
             return;
         }
         var unused = operator.resources(connection.client()).thenAccept(held -> {
-            Revoked revoked = revoked(user, held);
-            if (revoked != null && connection.registered()) {
+            Use revoked = connection.registered() ? revoked(connection, user, held) : null;
+            if (revoked != null) {
                 LOG.info(
                         "connection closed, permission revoked: user={} client={} {} {}",
                         user.name(),
                         connection.client(),
                         revoked.what(),
                         revoked.about());
-                authorizer
-                        .audit()
-                        .accept(new RegistryEvent.Refused(
-                                connection.origin().as(user.name()),
-                                revoked.what(),
-                                revoked.service(),
-                                AccessPolicy.NOT_ALLOWED));
                 manager.evict(connection, Status.PERMISSION_DENIED.withDescription(AccessPolicy.NOT_ALLOWED));
             }
             from.remove(connection);
         });
     }
 
-    /** A revoked permission. The service is null for a fuzzy watch. */
-    private record Revoked(
-            String what, Resource about, @Nullable ServiceKey service) {}
+    /** A permission in use. The service is null for a listener or a fuzzy watch. */
+    private record Use(
+            String what,
+            Rule rule,
+            Resource about,
+            @Nullable ServiceKey service) {}
 
-    private @Nullable Revoked revoked(Principal user, ConnectionResources held) {
-        AccessPolicy policy = authorizer.policy();
-        for (ServiceKey service : held.published()) {
-            if (!policy.allows(user, Rule.REGISTER, Resource.of(service))) {
-                return new Revoked("instances", Resource.of(service), service);
-            }
-        }
-        for (ServiceKey service : held.subscribed()) {
-            if (!policy.allows(user, Rule.DISCOVER, Resource.of(service))) {
-                return new Revoked("subscription", Resource.of(service), service);
-            }
-        }
-        for (Resource about : RequestTable.watched(held)) {
-            if (!policy.allows(user, Rule.DISCOVER, about)) {
-                return new Revoked("watch", about, null);
+    /** Returns the first use that the policy now denies, or null. */
+    private @Nullable Use revoked(Connection connection, Principal user, ConnectionResources held) {
+        Credentials none = Credentials.of(null, connection.remoteIp());
+        for (Use use : uses(held)) {
+            Attempt attempt = new Attempt(none, connection.origin(), use.what(), use.service());
+            if (!authorizer
+                    .policy()
+                    .decideAgain(attempt, user, use.rule(), use.about())
+                    .allowed()) {
+                return use;
             }
         }
         return null;
+    }
+
+    private static List<Use> uses(ConnectionResources held) {
+        List<Use> uses = new ArrayList<>();
+        held.published().forEach(key -> uses.add(new Use("instances", Rule.REGISTER, Resource.of(key), key)));
+        held.subscribed().forEach(key -> uses.add(new Use("subscription", Rule.DISCOVER, Resource.of(key), key)));
+        RequestTable.watched(held).forEach(about -> uses.add(new Use("watch", Rule.DISCOVER, about, null)));
+        held.listened().forEach(key -> uses.add(new Use("listener", Rule.DISCOVER, Resource.of(key), null)));
+        return uses;
     }
 }

@@ -1,8 +1,10 @@
 package io.registry.server.http;
 
+import io.registry.api.error.RegistryException;
+import io.registry.api.model.ServiceKey;
 import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Attempt;
 import io.registry.server.auth.Credentials;
-import io.registry.server.auth.Principal;
 import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
 import org.jspecify.annotations.Nullable;
@@ -29,17 +31,27 @@ public final class AccessGuard implements Guard {
     public AccessPolicy.Decision decide(Access access, HttpCall call) {
         Rule rule = access.rule(call);
         Resource resource = policy.readsResource(rule) ? access.subject().of(call) : Resource.EVERYTHING;
-        return policy.decide(rule, credentials(rule, call), resource);
+        return policy.decide(attempt(rule, call), rule, resource);
     }
 
     @Override
-    public AccessPolicy.Decision refuse(Principal principal, String why) {
-        return policy.refuse(principal, why);
+    public AccessPolicy.Decision deny(Rule rule, HttpCall call, String why) {
+        return policy.deny(attempt(rule, call), call.caller(), why);
     }
 
-    @Override
-    public @Nullable String claimedUser(Access access, HttpCall call) {
-        return credentials(access.rule(call), call).user();
+    /** Describes a call for the policy. Under a rule that needs no login, it has no password. */
+    public static Attempt attempt(Rule rule, HttpCall call) {
+        return new Attempt(credentials(rule, call), call.origin(), call.method() + " " + call.path(), service(call));
+    }
+
+    /** Returns the service that a call names, for the audit log; null if the name is absent or malformed. */
+    public static @Nullable ServiceKey service(HttpCall call) {
+        String name = call.params().text("serviceName");
+        try {
+            return name == null ? null : ServiceNames.key(call.params(), name);
+        } catch (RegistryException e) {
+            return null;
+        }
     }
 
     private static Credentials credentials(Rule rule, HttpCall call) {

@@ -2,6 +2,7 @@ package io.registry.server.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.core.CoreFixture;
 import io.registry.server.core.persistent.PersistentStore;
 import org.junit.jupiter.api.Test;
 
@@ -13,10 +14,12 @@ class AccessPolicyTest {
                 new PersistentStore(),
                 credentials -> Authenticator.Identity.of(Principal.user("bob")),
                 new AccessConfig(AccessConfig.Login.REQUIRED, AccessConfig.Login.REQUIRED, AccessConfig.Login.OPEN),
-                new DenialReport(() -> 0));
+                new DenialReport(() -> 0),
+                denial -> {});
 
-        AccessPolicy.Decision decision =
-                policy.decide(Rule.DISCOVER, Credentials.of("a token", "127.0.0.1"), Resource.EVERYTHING);
+        Attempt attempt = new Attempt(Credentials.of("a token", "127.0.0.1"), CoreFixture.CALLER, "test", null);
+
+        AccessPolicy.Decision decision = policy.decide(attempt, Rule.DISCOVER, Resource.EVERYTHING);
 
         assertThat(decision.refusal()).isEqualTo(AccessPolicy.NOT_ALLOWED);
     }

@@ -89,14 +89,15 @@ final class GrpcFixture {
                 core.store,
                 credentials -> Authenticator.Identity.unknown("user not found!"),
                 new AccessConfig(AccessConfig.Login.OPEN, AccessConfig.Login.REQUIRED, AccessConfig.Login.OPEN),
-                new DenialReport(() -> 0));
-        return new Authorizer(policy, refused -> {});
+                new DenialReport(() -> 0),
+                denial -> {});
+        return new Authorizer(policy, event -> core.witness.accept(event));
     }
 
     static ConfigRequests configCalls(CoreFixture core, Authorizer authorizer) {
         ConfigOperator configuration = new ConfigOperator(
                 core.store,
-                new UnkeptLog(core.loop, core.store, core.services::changed, () -> true),
+                new UnkeptLog(core.loop, core.store, core.services::changed, () -> core.logInOrder),
                 () -> 0,
                 () -> 1,
                 () -> true,
@@ -146,12 +147,16 @@ final class GrpcFixture {
 
     /** Sends a unary request without fields and returns the response body. */
     String request(Connection connection, String type) {
+        return request(connection, type, "{}");
+    }
+
+    String request(Connection connection, String type, String body) {
         FakeCall call = new FakeCall(connection);
         inbound.newServerStreamTracer("request", new Metadata())
                 .filterContext(Context.ROOT)
                 .run(() -> {
                     Stream unary = new Stream(call, requests.startCall(call, new Metadata()));
-                    unary.say(type, "{}");
+                    unary.say(type, body);
                     unary.listener().onHalfClose();
                 });
         return new String(call.sent.get(0).joinedBody(), StandardCharsets.UTF_8);

@@ -21,24 +21,25 @@ import org.junit.jupiter.api.Test;
 
 class NamingCallsTest {
 
-    private final CoreFixture core = new CoreFixture();
+    private final GrpcFixture node = new GrpcFixture(GrpcConfig.Limits.DEFAULTS);
+    private final CoreFixture core = node.core;
     private final ServiceKey orders = service("orders");
-    private final CoreFixture.Receiver client = core.connect("1");
+    private final Connection connection = node.connect().connection();
     private final NamingCalls calls = GrpcFixture.namingCalls(core);
-    private final Caller caller = new Caller(client.client, CALLER, "app", Credentials.of(null, "127.0.0.1"), "test");
+    private final Caller caller = new Caller(connection, CALLER, "app", Credentials.of(null, "127.0.0.1"), "test");
 
     @Test
     void whatAClientHasPublishedGoesThoughThePersistentKindHidesIt() {
         core.operators
                 .connections()
-                .register(CALLER, client.client, orders, instance("10.0.0.1", 80))
+                .register(CALLER, connection.client(), orders, instance("10.0.0.1", 80))
                 .toCompletableFuture()
                 .join();
         Instance other = new Instance("", "10.0.0.9", 90, 1, true, true, false, "DEFAULT", Map.of());
         core.services.changed(core.store
                 .apply(new PersistentCommand.PutInstance(orders, other))
                 .change());
-        assertThat(core.services.hidden(orders)).containsOnlyKeys(client.client);
+        assertThat(core.services.hidden(orders)).containsOnlyKeys(connection.client());
 
         calls.instance(caller, leaving("10.0.0.1")).toCompletableFuture().join();
 

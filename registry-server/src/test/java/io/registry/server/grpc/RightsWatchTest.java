@@ -42,7 +42,8 @@ class RightsWatchTest {
                 node.core.store,
                 credentials -> Authenticator.Identity.unknown("not asked here"),
                 new AccessConfig(AccessConfig.Login.REQUIRED, AccessConfig.Login.REQUIRED, AccessConfig.Login.OPEN),
-                new DenialReport(node.core.time::wallMillis));
+                new DenialReport(node.core.time::wallMillis),
+                denial -> {});
         user("bob");
         user("alice");
         new RightsWatch(

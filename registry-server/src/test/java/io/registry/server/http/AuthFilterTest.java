@@ -7,36 +7,32 @@ import io.registry.server.auth.AccessConfig;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Authenticator;
 import io.registry.server.auth.DenialReport;
+import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.PersistentStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class AuthFilterTest {
 
-    private final List<String> noted = new ArrayList<>();
+    private final List<RegistryEvent> noted = new ArrayList<>();
     private final AccessPolicy policy = new AccessPolicy(
             new PersistentStore(),
             credentials -> Authenticator.Identity.unknown("user not found!"),
             new AccessConfig(AccessConfig.Login.OPEN, AccessConfig.Login.REQUIRED, AccessConfig.Login.REQUIRED),
-            new DenialReport(() -> 0));
+            new DenialReport(() -> 0),
+            noted::add);
     private final AuthFilter auth =
-            new AuthFilter(new AccessGuard(policy), new Noting(), new CrossSiteCheck(List.of()));
+            new AuthFilter(new AccessGuard(policy), new Silent(), new CrossSiteCheck(List.of()));
 
-    private final class Noting implements CallListener {
+    private static final class Silent implements CallListener {
 
         @Override
         public void answered(Access access, HttpCall call, Answer answer) {}
 
         @Override
         public void failed(Access access, HttpCall call, ErrorCode code) {}
-
-        @Override
-        public void refused(HttpCall call, @Nullable String name, String why) {
-            noted.add(why);
-        }
     }
 
     private boolean admits(String method, Access access, Map<String, String> headers) {

@@ -137,13 +137,14 @@ public final class ConnectionOperator {
         }
     }
 
-    /** Returns a connection's publications, subscriptions and watches; empty for an unknown connection. */
+    /** Returns a connection's publications, subscriptions, listeners and watches; empty for an unknown connection. */
     public CompletionStage<ConnectionResources> resources(ClientId client) {
         return loop.call(() -> new ConnectionResources(
                 distro.record(client) == null
                         ? Set.of()
                         : Set.copyOf(ephemeral.data(client).publications().keySet()),
                 Set.copyOf(pushes.subscriptions(client).keySet()),
+                configuration.entries(client),
                 watches.patterns(client),
                 configuration.patterns(client)));
     }

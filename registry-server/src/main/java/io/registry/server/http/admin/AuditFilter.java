@@ -1,37 +1,32 @@
 package io.registry.server.http.admin;
 
 import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
-import io.registry.api.model.ServiceKey;
+import io.registry.server.audit.WriteOutcomes;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Attempt;
+import io.registry.server.auth.Credentials;
+import io.registry.server.auth.Principal;
 import io.registry.server.auth.Rule;
-import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.http.Access;
+import io.registry.server.http.AccessGuard;
 import io.registry.server.http.Answer;
 import io.registry.server.http.Audit;
-import io.registry.server.http.AuthFilter;
 import io.registry.server.http.CallListener;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.HttpParams;
-import io.registry.server.http.ServiceNames;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Sends operator changes, backup downloads and denied calls to the audit log. Changes by clients are audited where they
+ * Sends operator changes, backup downloads and failed logins to the audit log. Changes by clients are audited where they
  * are applied. Only listed parameters are recorded, because others, such as health-check headers, may hold secrets.
  */
 public final class AuditFilter implements CallListener {
 
     private static final Set<String> CHANGES = Set.of("POST", "PUT", "PATCH", "DELETE");
-
-    /** After these errors the change may have been applied, or may still be. */
-    private static final Set<ErrorCode> UNKNOWN = EnumSet.of(
-            ErrorCode.NO_LEADER, ErrorCode.OVERLOADED, ErrorCode.STORAGE, ErrorCode.UNREACHABLE, ErrorCode.INTERNAL);
 
     /** The recorded parameters, in order. */
     private static final List<String> RECORDED = List.of(
@@ -78,6 +73,7 @@ public final class AuditFilter implements CallListener {
 
     private static final int VALUE_MAX = 200;
 
+    private final AccessPolicy policy;
     private final Consumer<? super RegistryEvent> record;
 
     /**
@@ -85,14 +81,15 @@ public final class AuditFilter implements CallListener {
      *
      * @param record receives the events; must be thread-safe and must not block
      */
-    public AuditFilter(Consumer<? super RegistryEvent> record) {
+    public AuditFilter(AccessPolicy policy, Consumer<? super RegistryEvent> record) {
+        this.policy = policy;
         this.record = record;
     }
 
     @Override
     public void answered(Access access, HttpCall call, Answer answer) {
         if (answer.status() == 403 && access.audit() == Audit.LOGIN) {
-            refusedLogin(call, "login failed");
+            policy.deny(login(call), Principal.ANONYMOUS, "login failed");
         }
         if (answer.status() < 400 && isOperatorAction(access, call) && access.audit() != Audit.BY_HANDLER) {
             record.accept(operated(access, call, detail(call.params())));
@@ -101,17 +98,17 @@ public final class AuditFilter implements CallListener {
 
     @Override
     public void failed(Access access, HttpCall call, ErrorCode code) {
-        String undecided = access.audit() == Audit.LOGIN ? AuthFilter.undecided(code) : null;
-        if (undecided != null) {
-            refusedLogin(call, undecided);
+        if (access.audit() == Audit.LOGIN) {
+            policy.denyIfLimited(login(call), code);
         }
-        if (UNKNOWN.contains(code) && isOperatorAction(access, call)) {
-            record.accept(operated(access, call, "outcome unknown: " + code + " " + detail(call.params())));
+        if (isOperatorAction(access, call)) {
+            WriteOutcomes.failed(code, detail(call.params()), detail -> record.accept(operated(access, call, detail)));
         }
     }
 
-    private void refusedLogin(HttpCall call, String why) {
-        record.accept(refusal(call.origin().as(call.params().raw("username")), call, why));
+    private static Attempt login(HttpCall call) {
+        Credentials claimed = new Credentials(null, call.params().raw("username"), null, call.remoteAddress());
+        return new Attempt(claimed, call.origin(), call.method() + " " + call.path(), null);
     }
 
     private static boolean isOperatorAction(Access access, HttpCall call) {
@@ -125,31 +122,11 @@ public final class AuditFilter implements CallListener {
         return new RegistryEvent.Operated(
                 call.origin(),
                 call.method() + " " + call.path(),
-                service(params),
+                AccessGuard.service(call),
                 params.text("ip", ""),
                 port(params),
                 detail,
                 access.audit() == Audit.DEREGISTRATION);
-    }
-
-    @Override
-    public void refused(HttpCall call, @Nullable String name, String why) {
-        Origin origin = call.origin();
-        record.accept(refusal(origin.user() == null ? origin.as(name) : origin, call, why));
-    }
-
-    private static RegistryEvent.Refused refusal(Origin origin, HttpCall call, String why) {
-        return new RegistryEvent.Refused(origin, call.method() + " " + call.path(), service(call.params()), why);
-    }
-
-    private static @Nullable ServiceKey service(HttpParams params) {
-        String name = params.text("serviceName");
-        try {
-            return name == null ? null : ServiceNames.key(params, name);
-        } catch (RegistryException e) {
-            // The name is malformed, so the entry has no service.
-            return null;
-        }
     }
 
     private static int port(HttpParams params) {

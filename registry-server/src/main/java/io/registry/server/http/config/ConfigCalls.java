@@ -2,9 +2,11 @@ package io.registry.server.http.config;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.audit.WriteOutcomes;
 import io.registry.server.auth.Resource;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
@@ -15,6 +17,7 @@ import io.registry.server.http.HttpParams;
 import io.registry.server.http.RejectedRequest;
 import io.registry.server.http.ResultBody;
 import io.registry.server.http.Subject;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -81,11 +84,10 @@ final class ConfigCalls {
                 params.text("encryptedDataKey", ""),
                 either(params, "appName", "src_user", ""));
         try {
-            call.await(configuration.publish(key, draft, casMd5(call)));
+            call.await(audited(call, key, configuration.publish(key, draft, casMd5(call))));
         } catch (RegistryException e) {
             throw e.code() == ErrorCode.ILLEGAL_STATE ? casFailed(call) : e;
         }
-        changed(call, key);
     }
 
     /** In v1 and v2 only the header counts, as in Nacos. */
@@ -108,8 +110,7 @@ final class ConfigCalls {
     void remove(HttpCall call) {
         ConfigKey key = key(call);
         checkPlain(call);
-        call.await(configuration.remove(key));
-        changed(call, key);
+        call.await(audited(call, key, configuration.remove(key)));
     }
 
     /** Rejects tagged and beta writes, which would otherwise replace the entry for all clients. */
@@ -124,8 +125,13 @@ final class ConfigCalls {
         }
     }
 
-    void changed(HttpCall call, ConfigKey key) {
-        record.accept(new RegistryEvent.Operated(
-                call.origin(), call.method() + " " + call.path(), null, "", 0, key.toString()));
+    /** Audits a write when it ends, see {@link WriteOutcomes#audited}. */
+    <T> CompletionStage<T> audited(HttpCall call, ConfigKey key, CompletionStage<T> write) {
+        Origin origin = call.origin();
+        String action = call.method() + " " + call.path();
+        return WriteOutcomes.audited(
+                write,
+                key.toString(),
+                detail -> record.accept(new RegistryEvent.Operated(origin, action, null, "", 0, detail)));
     }
 }

@@ -103,9 +103,9 @@ final class ConfigImport {
         List<CompletionStage<Boolean>> pending = new ArrayList<>();
         int chars = 0;
         for (Map.Entry<ConfigKey, ConfigOperator.Draft> each : entries.entrySet()) {
-            pending.add(calls.configuration()
-                    .publish(each.getKey(), each.getValue(), replaces)
-                    .handle((done, failure) -> settle(each.getKey(), failure)));
+            ConfigKey key = each.getKey();
+            pending.add(calls.audited(call, key, calls.configuration().publish(key, each.getValue(), replaces))
+                    .handle((done, failure) -> settle(key, failure)));
             chars += Objects.requireNonNull(each.getValue().text()).length();
             if (pending.size() == PENDING_MAX || chars > PENDING_CHARS_MAX) {
                 pending.forEach(call::await);
@@ -116,10 +116,9 @@ final class ConfigImport {
         pending.forEach(call::await);
     }
 
-    /** Runs on the thread that completes the write, so that it is audited even if the import has stopped. */
+    /** Runs on the thread that completes the write. */
     private boolean settle(ConfigKey key, @Nullable Throwable failure) {
         if (failure == null) {
-            calls.changed(call, key);
             return written.add(key);
         }
         Throwable cause = Failures.cause(failure);

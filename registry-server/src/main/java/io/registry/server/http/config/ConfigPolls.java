@@ -15,6 +15,7 @@ import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.push.ConfigListenerView;
 import io.registry.server.core.push.ConfigListeners;
+import io.registry.server.http.AccessGuard;
 import io.registry.server.http.Answer;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.LongPollHandler;
@@ -33,6 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -168,20 +170,7 @@ public final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls
     @Override
     public CompletionStage<Answer> begin(HttpCall call) {
         Poll poll = new Poll(call);
-        List<WatchedEntry> watched = new ArrayList<>();
-        RegistryException refusal = null;
-        for (WatchedEntry each : watched(call)) {
-            try {
-                check(call, each);
-                watched.add(each);
-            } catch (RegistryException e) {
-                // One bad entry does not fail the others.
-                refusal = e;
-            }
-        }
-        if (refusal != null && watched.isEmpty()) {
-            throw refusal;
-        }
+        List<WatchedEntry> watched = admitted(call);
         watched.forEach(each -> poll.entries.put(each.key(), each));
         // A stale client needs no room, so it learns of changes even at the limits.
         boolean waits = call.header("Long-Pulling-Timeout-No-Hangup").isEmpty()
@@ -224,12 +213,34 @@ public final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls
         return poll.answer;
     }
 
-    private void check(HttpCall call, WatchedEntry each) {
-        ConfigKey key =
-                ConfigNames.key(each.tenant(), each.key().group(), each.key().dataId());
-        if (policy.clientsMustLogIn() && !policy.allows(call.caller(), Rule.DISCOVER, Resource.of(key))) {
-            throw new RegistryException(ErrorCode.FORBIDDEN, AccessPolicy.NOT_ALLOWED);
+    /** Skips entries that are invalid or denied, and fails only if none remains. */
+    private List<WatchedEntry> admitted(HttpCall call) {
+        Function<Resource, AccessPolicy.Decision> access =
+                policy.decideEach(AccessGuard.attempt(Rule.DISCOVER, call), Rule.DISCOVER);
+        List<WatchedEntry> admitted = new ArrayList<>();
+        RegistryException invalid = null;
+        String denial = null;
+        for (WatchedEntry each : watched(call)) {
+            try {
+                ConfigKey key = ConfigNames.key(
+                        each.tenant(), each.key().group(), each.key().dataId());
+                AccessPolicy.Decision decision = access.apply(Resource.of(key));
+                if (decision.allowed()) {
+                    admitted.add(each);
+                } else {
+                    denial = decision.refusal();
+                }
+            } catch (RegistryException e) {
+                invalid = e;
+            }
         }
+        if (admitted.isEmpty() && denial != null) {
+            throw new RegistryException(ErrorCode.FORBIDDEN, denial);
+        }
+        if (admitted.isEmpty() && invalid != null) {
+            throw invalid;
+        }
+        return admitted;
     }
 
     private void hold(Poll poll, List<WatchedEntry> watched) {

@@ -22,13 +22,14 @@ final class ConfigFixture {
 
     final ManualTime time = new ManualTime();
     private final RegistryLoop loop = new RegistryLoop(time, 1_000);
-    private final PersistentStore store = new PersistentStore();
+    final PersistentStore store = new PersistentStore();
     private final EventBus events = new EventBus();
     private long lastId;
     BooleanSupplier complete = () -> true;
+    boolean logInOrder = true;
     final ConfigOperator configuration = new ConfigOperator(
             store,
-            new UnkeptLog(loop, store, new ConfigEvents(events), () -> true),
+            new UnkeptLog(loop, store, new ConfigEvents(events), () -> logInOrder),
             time::wallMillis,
             () -> ++lastId,
             () -> complete.getAsBoolean(),
@@ -49,7 +50,8 @@ final class ConfigFixture {
                 store,
                 credentials -> Authenticator.Identity.unknown("nobody is known"),
                 new AccessConfig(AccessConfig.Login.OPEN, AccessConfig.Login.OPEN, AccessConfig.Login.OPEN),
-                new DenialReport(() -> 0));
+                new DenialReport(() -> 0),
+                denial -> {});
     }
 
     void publish(String dataId) {
