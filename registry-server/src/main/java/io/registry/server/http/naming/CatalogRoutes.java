@@ -7,6 +7,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.InstanceJson;
 import io.registry.proto.json.Utf8Json;
 import io.registry.server.core.persistent.ClusterConfig;
+import io.registry.server.core.persistent.HealthCheck;
 import io.registry.server.core.service.ServiceCatalog;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.core.service.ServiceView;
@@ -19,6 +20,7 @@ import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /** {@code /v1/ns/catalog}: services as operators browse them. */
 public final class CatalogRoutes {
@@ -27,10 +29,12 @@ public final class CatalogRoutes {
 
     private final ServiceManager services;
     private final ServiceCatalog catalog;
+    private final CheckSecrets secrets;
 
-    public CatalogRoutes(ServiceManager services, ServiceCatalog catalog) {
+    public CatalogRoutes(ServiceManager services, ServiceCatalog catalog, CheckSecrets secrets) {
         this.services = services;
         this.catalog = catalog;
+        this.secrets = secrets;
     }
 
     public void addTo(Routes routes) {
@@ -101,13 +105,14 @@ public final class CatalogRoutes {
                 .field("groupName", view.key().group());
         CatalogBodies.settings(view, body, "protectThreshold", "selector", "metadata");
         body.endObject().name("clusters").beginArray();
+        UnaryOperator<HealthCheck> shown = secrets.shownTo(call, view);
         for (String cluster : CatalogBodies.clusters(view)) {
             ClusterConfig config = view.cluster(cluster);
             body.beginObject()
                     .field("serviceName", view.key().groupedName())
                     .field("name", cluster)
                     .name("healthChecker");
-            Checkers.write(config.check(), body);
+            Checkers.write(shown.apply(config.check()), body);
             body.field("defaultPort", 80)
                     .field("defaultCheckPort", config.checkPort())
                     .field("useIPPort4Check", config.useInstancePort())

@@ -13,14 +13,17 @@ import io.registry.server.http.FormParams;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.MetadataText;
 import io.registry.server.http.ResultBody;
+import java.util.function.UnaryOperator;
 
 /** The calls about services, clusters and health that v2 and v3 have in common. */
 public final class FormServices {
 
     private final ServiceOperator services;
+    private final CheckSecrets secrets;
 
-    public FormServices(ServiceOperator services) {
+    public FormServices(ServiceOperator services, CheckSecrets secrets) {
         this.services = services;
+        this.secrets = secrets;
     }
 
     /** Creates a service, persistent by default. */
@@ -67,10 +70,11 @@ public final class FormServices {
                 .field("groupName", view.key().group())
                 .name("clusterMap")
                 .beginObject();
+        UnaryOperator<HealthCheck> shown = secrets.shownTo(call, view);
         for (String cluster : CatalogBodies.clusters(view)) {
             ClusterConfig config = view.cluster(cluster);
             body.name(cluster).beginObject().field("clusterName", cluster).name("healthChecker");
-            Checkers.write(config.check(), body);
+            Checkers.write(shown.apply(config.check()), body);
             body.field("metadata", config.metadata())
                     .field("hosts", (String) null)
                     .endObject();

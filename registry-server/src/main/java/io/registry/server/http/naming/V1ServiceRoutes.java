@@ -6,6 +6,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.Utf8Json;
 import io.registry.server.core.command.ServiceOperator;
 import io.registry.server.core.persistent.ClusterConfig;
+import io.registry.server.core.persistent.HealthCheck;
 import io.registry.server.core.persistent.Selector;
 import io.registry.server.core.persistent.ServiceMetadata;
 import io.registry.server.core.service.ServiceCatalog;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/ns/service} and what is below it. */
@@ -33,11 +35,14 @@ public final class V1ServiceRoutes {
     private final ServiceOperator services;
     private final ServiceCatalog catalog;
     private final SubscriberList subscribers;
+    private final CheckSecrets secrets;
 
-    public V1ServiceRoutes(ServiceOperator services, ServiceCatalog catalog, SubscriberList subscribers) {
+    public V1ServiceRoutes(
+            ServiceOperator services, ServiceCatalog catalog, SubscriberList subscribers, CheckSecrets secrets) {
         this.services = services;
         this.catalog = catalog;
         this.subscribers = subscribers;
+        this.secrets = secrets;
     }
 
     public void addTo(Routes routes) {
@@ -96,10 +101,11 @@ public final class V1ServiceRoutes {
                 .field("name", service.name());
         CatalogBodies.settings(view, body, "protectThreshold", "metadata", "selector");
         body.name("clusters").beginArray();
+        UnaryOperator<HealthCheck> shown = secrets.shownTo(call, view);
         for (String cluster : CatalogBodies.clusters(view)) {
             ClusterConfig config = view.cluster(cluster);
             body.beginObject().field("name", cluster).name("healthChecker");
-            Checkers.write(config.check(), body);
+            Checkers.write(shown.apply(config.check()), body);
             body.field("metadata", config.metadata()).endObject();
         }
         return Answer.json(body.endArray().endObject().toBytes());
