@@ -197,7 +197,9 @@ class ValidValuesTest {
         Instance instance = Instance.of("a b", 80).withCluster("c".repeat(65)).withEphemeral(false);
 
         done(core.loop.call(() -> {
-            core.services.changed(core.store.apply(new PersistentCommand.PutInstance(old, instance)));
+            core.services.changed(core.store
+                    .apply(new PersistentCommand.PutInstance(old, instance))
+                    .change());
             return true;
         }));
         assertThat(core.shown(old)).containsExactly("a b:80");
