@@ -39,6 +39,7 @@ import io.registry.server.http.naming.AdminInstanceRoutes;
 import io.registry.server.http.naming.AdminServiceRoutes;
 import io.registry.server.http.naming.BeatRoutes;
 import io.registry.server.http.naming.CatalogRoutes;
+import io.registry.server.http.naming.CheckSecrets;
 import io.registry.server.http.naming.ClientInstanceRoutes;
 import io.registry.server.http.naming.ClusterRoutes;
 import io.registry.server.http.naming.DrainRoutes;
@@ -94,12 +95,13 @@ final class NodeRoutes {
         HeartbeatApi heartbeats = new HeartbeatApi(instances);
         SubscriberList subscribers = new SubscriberList(node.subscribers);
         FormInstances instanceForms = new FormInstances(instances, local.switches());
-        FormServices serviceForms = new FormServices(serviceOperator);
+        CheckSecrets secrets = new CheckSecrets(node.auth.policy());
+        FormServices serviceForms = new FormServices(serviceOperator, secrets);
 
         new V1InstanceRoutes(instances, services, lists, local.switches()).addTo(routes);
         new BeatRoutes(heartbeats).addTo(routes);
-        new V1ServiceRoutes(serviceOperator, catalog, subscribers).addTo(routes);
-        new CatalogRoutes(services, catalog).addTo(routes);
+        new V1ServiceRoutes(serviceOperator, catalog, subscribers, secrets).addTo(routes);
+        new CatalogRoutes(services, catalog, secrets).addTo(routes);
         new ClusterRoutes(serviceOperator).addTo(routes);
         new V2InstanceRoutes(instances, services, lists, heartbeats, instanceForms).addTo(routes);
         new V2ServiceRoutes(serviceForms, services, catalog).addTo(routes);

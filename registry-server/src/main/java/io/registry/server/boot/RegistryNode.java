@@ -284,7 +284,6 @@ final class RegistryNode {
                 lease);
 
         // Beside the core: access, audit, health checks, diagnostics.
-        auth = NodeAuth.create(properties, local, log, systemClock);
         audit = new AuditLog(properties.audit(), systemClock::wallMillis, threads.audit());
         probe = new NetworkProbe(
                 AllowedNetworks.of(properties.healthCheck().networks()),
@@ -295,10 +294,12 @@ final class RegistryNode {
         unhealthy = new HealthWatch(services, clock);
         RecentChanges recent = new RecentChanges(systemClock::wallMillis);
         DeniedCalls denied = new DeniedCalls(clock);
+        auth = NodeAuth.create(
+                properties, local, log, systemClock, audit.andThen(denied).andThen(recent));
         problems = ProblemSources.watch(core, threads, membership, unhealthy, denied, raft, backups, tls, audit, info);
 
         // The adapters. NodeRoutes has the HTTP API.
-        Authorizer authorizer = new Authorizer(auth.policy(), audit.andThen(denied));
+        Authorizer authorizer = new Authorizer(auth.policy(), audit);
         Operators operators = core.operators();
         NamingCalls calls = new NamingCalls(
                 operators.connections(),
@@ -332,7 +333,7 @@ final class RegistryNode {
                 configuration, auth.policy(), loop, limits.longPollBytes(), limits.longPollRequestBytes());
         httpAuth = new AuthFilter(
                 new AccessGuard(auth.policy()),
-                new AuditFilter(audit.andThen(denied).andThen(recent)),
+                new AuditFilter(auth.policy(), audit.andThen(recent)),
                 new CrossSiteCheck(properties.hostNames()));
 
         // Operations that span the members.

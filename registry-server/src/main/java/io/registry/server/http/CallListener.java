@@ -1,7 +1,6 @@
 package io.registry.server.http;
 
 import io.registry.api.error.ErrorCode;
-import org.jspecify.annotations.Nullable;
 
 /** Observes the outcome of each call. Methods must neither block nor throw. */
 public interface CallListener {
@@ -11,12 +10,4 @@ public interface CallListener {
 
     /** An authorized call failed. After a Raft timeout its change may still commit. */
     void failed(Access access, HttpCall call, ErrorCode code);
-
-    /**
-     * Access was denied.
-     *
-     * @param name the unverified user name, if the call had one
-     * @param why the error message for the caller
-     */
-    void refused(HttpCall call, @Nullable String name, String why);
 }

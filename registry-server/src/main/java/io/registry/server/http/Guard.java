@@ -1,8 +1,7 @@
 package io.registry.server.http;
 
 import io.registry.server.auth.AccessPolicy;
-import io.registry.server.auth.Principal;
-import org.jspecify.annotations.Nullable;
+import io.registry.server.auth.Rule;
 
 /** Authorizes a call before its parameters are validated. */
 public interface Guard {
@@ -14,10 +13,6 @@ public interface Guard {
      */
     AccessPolicy.Decision decide(Access access, HttpCall call);
 
-    /** Returns and counts a denial that does not depend on the caller's identity. */
-    AccessPolicy.Decision refuse(Principal principal, String why);
-
-    /** Returns the unverified user name of the call, or null. */
-    @Nullable
-    String claimedUser(Access access, HttpCall call);
+    /** Returns, counts and audits a denial that does not follow from the rule. */
+    AccessPolicy.Decision deny(Rule rule, HttpCall call, String why);
 }

@@ -3,7 +3,6 @@ package io.registry.server.http;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.AccessPolicy;
-import io.registry.server.auth.Principal;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.http.HttpServlet;
@@ -230,7 +229,7 @@ public final class NamingServlet extends HttpServlet {
         }
         if (isForeignPreflight(exchange.request, method)) {
             String why = "Invalid CORS request";
-            auth.guard().refuse(Principal.ANONYMOUS, why);
+            auth.deniedPreflight(exchange.path, exchange.request::getHeader, exchange.request.getRemoteAddr(), why);
             return Answer.bare(403, why);
         }
         try {
@@ -280,7 +279,7 @@ public final class NamingServlet extends HttpServlet {
             return handler.handle(call);
         } catch (RegistryException e) {
             if (e.code() == ErrorCode.FORBIDDEN) {
-                listener.refused(call, null, String.valueOf(e.getMessage()));
+                auth.deniedByHandler(route.access(), call, String.valueOf(e.getMessage()));
             } else {
                 listener.failed(route.access(), call, e.code());
             }

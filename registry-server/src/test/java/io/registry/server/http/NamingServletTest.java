@@ -6,6 +6,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Principal;
+import io.registry.server.auth.Rule;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.LogCapture;
 import jakarta.servlet.ServletException;
@@ -39,7 +40,6 @@ import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
 import org.apache.catalina.startup.Tomcat;
 import org.apache.catalina.valves.ValveBase;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -56,13 +56,8 @@ class NamingServletTest {
         }
 
         @Override
-        public AccessPolicy.Decision refuse(Principal principal, String why) {
-            return new AccessPolicy.Decision(principal, why);
-        }
-
-        @Override
-        public @Nullable String claimedUser(Access access, HttpCall call) {
-            return null;
+        public AccessPolicy.Decision deny(Rule rule, HttpCall call, String why) {
+            return new AccessPolicy.Decision(call.caller(), why);
         }
     };
 
@@ -72,9 +67,6 @@ class NamingServletTest {
 
         @Override
         public void failed(Access access, HttpCall call, ErrorCode code) {}
-
-        @Override
-        public void refused(HttpCall call, @Nullable String name, String why) {}
     };
 
     @TempDir

@@ -1,5 +1,6 @@
 package io.registry.server.core.command;
 
+import io.registry.api.check.Names;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
@@ -46,6 +47,11 @@ public final class DrainOperator {
 
     /** A host or one of its ports. */
     public record OfAddress(Drain.Address address) implements Target {
+        public OfAddress {
+            Names.checkAddress(address.ip());
+            Names.checkPort(address.port() == Drain.Address.ALL_PORTS ? 0 : address.port());
+        }
+
         /** The prefix distinguishes the host {@code ::1:80} from port 80 of {@code ::1}. */
         @Override
         public String id() {

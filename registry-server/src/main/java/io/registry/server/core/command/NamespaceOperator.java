@@ -1,5 +1,6 @@
 package io.registry.server.core.command;
 
+import io.registry.api.check.Names;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
@@ -71,6 +72,7 @@ public final class NamespaceOperator {
      * @throws RegistryException {@code OVER_LIMIT} if there are too many
      */
     public CompletionStage<Boolean> create(Namespace namespace) {
+        Names.checkNamespace(namespace.id());
         check(namespace);
         return log.whenCurrent(() -> {
             if (exists(namespace.id())) {
@@ -134,6 +136,7 @@ public final class NamespaceOperator {
     }
 
     private static void check(Namespace namespace) {
+        NodeLimits.checkText("namespaceName", namespace.name(), DESCRIPTION_MAX);
         int length = namespace.description().length();
         if (length > DESCRIPTION_MAX) {
             throw new RegistryException(

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public record NodeLimits(int services, int instances, int batch, int metadata) {
 
     public void checkMetadata(Map<String, String> given) {
+        Names.checkTexts(given);
         long length = Names.metadataLength(given);
         if (length > metadata) {
             throw new RegistryException(

@@ -76,6 +76,9 @@ public final class OverrideOperator {
      */
     public CompletionStage<@Nullable Void> set(
             ServiceKey service, OverrideTarget target, InstancePatch set, long expiresAtMillis) {
+        Names.checkService(service);
+        Names.checkReference(target.ip(), target.port());
+        InstanceAcceptance.checkPatch(set);
         if (set.weight() == null && set.enabled() == null && set.metadata() == null) {
             throw invalid("nothing is set (expected: weight, enabled or metadata)");
         }

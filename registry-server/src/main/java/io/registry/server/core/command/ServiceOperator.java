@@ -1,5 +1,6 @@
 package io.registry.server.core.command;
 
+import io.registry.api.check.Names;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
@@ -49,6 +50,7 @@ public final class ServiceOperator {
 
     /** Creates a service, which is kept until it is deleted. */
     public CompletionStage<@Nullable Void> create(ServiceKey service, ServiceMetadata metadata) {
+        Names.checkService(service);
         return log.whenCurrent(() -> {
             if (services.ephemeral(service) != null) {
                 throw exists(service);
@@ -139,6 +141,8 @@ public final class ServiceOperator {
 
     /** Configures a cluster of an existing service. */
     public CompletionStage<@Nullable Void> updateCluster(ServiceKey service, String cluster, ClusterConfig config) {
+        Names.checkCluster(cluster);
+        Names.checkPort(config.checkPort());
         return log.whenCurrent(() -> putCluster(service, cluster, config));
     }
 

@@ -144,6 +144,7 @@ public final class ConfigOperator {
      * @return fails with {@code ILLEGAL_STATE} and {@link #CAS_FAILED} if the MD5 differs
      */
     public CompletionStage<@Nullable Void> publish(ConfigKey key, Draft draft, String replaces) {
+        ConfigNames.key(key.namespace(), key.group(), key.dataId());
         ConfigEntry entry = entry(draft);
         if (!store.state().configuration().containsKey(key)) {
             checkRoom(1);
@@ -204,11 +205,18 @@ public final class ConfigOperator {
         return TYPES.contains(type);
     }
 
-    private static String checked(String name, String value) {
+    private String checked(String name, String value) {
         if (value.length() > ADDITION_MAX) {
             throw new RegistryException(
                     ErrorCode.INVALID_PARAMETER,
                     name + ": " + value.length() + " characters (expected: at most " + ADDITION_MAX + ")");
+        }
+        // It is sent as a header. Edits and imports bring back the keys that were stored before this rule.
+        if (!value.chars().allMatch(c -> c >= ' ' && c <= '~')
+                && store.state().configuration().values().stream()
+                        .noneMatch(entry -> entry.encryptedDataKey().equals(value))) {
+            throw new RegistryException(
+                    ErrorCode.INVALID_PARAMETER, name + ": other characters (expected: printable ASCII, as in Base64)");
         }
         return value;
     }

@@ -212,6 +212,12 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         });
     }
 
+    /** Returns the entries that a client listens to. */
+    public Set<ConfigKey> entries(ClientId client) {
+        Subscribed subscribed = clients.get(client);
+        return subscribed == null ? Set.of() : Set.copyOf(subscribed.entries.keySet());
+    }
+
     public List<FuzzyPattern> patterns(ClientId client) {
         return watches.patterns(client);
     }

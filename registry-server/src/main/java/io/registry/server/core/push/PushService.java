@@ -1,5 +1,6 @@
 package io.registry.server.core.push;
 
+import io.registry.api.check.Names;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
@@ -195,6 +196,8 @@ public final class PushService implements Consumer<RegistryEvent> {
         }
         boolean begins = slot == null;
         if (slot == null) {
+            Names.checkService(service);
+            Names.checkClusterFilter(clusters);
             if (before.size() >= FILTERS_MAX) {
                 throw new RegistryException(
                         ErrorCode.OVER_LIMIT,

@@ -138,6 +138,10 @@ public final class ServiceView {
 
     /** Returns the instance at an address with overrides applied, or null. Prefers the default cluster. */
     public @Nullable Instance instance(String ip, int port) {
+        if (!state.ephemeral()) {
+            InstanceBytes stored = state.persistent().get(ip + ":" + port);
+            return stored == null ? null : shown(stored.instance());
+        }
         Instance found = instance(ip, port, Instance.DEFAULT_CLUSTER);
         for (String cluster : clusters()) {
             found = found == null ? instance(ip, port, cluster) : found;
@@ -157,6 +161,10 @@ public final class ServiceView {
 
     /** Returns an instance as consumers see it, or null. */
     public @Nullable Instance instance(String ip, int port, String cluster) {
+        if (!state.ephemeral()) {
+            Instance found = instance(ip, port);
+            return found != null && found.cluster().equals(cluster) ? found : null;
+        }
         for (InstanceBytes candidate : all()) {
             Instance instance = candidate.instance();
             if (instance.port() == port

@@ -119,7 +119,13 @@ class BeatTest {
                 true,
                 true,
                 "DEFAULT",
-                Map.of("preserved.heart.beat.timeout", "3000", "preserved.ip.delete.timeout", "50000")));
+                Map.of(
+                        "preserved.heart.beat.interval",
+                        "1000",
+                        "preserved.heart.beat.timeout",
+                        "3000",
+                        "preserved.ip.delete.timeout",
+                        "50000")));
         core.time.advance(Duration.ofSeconds(5));
         assertThat(healthy()).isFalse();
         beat(null);

@@ -204,7 +204,7 @@ class ServiceViewTest {
 
         assertThat(core.operators
                         .connections()
-                        .register(CoreFixture.CALLER, one.client, service("one too many"), instance("10.0.0.1", 80))
+                        .register(CoreFixture.CALLER, one.client, service("one-too-many"), instance("10.0.0.1", 80))
                         .toCompletableFuture())
                 .isCompletedExceptionally();
         assertThat(core.services.serviceCount()).isEqualTo(100);

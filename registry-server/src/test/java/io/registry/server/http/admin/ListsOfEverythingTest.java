@@ -10,6 +10,10 @@ import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.NodeId;
+import io.registry.server.auth.AccessConfig;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Authenticator;
+import io.registry.server.auth.DenialReport;
 import io.registry.server.cluster.BalanceConfig;
 import io.registry.server.cluster.MemberLoads;
 import io.registry.server.cluster.Membership;
@@ -36,6 +40,7 @@ import io.registry.server.http.HttpCall;
 import io.registry.server.http.HttpParams;
 import io.registry.server.http.Routes;
 import io.registry.server.http.naming.AdminInstanceRoutes;
+import io.registry.server.http.naming.CheckSecrets;
 import io.registry.server.http.naming.FormInstances;
 import io.registry.server.http.naming.SubscriberList;
 import io.registry.server.http.naming.V1ServiceRoutes;
@@ -77,8 +82,17 @@ class ListsOfEverythingTest {
                 NO_PEERS,
                 Runnable::run);
         new PrometheusRoutes(node.services, 100_000).addTo(routes);
+        AccessPolicy policy = new AccessPolicy(
+                node.store,
+                credentials -> Authenticator.Identity.unknown("not asked here"),
+                new AccessConfig(AccessConfig.Login.OPEN, AccessConfig.Login.OPEN, AccessConfig.Login.OPEN),
+                new DenialReport(() -> 0),
+                denial -> {});
         new V1ServiceRoutes(
-                        node.operators.services(), new ServiceCatalog(node.services), new SubscriberList(subscribers))
+                        node.operators.services(),
+                        new ServiceCatalog(node.services),
+                        new SubscriberList(subscribers),
+                        new CheckSecrets(policy))
                 .addTo(routes);
         new ClientRoutes(
                         new ClientCatalog(node.clients, node.services, node.store),
