@@ -126,9 +126,8 @@ class FollowerTest {
         } finally {
             threads.shutdownNow();
         }
-        Path broken =
-                LogFixture.files(follower.data, "raft-meta").get(0).getParent().resolveSibling("tmp/snapshot-0/part");
-        Files.createDirectories(broken.getParent());
+        Path transfer = RaftMember.directory(follower.config()).resolve("tmp/snapshot-0");
+        Path broken = Files.createDirectories(transfer).resolve("part");
         Files.writeString(broken, "left by a broken transfer");
 
         follower.launch();

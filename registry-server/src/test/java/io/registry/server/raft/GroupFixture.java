@@ -56,11 +56,14 @@ final class GroupFixture implements AutoCloseable {
             return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         }
 
-        void launch() throws IOException {
+        RaftConfig config() {
             List<String> all = nodes.stream().map(node -> node.member.http()).toList();
             var group = new GroupConfig(new ListedMembers(all), -1_000, listen(), SECRET, null);
-            running =
-                    LogFixture.launch(new RaftConfig(data.resolve("raft"), "test", member, diskReserve, 20_000, group));
+            return new RaftConfig(data.resolve("raft"), "test", member, diskReserve, 20_000, group);
+        }
+
+        void launch() throws IOException {
+            running = LogFixture.launch(config());
         }
 
         void awaitStarted() {
