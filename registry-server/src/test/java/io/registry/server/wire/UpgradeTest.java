@@ -16,29 +16,38 @@ import java.util.Base64;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Opens files that the jar of commit f81950e wrote ({@code src/test/resources/upgrade}): a data directory, a backup of
- * the same state, and that server's responses. Never regenerate them with a newer server.
+ * Opens files that the jars of released commits wrote: a data directory, a backup of the same state, and that server's
+ * responses. Those of f81950e are in {@code src/test/resources/upgrade}, those of later commits in a directory below
+ * it. Never regenerate them with a newer server.
  *
  * <p>The namespace and user "snapshot" exist only in the Raft snapshot, because their log segment was compacted. Those
- * named "tail" exist only in the log after it, which also removes one instance of the snapshot.
+ * named "tail" exist only in the log after it, which also removes one instance of the snapshot. From 85e8ea5d on, each
+ * of the two parts also has configuration entries and a drain without expiry, and the log removes an entry of the
+ * snapshot.
  */
 class UpgradeTest {
     private static final String RELEASED_LOGIN = "Basic "
             + Base64.getEncoder().encodeToString("nacos:password of the release".getBytes(StandardCharsets.UTF_8));
 
-    @Test
-    void aReleasedDataDirectoryOpensWhole() throws IOException {
+    static List<String> releases() {
+        return List.of("/upgrade", "/upgrade/85e8ea5d");
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void aReleasedDataDirectoryOpensWhole(String release) throws IOException {
         try (TestServer server = TestServer.start("--registry.data-dir-moved=true")) {
             server.stop();
             server.deleteData();
-            unzip(resource("data.zip"), server.dataDirectory());
+            unzip(resource(release, "data.zip"), server.dataDirectory());
 
             server.restart();
 
-            assertReleasedState(server);
+            assertReleasedState(server, release);
             assertThat(get(server, "/v3/admin/core/ops/flight?kind=gone"))
                     .as("audit log")
                     .contains("127.0.1.4");
@@ -50,20 +59,21 @@ class UpgradeTest {
         }
     }
 
-    @Test
-    void aReleasedBackupIsRestoredWhole() throws IOException {
+    @ParameterizedTest
+    @MethodSource("releases")
+    void aReleasedBackupIsRestoredWhole(String release) throws IOException {
         try (TestServer server = TestServer.start()) {
             HttpResponse<String> restored = new Http(server)
                     .anonymous(Administrator.request(server.url("/v3/admin/core/ops/restore"))
-                            .POST(HttpRequest.BodyPublishers.ofByteArray(resource("state.backup"))));
+                            .POST(HttpRequest.BodyPublishers.ofByteArray(resource(release, "state.backup"))));
 
             assertThat(restored.statusCode()).as(restored.body()).isEqualTo(200);
-            assertReleasedState(server);
+            assertReleasedState(server, release);
         }
     }
 
-    private static void assertReleasedState(TestServer server) throws IOException {
-        assertThat(new String(resource("responses.txt"), StandardCharsets.UTF_8).lines())
+    private static void assertReleasedState(TestServer server, String release) throws IOException {
+        assertThat(new String(resource(release, "responses.txt"), StandardCharsets.UTF_8).lines())
                 .isNotEmpty()
                 .allSatisfy(line -> {
                     String[] pathAndBody = line.split(" ", 2);
@@ -97,8 +107,8 @@ class UpgradeTest {
         }
     }
 
-    private static byte[] resource(String name) throws IOException {
-        try (InputStream in = UpgradeTest.class.getResourceAsStream("/upgrade/" + name)) {
+    private static byte[] resource(String release, String name) throws IOException {
+        try (InputStream in = UpgradeTest.class.getResourceAsStream(release + "/" + name)) {
             return in.readAllBytes();
         }
     }
