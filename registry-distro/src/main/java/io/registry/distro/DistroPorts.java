@@ -4,6 +4,7 @@ import io.registry.distro.port.DataPort;
 import io.registry.distro.port.DistroClock;
 import io.registry.distro.port.DistroTimer;
 import io.registry.distro.port.DistroTransport;
+import io.registry.distro.port.HeartbeatPolicy;
 import io.registry.distro.port.Jitter;
 import io.registry.distro.port.Liveness;
 
@@ -19,4 +20,17 @@ public record DistroPorts<K, D>(
         DistroClock clock,
         DistroTimer timer,
         Jitter jitter,
-        Liveness liveness) {}
+        Liveness liveness,
+        HeartbeatPolicy<D> heartbeats) {
+
+    /** For data whose heartbeat clients all have the default timeouts. */
+    public DistroPorts(
+            DataPort<K, D> data,
+            DistroTransport<K, D> transport,
+            DistroClock clock,
+            DistroTimer timer,
+            Jitter jitter,
+            Liveness liveness) {
+        this(data, transport, clock, timer, jitter, liveness, new HeartbeatPolicy<>() {});
+    }
+}

@@ -174,6 +174,10 @@ public final class DistroProtocol<K, D> {
         return peers.responsibleFor(address);
     }
 
+    public boolean isResponsibleFor(String address) {
+        return responsibleFor(address).equals(node.id());
+    }
+
     /** Whether a majority of members is up, counting this node. Always true with one or two members. */
     public boolean seesMajority() {
         return peers.seesMajority();

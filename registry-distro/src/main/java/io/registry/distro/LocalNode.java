@@ -2,7 +2,9 @@ package io.registry.distro;
 
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
+import io.registry.distro.model.Timeouts;
 import io.registry.distro.port.DataPort;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -30,6 +32,11 @@ record LocalNode<K, D>(NodeId id, long incarnation, DistroConfig config, DistroP
     }
 
     /** The monotonic time. */
+    /** Returns the timeouts of a heartbeat client's live record. */
+    Timeouts timeouts(DistroRecord<D> record) {
+        return ports.heartbeats().timeouts(Objects.requireNonNull(record.data()));
+    }
+
     long nowMillis() {
         return ports.clock().monotonicMillis();
     }

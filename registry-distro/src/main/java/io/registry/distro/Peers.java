@@ -51,6 +51,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
     private final MemberTable members;
     private final Ownership<K, D> ownership;
     private final Outbox<K, D> outbox;
+    private final Takeovers<K, D> takeovers;
     private final Receiver<K, D> receiver;
     private final Bootstrap<D> bootstrap;
     private final GuardedListener<K, D> listener;
@@ -77,7 +78,8 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         this.members = members;
         this.ownership = ownership;
         this.outbox = outbox;
-        this.receiver = new Receiver<>(node, versioning, replica, ownership, outbox, listener);
+        this.takeovers = new Takeovers<>(node, replica);
+        this.receiver = new Receiver<>(node, versioning, replica, ownership, takeovers, outbox, listener);
         this.bootstrap = bootstrap;
         this.listener = listener;
         this.candidates = List.of(node.id());
@@ -400,6 +402,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         ownership.checkMajority();
         checkReady();
         ownership.pruneReportedOrphans();
+        takeovers.prune();
         members.others().forEach(this::sendDigest);
     }
 

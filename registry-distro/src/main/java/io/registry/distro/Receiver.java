@@ -20,7 +20,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies records received from peers. The greater version wins. In addition, this node refutes the expiry of a client
+ * Applies records received from peers. The greater version wins. In addition, this node refutes a timeout of a client
  * whose heartbeats it receives, answers a stale heartbeat record with the newer one, and clears an orphan mark when the
  * owner confirms the record.
  *
@@ -35,18 +35,21 @@ final class Receiver<K, D> {
     private final Outbox<K, D> outbox;
     private final DistroListener<K, D> listener;
     private final ChunkAssembler<K, D> chunks;
+    private final Takeovers<K, D> takeovers;
 
     Receiver(
             LocalNode<K, D> node,
             Versioning versioning,
             Replica<K, D> replica,
             Ownership<K, D> ownership,
+            Takeovers<K, D> takeovers,
             Outbox<K, D> outbox,
             DistroListener<K, D> listener) {
         this.node = node;
         this.versioning = versioning;
         this.replica = replica;
         this.ownership = ownership;
+        this.takeovers = takeovers;
         this.outbox = outbox;
         this.listener = listener;
         this.chunks = new ChunkAssembler<>(node.isEnabled(Rule.CHUNKS_OF_ONE_WRITE));
@@ -88,9 +91,15 @@ final class Receiver<K, D> {
                 contest(known, record);
                 return;
             }
+            if (known != null && takeovers.defers(from, known, record)) {
+                return;
+            }
             Orphan mark = ownership.mark(from, record);
             if (mark != null && ownership.isOver(mark)) {
                 return;
+            }
+            if (known != null) {
+                takeovers.replaced(known, record);
             }
             outbox.foreign(record.client());
             Cause cause = mark != null && mark.reason() == Reason.REPORTED_BY_PEER ? Cause.RESTORED : record.cause();
@@ -244,7 +253,7 @@ final class Receiver<K, D> {
 
     private boolean shouldRefute(DistroRecord<D> known, DistroRecord<D> record) {
         return node.isEnabled(Rule.DEFENCE)
-                && (record.cause() == Cause.TIMED_OUT || record.cause() == Cause.OMITTED)
+                && (record.cause().isTimeout() || record.cause() == Cause.OMITTED)
                 && !known.isTombstone()
                 && known.kind() == ClientKind.BEAT
                 && node.owns(known)
@@ -252,18 +261,17 @@ final class Receiver<K, D> {
     }
 
     /**
-     * Rewrites the record of a live client that another node expired. That node may have seen a newer registration; in
-     * that case a conflict is reported.
+     * Rewrites the record of a live client that another node expired or marked unhealthy. That node may have seen a
+     * newer registration; in that case a conflict is reported.
      */
-    private void refute(DistroRecord<D> known, DistroRecord<D> tombstone) {
-        boolean laterContent =
-                tombstone.version().contentTime() > known.version().contentTime();
+    private void refute(DistroRecord<D> known, DistroRecord<D> timeout) {
+        boolean laterContent = timeout.version().contentTime() > known.version().contentTime();
         DistroRecord<D> again = new DistroRecord<>(
                 known.client(),
                 known.kind(),
                 node.id(),
                 node.incarnation(),
-                versioning.renewal(laterContent ? tombstone : known),
+                versioning.renewal(laterContent ? timeout : known),
                 known.data(),
                 Cause.HEARTBEAT);
         replica.apply(again, List.of(), Cause.HEARTBEAT, null);
@@ -331,6 +339,7 @@ final class Receiver<K, D> {
         } else if (replica.orphan(client) == null) {
             long deadlineMillis = node.nowMillis() + node.sync().beatExpiry().toMillis();
             replica.orphaned(new Orphan(client, deadlineMillis, Reason.OMITTED));
+            takeovers.start(record);
         }
     }
 }

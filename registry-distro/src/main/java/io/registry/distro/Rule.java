@@ -13,8 +13,10 @@ enum Rule {
     TIMEOUTS_DO_NOT_RENEW,
     /** A node answers a stale heartbeat record with its newer one. */
     HAND_BACK,
-    /** A node refutes the expiry of a client whose heartbeats it receives. */
+    /** A node refutes a timeout of a client whose heartbeats it receives. */
     DEFENCE,
+    /** A timeout applies only once its writer has been known as the owner for a while. */
+    HANDOVER,
     /** A client is asked to register again if two nodes stored different content for it. */
     CONTENT_IN_DOUBT,
     /** A record missing from its owner's complete bucket is removed. */

@@ -32,6 +32,11 @@ public enum Cause {
         return externalName;
     }
 
+    /** Whether the writer concluded from silence that the client has failed. */
+    public boolean isTimeout() {
+        return this == HEARTBEAT_MISSED || this == TIMED_OUT;
+    }
+
     /** Whether a live record may carry this cause. */
     public boolean ofLife() {
         return this == PUBLISHED || this == HEARTBEAT || this == HEARTBEAT_MISSED;

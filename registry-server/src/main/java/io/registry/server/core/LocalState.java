@@ -16,6 +16,7 @@ import io.registry.server.core.event.Origins;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.Switches;
+import io.registry.server.core.service.InstanceTimeouts;
 import io.registry.server.core.service.MassLossConfig;
 import io.registry.server.core.service.MassLossProtection;
 import io.registry.server.core.service.ServiceManager;
@@ -71,6 +72,13 @@ public record LocalState(
     }
 
     public DistroPorts<ServiceKey, ClientData> ports(DistroTransport<ServiceKey, ClientData> transport, Jitter jitter) {
-        return new DistroPorts<>(new ClientDataPort(), transport, clock, loop, jitter, heartbeats::isAlive);
+        return new DistroPorts<>(
+                new ClientDataPort(),
+                transport,
+                clock,
+                loop,
+                jitter,
+                heartbeats::isAlive,
+                new InstanceTimeouts(services, switches));
     }
 }

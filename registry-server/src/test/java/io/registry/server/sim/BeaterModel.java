@@ -2,6 +2,7 @@ package io.registry.server.sim;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.Checksum;
+import io.registry.distro.model.NodeId;
 import io.registry.distro.sim.engine.Chance;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.command.HeartbeatResult;
@@ -36,6 +37,9 @@ final class BeaterModel {
         ERROR
     }
 
+    /** When a node answered a heartbeat. */
+    record Answered(NodeId node, long millis) {}
+
     private final NamingWorld world;
     private final ServiceKey service;
     private final String ip;
@@ -49,6 +53,8 @@ final class BeaterModel {
     private int life;
     private int calls;
     private int turn;
+    private boolean atRandom;
+    private @Nullable Answered lastHeartbeat;
     private boolean contentLost;
     private boolean overtakable;
     private long failedMillis = Long.MIN_VALUE / 2;
@@ -85,6 +91,16 @@ final class BeaterModel {
     /** Returns whether its registration is confirmed and it has no pending change. */
     boolean isSettled() {
         return alive && sentAll && !calling;
+    }
+
+    /** Makes every call start at a random node, as nacos-client does, instead of at the next one. */
+    void chooseNodesAtRandom() {
+        atRandom = true;
+    }
+
+    @Nullable
+    Answered lastHeartbeat() {
+        return lastHeartbeat;
     }
 
     /** Records that its last registration was lost with a node before it was replicated. */
@@ -244,6 +260,9 @@ final class BeaterModel {
             Consumer<Outcome> then,
             BooleanSupplier wanted,
             int attempts) {
+        if (atRandom && attempts == world.members().size()) {
+            turn = chance.between(0, attempts - 1);
+        }
         NodeProcess entry = world.reachable(name(), turn++);
         if (entry == null) {
             return;
@@ -273,6 +292,9 @@ final class BeaterModel {
         command.apply(entry.instances()).whenComplete((result, problem) -> {
             Outcome outcome = outcome(result, problem);
             noteFailure(outcome);
+            if (result instanceof HeartbeatResult) {
+                lastHeartbeat = new Answered(entry.id(), world.loop().nowMillis());
+            }
             String sent = name() + " " + outcome + (problem == null ? "" : " " + problem.getMessage());
             world.trace().note(entry.id(), "call", sent, Checksum.of(sent));
             answerLater(entry, answer, outcome);

@@ -109,6 +109,12 @@ record NamingPlan(
                 gentle.config());
     }
 
+    /** Three nodes and steady clients, for {@link MemberCutOff}. */
+    static NamingPlan cut() {
+        return new NamingPlan(
+                3, 2, 12, 12, 0, Duration.ofSeconds(100), Mischief.NONE, false, 0, false, DistroConfig.defaults());
+    }
+
     /** Nothing goes wrong. */
     static NamingPlan quiet(int nodes) {
         return new NamingPlan(

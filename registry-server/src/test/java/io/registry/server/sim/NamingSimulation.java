@@ -13,7 +13,8 @@ final class NamingSimulation {
     enum Kind {
         WILD,
         GENTLE,
-        STILL;
+        STILL,
+        CUT;
 
         NamingPlan plan(long seed) {
             Chance chance = new Chance(seed).of("naming plan");
@@ -21,6 +22,7 @@ final class NamingSimulation {
                 case WILD -> NamingPlan.wild(chance);
                 case GENTLE -> NamingPlan.gentle(chance);
                 case STILL -> NamingPlan.still(chance);
+                case CUT -> NamingPlan.cut();
             };
         }
     }
@@ -82,12 +84,15 @@ final class NamingSimulation {
         return world.plan() + "\n" + world.trace().eventsAbout(word) + end;
     }
 
-    private static Outcome run(NamingWorld world) {
+    private Outcome run(NamingWorld world) {
         Faults faults = new Faults(world);
         NamingChurn churn = new NamingChurn(world);
         world.startNodes();
         churn.start();
         faults.start();
+        if (kind == Kind.CUT) {
+            new MemberCutOff(world).start();
+        }
         pass(world, world.plan().trouble());
         faults.stop();
         churn.stop();

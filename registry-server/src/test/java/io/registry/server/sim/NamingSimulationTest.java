@@ -39,6 +39,12 @@ class NamingSimulationTest {
         assertNoObjection(Kind.STILL, Math.max(1, COUNT / 5));
     }
 
+    /** A member that was cut off, and so missed heartbeats, hides no instance from the others. */
+    @Test
+    void noInstanceIsMissingOnTheMajorityWhenAPartitionHeals() {
+        assertNoObjection(Kind.CUT, Math.max(1, COUNT / 5));
+    }
+
     private static void assertNoObjection(Kind kind, long count) {
         NamingTotals totals = NamingTotals.of(new NamingSimulation(kind, NodeMake.REAL), FIRST, count);
 

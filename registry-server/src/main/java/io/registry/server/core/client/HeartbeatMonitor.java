@@ -2,6 +2,7 @@ package io.registry.server.core.client;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
+import io.registry.distro.model.Timeouts;
 import io.registry.distro.port.Cancellable;
 import io.registry.distro.port.DistroClock;
 import io.registry.distro.port.DistroTimer;
@@ -40,7 +41,7 @@ public final class HeartbeatMonitor {
     public interface ExpirationListener {
 
         /** Returns an instance's current timeouts. Called for every check. */
-        Times times(ClientId client);
+        Timeouts times(ClientId client);
 
         /** Called once each time an instance exceeds its heartbeat timeout. */
         void unhealthy(ClientId client);
@@ -51,15 +52,6 @@ public final class HeartbeatMonitor {
         /** Called when an instance exceeds its delete timeout. The monitor then drops it. */
         void expired(ClientId client);
     }
-
-    /**
-     * The timeouts of one instance, measured from its last heartbeat.
-     *
-     * @param timeoutMillis until it is unhealthy
-     * @param deleteMillis until it is removed
-     * @param exempt whether it never times out
-     */
-    public record Times(long timeoutMillis, long deleteMillis, boolean exempt) {}
 
     private static final class Lease {
         final ClientId client;
@@ -86,8 +78,8 @@ public final class HeartbeatMonitor {
     private final TreeMap<Long, Queue<Lease>> buckets = new TreeMap<>();
     private ExpirationListener listener = new ExpirationListener() {
         @Override
-        public Times times(ClientId client) {
-            return new Times(Long.MAX_VALUE, Long.MAX_VALUE, true);
+        public Timeouts times(ClientId client) {
+            return new Timeouts(Long.MAX_VALUE, Long.MAX_VALUE, true);
         }
 
         @Override
@@ -188,8 +180,8 @@ public final class HeartbeatMonitor {
     }
 
     private void schedule(Lease entry) {
-        Times times = listener.times(entry.client);
-        long wait = entry.timedOut ? times.deleteMillis() : Math.min(times.timeoutMillis(), times.deleteMillis());
+        Timeouts times = listener.times(entry.client);
+        long wait = entry.timedOut ? times.deleteMillis() : times.firstMillis();
         long nowMillis = clock.monotonicMillis();
         long left = times.exempt() ? CHECK_MILLIS_MAX : entry.lastMillis + wait - nowMillis;
         scheduleAt(entry, nowMillis + Math.max(0, Math.min(left, CHECK_MILLIS_MAX)));
@@ -252,7 +244,7 @@ public final class HeartbeatMonitor {
     }
 
     private void check(Lease entry, long now) {
-        Times times = listener.times(entry.client);
+        Timeouts times = listener.times(entry.client);
         long idleMillis = now - entry.lastMillis;
         boolean isExpired = !times.exempt() && idleMillis > times.deleteMillis();
         if (isExpired && listener.mayExpire()) {

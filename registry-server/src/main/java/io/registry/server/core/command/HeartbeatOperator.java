@@ -7,6 +7,7 @@ import io.registry.api.model.PreservedMetadata;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.DistroProtocol;
 import io.registry.distro.model.ClientId;
+import io.registry.distro.model.Timeouts;
 import io.registry.server.cluster.PeerCommand;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.HeartbeatIds;
@@ -16,6 +17,7 @@ import io.registry.server.core.client.Publication;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.Switches;
+import io.registry.server.core.service.InstanceTimeouts;
 import io.registry.server.core.service.ServiceManager;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,7 @@ final class HeartbeatOperator {
     private final ServiceManager services;
     private final Switches switches;
     private final InstanceAcceptance acceptance;
+    private final InstanceTimeouts timeouts;
 
     HeartbeatOperator(
             RegistryLoop loop,
@@ -55,6 +58,7 @@ final class HeartbeatOperator {
         this.services = services;
         this.switches = switches;
         this.acceptance = acceptance;
+        this.timeouts = new InstanceTimeouts(services, switches);
         monitor.setListener(new Expiration());
     }
 
@@ -147,23 +151,22 @@ final class HeartbeatOperator {
     /** Applies heartbeat timeouts to the records. */
     private final class Expiration implements HeartbeatMonitor.ExpirationListener {
 
+        /**
+         * An owner that is no longer responsible waits longer. Heartbeats now go to a member that may have a record of
+         * its own, after a partition, and then takes over only when the two have been compared.
+         */
         @Override
-        public HeartbeatMonitor.Times times(ClientId client) {
-            ServiceKey service = monitor.service(client);
-            Publication publication =
-                    service == null ? null : ephemeral.data(client).about(service);
-            if (service == null || publication == null) {
-                return new HeartbeatMonitor.Times(
-                        PreservedMetadata.DEFAULT_TIMEOUT.toMillis(),
-                        PreservedMetadata.DEFAULT_DELETE_TIMEOUT.toMillis(),
-                        false);
+        public Timeouts times(ClientId client) {
+            Timeouts own = timeouts.timeouts(ephemeral.data(client));
+            String address = monitor.address(client);
+            if (address == null || distro.isResponsibleFor(address)) {
+                return own;
             }
-            Map<String, String> metadata =
-                    metadata(service, publication.instances().get(0).instance());
-            boolean exempt =
-                    !switches.checkEnabled() || "true".equals(metadata.get(PreservedMetadata.ENABLE_CLIENT_BEAT));
-            return new HeartbeatMonitor.Times(
-                    PreservedMetadata.timeoutMillis(metadata), PreservedMetadata.deleteTimeoutMillis(metadata), exempt);
+            long earliestMillis = own.firstMillis() + own.handoverMillis();
+            return new Timeouts(
+                    Math.max(own.timeoutMillis(), earliestMillis),
+                    Math.max(own.deleteMillis(), earliestMillis),
+                    own.exempt());
         }
 
         @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
+import io.registry.distro.model.Timeouts;
 import io.registry.server.core.ManualTime;
 import io.registry.server.core.event.RegistryLoop;
 import java.time.Duration;
@@ -25,7 +26,7 @@ class HeartbeatMonitorTest {
     /** The port of the instance whose silence cannot be dealt with; 0 for none. */
     private int broken;
 
-    private HeartbeatMonitor.Times times = new HeartbeatMonitor.Times(15_000, 30_000, false);
+    private Timeouts times = new Timeouts(15_000, 30_000, false);
     private int looks;
 
     @Test
@@ -50,12 +51,12 @@ class HeartbeatMonitorTest {
 
     @Test
     void anInstanceIsLookedAtNowAndThenHoweverOftenItRegistersAndWhateverItsTimes() {
-        List<HeartbeatMonitor.Times> all = List.of(
-                new HeartbeatMonitor.Times(15_000, 30_000, true),
-                new HeartbeatMonitor.Times(999_999_999_999_999_999L, 999_999_999_999_999_999L, false),
-                new HeartbeatMonitor.Times(3_600_000, 7_200_000, false));
+        List<Timeouts> all = List.of(
+                new Timeouts(15_000, 30_000, true),
+                new Timeouts(999_999_999_999_999_999L, 999_999_999_999_999_999L, false),
+                new Timeouts(3_600_000, 7_200_000, false));
         monitor.setListener(new Silence());
-        for (HeartbeatMonitor.Times each : all) {
+        for (Timeouts each : all) {
             times = each;
             for (int i = 0; i < 1_000; i++) {
                 monitor.registered(HeartbeatIds.of(orders, "127.0.0.1", 1), orders, "127.0.0.1", 1);
@@ -72,7 +73,7 @@ class HeartbeatMonitorTest {
     private final class Silence implements HeartbeatMonitor.ExpirationListener {
 
         @Override
-        public HeartbeatMonitor.Times times(ClientId client) {
+        public Timeouts times(ClientId client) {
             looks++;
             return times;
         }
