@@ -1,6 +1,7 @@
 package io.registry.server.core.persistent;
 
 import io.registry.api.model.ServiceKey;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param service null if no service is affected
  * @param after the service's new state; null if it is empty or no service is affected
- * @param address the {@code ip:port} of the only affected instance; null if any may be affected
+ * @param address the {@code ip:port} of the only affected instance, or null
+ * @param overrides the targets of the only affected overrides; null if any override and any instance may be affected
  * @param restored whether the change was committed earlier and this member is replaying it
  * @param config null if no configuration entry is affected
  */
@@ -16,22 +18,24 @@ public record PersistentChange(
         @Nullable ServiceKey service,
         PersistentState.@Nullable Service after,
         @Nullable String address,
+        @Nullable List<OverrideTarget> overrides,
         boolean restored,
         @Nullable ConfigChange config) {
 
     /** A change outside the stored services and configuration entries. Listeners find it in the store. */
     public static final PersistentChange ELSEWHERE = new PersistentChange(null, null, null);
 
+    /** A change of one instance, or of anything in the service if {@code address} is null. */
     public PersistentChange(
             @Nullable ServiceKey service, PersistentState.@Nullable Service after, @Nullable String address) {
-        this(service, after, address, false, null);
+        this(service, after, address, address == null ? null : List.of(), false, null);
     }
 
     public PersistentChange asRestored() {
-        return new PersistentChange(service, after, address, true, config);
+        return new PersistentChange(service, after, address, overrides, true, config);
     }
 
     static PersistentChange of(ConfigChange change) {
-        return new PersistentChange(null, null, null, false, change);
+        return new PersistentChange(null, null, null, null, false, change);
     }
 }

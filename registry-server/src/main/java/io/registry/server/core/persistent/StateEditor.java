@@ -6,6 +6,8 @@ import java.util.function.ToLongBiFunction;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.ConsPStack;
+import org.pcollections.PStack;
 import org.pcollections.TreePMap;
 
 /**
@@ -17,6 +19,7 @@ import org.pcollections.TreePMap;
  * <p><b>Threading</b>: used for one command on one thread.
  */
 final class StateEditor {
+    private PStack<OverrideTarget> editedOverrides = ConsPStack.empty();
     private PersistentState state;
     private long growth;
     private CommandResult result = CommandResult.DONE;
@@ -50,9 +53,9 @@ final class StateEditor {
         return PersistentChange.ELSEWHERE;
     }
 
-    /** Returns a change that may affect any instance of the service. */
+    /** Returns a change of the service's settings, and of the overrides edited so far. */
     PersistentChange serviceChange(ServiceKey key) {
-        return new PersistentChange(key, state.services().get(key), null);
+        return new PersistentChange(key, state.services().get(key), null, editedOverrides, false, null);
     }
 
     PersistentChange setInstance(ServiceKey key, String address, @Nullable Instance instance) {
@@ -83,6 +86,7 @@ final class StateEditor {
 
     PersistentChange setOverride(ServiceKey key, OverrideTarget target, @Nullable InstanceOverride override) {
         PersistentState.Service service = state.service(key);
+        editedOverrides = editedOverrides.plus(target);
         putService(key, service.withOverrides(set(service.overrides(), target, override, StateBytes::override)));
         return serviceChange(key);
     }

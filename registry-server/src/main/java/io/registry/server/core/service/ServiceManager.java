@@ -21,6 +21,8 @@ import io.registry.server.core.event.Origins;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.Source;
 import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.persistent.InstanceOverride;
+import io.registry.server.core.persistent.OverrideTarget;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
@@ -343,29 +345,30 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         }
         PersistentState.Service all = change.after() == null ? PersistentState.Service.EMPTY : change.after();
         ServiceEntry known = byKey.get(key);
-        // Usually a reference comparison, because the store reuses unchanged maps.
-        boolean sameOverrides = all.overrides()
-                .equals(known == null ? Map.of() : known.state().stored().overrides());
-        // Unchanged overrides are not scanned for expiry. There may be many, and OverrideWatch does that.
-        PersistentState.Service stored = sameOverrides ? all : live(all);
-        ServiceMetadata metadata = stored.metadata();
-        if (!sameOverrides) {
+        Collection<OverrideTarget> targets = change.overrides() != null
+                ? change.overrides()
+                : union(
+                        known == null
+                                ? Set.of()
+                                : known.state().stored().overrides().keySet(),
+                        all.overrides().keySet());
+        ServiceMetadata metadata = all.metadata();
+        if (!targets.isEmpty()) {
             events.publish(new RegistryEvent.OverridesChanged(key));
         }
-        if (known == null && metadata == null && stored.instances().isEmpty()) {
+        if (known == null && metadata == null && all.instances().isEmpty()) {
             return;
         }
         boolean ephemeral =
-                metadata != null ? metadata.ephemeral() : stored.instances().isEmpty();
+                metadata != null ? metadata.ephemeral() : all.instances().isEmpty();
         ServiceEntry entry = entry(key, ephemeral);
         ServiceState state = entry.state();
-        overridesEnded(key, state.stored(), stored);
+        PersistentState.Service stored =
+                all.withOverrides(updated(key, state.stored().overrides(), targets, all.overrides()));
         TreePMap<String, InstanceBytes> persistent = state.persistent();
         int before = persistent.size();
-        Set<String> addresses = change.address() == null
-                ? addresses(persistent.keySet(), stored.instances().keySet())
-                : Set.of(change.address());
-        for (String address : addresses) {
+        for (String address :
+                addresses(change, persistent.keySet(), stored.instances().keySet())) {
             persistent = instance(key, address, persistent, stored.instances().get(address), change.restored());
         }
         instances.addAndGet(persistent.size() - before);
@@ -418,9 +421,14 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
             return;
         }
         ServiceState state = entry.state();
-        PersistentState.Service stored = live(state.stored());
-        if (stored.overrides().size() < state.stored().overrides().size()) {
-            overridesEnded(key, state.stored(), stored);
+        TreePMap<OverrideTarget, InstanceOverride> before = state.stored().overrides();
+        long wallMillis = clock.wallMillis();
+        List<OverrideTarget> expired = before.entrySet().stream()
+                .filter(each -> each.getValue().isExpired(wallMillis))
+                .map(Map.Entry::getKey)
+                .toList();
+        if (!expired.isEmpty()) {
+            PersistentState.Service stored = state.stored().withOverrides(updated(key, before, expired, Map.of()));
             publish(
                     entry,
                     new ServiceState(
@@ -435,30 +443,46 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         }
     }
 
-    private void overridesEnded(ServiceKey key, PersistentState.Service before, PersistentState.Service now) {
-        if (before.overrides().equals(now.overrides())) {
-            return;
-        }
+    /**
+     * Returns the overrides in force, with those of the targets brought up to date. The others are not checked for
+     * expiry: there may be many, and {@link OverrideWatch} does that.
+     */
+    private TreePMap<OverrideTarget, InstanceOverride> updated(
+            ServiceKey key,
+            TreePMap<OverrideTarget, InstanceOverride> inForce,
+            Collection<OverrideTarget> targets,
+            Map<OverrideTarget, InstanceOverride> stored) {
         long wallMillis = clock.wallMillis();
-        before.overrides().forEach((target, override) -> {
-            if (!now.overrides().containsKey(target)) {
+        TreePMap<OverrideTarget, InstanceOverride> updated = inForce;
+        for (OverrideTarget target : targets) {
+            InstanceOverride before = updated.get(target);
+            InstanceOverride now = stored.get(target);
+            if (now != null && !now.isExpired(wallMillis)) {
+                updated = now.equals(before) ? updated : updated.plus(target, now);
+            } else if (before != null) {
+                updated = updated.minus(target);
                 events.publish(new RegistryEvent.OverrideEnded(
                         key,
                         target.scope().name().toLowerCase(Locale.ROOT),
                         target.ip(),
                         target.port(),
                         target.cluster(),
-                        override.isExpired(wallMillis) ? "expired" : "removed"));
+                        before.isExpired(wallMillis) ? "expired" : "removed"));
             }
-        });
+        }
+        return updated;
     }
 
-    private PersistentState.Service live(PersistentState.Service stored) {
-        return stored.at(clock.wallMillis());
+    /** Returns the addresses of the persistent instances that a change may affect. */
+    private static Set<String> addresses(PersistentChange change, Set<String> before, Set<String> after) {
+        if (change.overrides() == null) {
+            return union(before, after);
+        }
+        return change.address() == null ? Set.of() : Set.of(change.address());
     }
 
-    private static Set<String> addresses(Set<String> before, Set<String> after) {
-        Set<String> all = new LinkedHashSet<>(before);
+    private static <T> Set<T> union(Set<T> before, Set<T> after) {
+        Set<T> all = new LinkedHashSet<>(before);
         all.addAll(after);
         return all;
     }
@@ -528,7 +552,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
                 // The turn that applies these overrides may still be queued, and would then see no difference.
                 events.publish(new RegistryEvent.OverridesChanged(key));
             }
-            PersistentState.Service stored = live(all);
+            PersistentState.Service stored = all.at(clock.wallMillis());
             ServiceMetadata metadata = stored.metadata();
             ServiceState empty = new ServiceState(
                     ++revision,
