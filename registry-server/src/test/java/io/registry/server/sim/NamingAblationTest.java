@@ -50,6 +50,14 @@ class NamingAblationTest {
                 .isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"DEFENCE, 5", "HANDOVER, 16"})
+    void aMemberThatWasCutOffHidesInstancesWithout(String rule, long seed) {
+        assertThat(NamingTotals.of(new NamingSimulation(Kind.CUT, without(rule)), seed, 1)
+                        .failures())
+                .anyMatch(report -> report.contains("the live instance"));
+    }
+
     /** A push that leaves too soon after an answer overtakes it, and the consumer keeps what is older. */
     @Test
     void consumersGoBackInTimeWherePushesDoNotWait() {
