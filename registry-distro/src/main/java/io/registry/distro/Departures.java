@@ -4,14 +4,17 @@ import io.registry.distro.Orphans.Orphan;
 import io.registry.distro.Orphans.Reason;
 import io.registry.distro.model.Cause;
 import io.registry.distro.model.ClientId;
+import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.port.Standstill;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 
 /**
- * Rules for departing clients: the grace period of a client that moves to another node, and the time for which late
+ * Rules for departing clients: the grace period of a client that moves to another node, the end of an orphan, and the time for which late
  * heartbeats are ignored after a deregistration.
  *
  * <p><b>Threading:</b> runs on the loop.
@@ -61,18 +64,42 @@ final class Departures<K, D> {
         return keep(client, peers.isReady() || left.compareTo(grace) > 0 ? grace : left);
     }
 
-    /** Extends an orphan's deadline if it must not expire yet; returns whether it did. */
+    /** Postpones a due orphan that must not expire yet; returns whether it did. */
     boolean postponed(Orphan orphan) {
         if (peers.isBehind()) {
-            replica.orphaned(new Orphan(orphan.client(), node.nowMillis() + LOADS_SOON.toMillis(), orphan.reason()));
+            replica.orphaned(orphan.postponedTo(node.nowMillis() + LOADS_SOON.toMillis()));
             return true;
         }
         if (!peers.mayForget()) {
             long laterMillis = node.nowMillis() + node.sync().memberDownAfter().toMillis();
-            replica.orphaned(new Orphan(orphan.client(), laterMillis, orphan.reason()));
+            replica.orphaned(orphan.postponedTo(laterMillis));
+            return true;
+        }
+        DistroRecord<D> record = replica.store().find(orphan.client());
+        if (record == null || record.kind() != ClientKind.BEAT) {
+            return false;
+        }
+        if (node.timeouts(record).exempt() && orphan.reason() != Reason.OMITTED) {
+            replica.orphaned(orphan.postponedTo(
+                    node.nowMillis() + node.sync().beatExpiry().toMillis()));
+            return true;
+        }
+        if (orphan.dueMillis() < orphan.deadlineMillis()) {
+            markUnhealthy(record);
+            replica.orphaned(orphan.postponedTo(orphan.deadlineMillis()));
             return true;
         }
         return false;
+    }
+
+    /** Changes only the local copy, so that an owner that returns restores its own. */
+    private void markUnhealthy(DistroRecord<D> record) {
+        D before = Objects.requireNonNull(record.data());
+        D after = node.ports().heartbeats().unhealthy(before);
+        Collection<K> keys = node.data().changed(before, after);
+        if (!keys.isEmpty()) {
+            replica.amend(record, after, keys, Cause.HEARTBEAT_MISSED);
+        }
     }
 
     /** Whether the client's latest record is a deregistration received within the given time. */

@@ -49,6 +49,7 @@ public final class DistroProtocol<K, D> {
     private final Versioning versioning;
     private final Replica<K, D> replica;
     private final ReplicaStore<D> store;
+    private final Ownership<K, D> ownership;
     private final Outbox<K, D> outbox;
     private final Peers<K, D> peers;
     private final Bootstrap<D> bootstrap;
@@ -81,7 +82,7 @@ public final class DistroProtocol<K, D> {
         this.replica = new Replica<>(node, guarded, members, this::endOrphan);
         this.store = replica.store();
         this.bootstrap = new Bootstrap<>(config, ports.clock());
-        Ownership<K, D> ownership = new Ownership<>(node, replica, members);
+        this.ownership = new Ownership<>(node, replica, members);
         this.outbox = new Outbox<>(node, versioning, replica, ownership, guarded);
         this.peers = new Peers<>(node, versioning, replica, members, ownership, outbox, bootstrap, guarded);
         this.departures = new Departures<>(node, replica, peers);
@@ -379,13 +380,23 @@ public final class DistroProtocol<K, D> {
         }
     }
 
-    /** Returns the remaining lease of an orphan restored from disk, or null for any other client. */
+    /**
+     * Returns how long a record may last if it is saved now and restored, or null for one owner lease. An orphan that
+     * came from disk has what remains of its lease, and a heartbeat client at least its delete timeout.
+     */
     public @Nullable Duration restoredLeaseLeft(ClientId client) {
         Orphan orphan = replica.orphan(client);
-        if (orphan == null || orphan.reason() != Reason.RESTORED) {
+        if (orphan != null && orphan.reason() == Reason.RESTORED) {
+            return Duration.ofMillis(Math.max(0, orphan.deadlineMillis() - node.nowMillis()));
+        }
+        DistroRecord<D> alive = store.find(client);
+        if (alive == null || alive.kind() != ClientKind.BEAT) {
             return null;
         }
-        return Duration.ofMillis(Math.max(0, orphan.deadlineMillis() - node.nowMillis()));
+        Duration lifetime = Duration.ofMillis(ownership.lifetimeMillis(alive));
+        boolean longer = lifetime.compareTo(node.sync().beatExpiry()) > 0
+                && lifetime.compareTo(node.config().ownerLease()) > 0;
+        return longer ? lifetime : null;
     }
 
     /** Whether the client has a live record without a live owner. */

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 final class Orphans {
 
     private final TreeMap<ClientId, Orphan> byClient = new TreeMap<>();
-    private final TreeSet<Orphan> byDeadline =
-            new TreeSet<>(Comparator.comparingLong(Orphan::deadlineMillis).thenComparing(Orphan::client));
+    private final TreeSet<Orphan> byDueTime =
+            new TreeSet<>(Comparator.comparingLong(Orphan::dueMillis).thenComparing(Orphan::client));
 
     /** Why a record is an orphan. */
     enum Reason {
@@ -36,8 +36,21 @@ final class Orphans {
         REPORTED_BY_PEER
     }
 
-    /** Marks a record whose owner is unavailable. The deadline is in monotonic time. */
-    record Orphan(ClientId client, long deadlineMillis, Reason reason) {
+    /**
+     * Marks a record whose owner is unavailable. Times are monotonic.
+     *
+     * @param dueMillis the deadline, or an earlier time at which a heartbeat client becomes unhealthy
+     */
+    record Orphan(ClientId client, long deadlineMillis, Reason reason, long dueMillis) {
+
+        Orphan(ClientId client, long deadlineMillis, Reason reason) {
+            this(client, deadlineMillis, reason, deadlineMillis);
+        }
+
+        /** Returns this mark, due at a later time. */
+        Orphan postponedTo(long millis) {
+            return new Orphan(client, Math.max(deadlineMillis, millis), reason, millis);
+        }
 
         /** The cause at expiry: {@link Cause#TIMED_OUT} leaves a tombstone, {@link Cause#FORGOTTEN} does not. */
         Cause end() {
@@ -48,13 +61,13 @@ final class Orphans {
     void mark(Orphan orphan) {
         clear(orphan.client());
         byClient.put(orphan.client(), orphan);
-        byDeadline.add(orphan);
+        byDueTime.add(orphan);
     }
 
     void clear(ClientId client) {
         Orphan orphan = byClient.remove(client);
         if (orphan != null) {
-            byDeadline.remove(orphan);
+            byDueTime.remove(orphan);
         }
     }
 
@@ -63,14 +76,14 @@ final class Orphans {
         return byClient.get(client);
     }
 
-    /** Returns the orphan with the earliest deadline if it is due, otherwise null. */
+    /** Returns the orphan that is due first if its time has come, otherwise null. */
     @Nullable
     Orphan due(long nowMillis) {
-        return earliestMillis() > nowMillis ? null : byDeadline.first();
+        return earliestMillis() > nowMillis ? null : byDueTime.first();
     }
 
     long earliestMillis() {
-        return byDeadline.isEmpty() ? WakeUp.NEVER : byDeadline.first().deadlineMillis();
+        return byDueTime.isEmpty() ? WakeUp.NEVER : byDueTime.first().dueMillis();
     }
 
     int size() {

@@ -9,6 +9,7 @@ import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,9 @@ final class Ownership<K, D> {
 
     /** After regaining a majority, a node catches up for this many member timeouts before it expires records. */
     private static final int MAJORITY_SEEN = 2;
+
+    /** Ten years: timers and messages cannot hold every timeout that a client can set. */
+    private static final long LIFETIME_MILLIS_MAX = Duration.ofDays(3_650).toMillis();
 
     private final LocalNode<K, D> node;
     private final Replica<K, D> replica;
@@ -69,8 +73,11 @@ final class Ownership<K, D> {
     }
 
     /** Whether a reported orphan expired before its record arrived. The sender has dropped it too by now. */
-    boolean isOver(Orphan mark) {
-        return mark.reason() == Reason.REPORTED_BY_PEER && mark.deadlineMillis() < node.nowMillis() && mayForget();
+    boolean isOver(Orphan mark, DistroRecord<D> record) {
+        return mark.reason() == Reason.REPORTED_BY_PEER
+                && mark.deadlineMillis() < node.nowMillis()
+                && !(record.kind() == ClientKind.BEAT && node.timeouts(record).exempt())
+                && mayForget();
     }
 
     /** Whether records may be expired. */
@@ -109,7 +116,7 @@ final class Ownership<K, D> {
             reportedOrphans.remove(record.client());
             return mark(record);
         }
-        return new Orphan(record.client(), untilMillis, Reason.REPORTED_BY_PEER);
+        return until(record, untilMillis, Reason.REPORTED_BY_PEER);
     }
 
     private @Nullable Orphan mark(DistroRecord<D> record) {
@@ -132,11 +139,10 @@ final class Ownership<K, D> {
 
     /** Marks a record that this node wrote and dropped. The node no longer knows whether the client is alive. */
     private Orphan givenBack(DistroRecord<D> record) {
-        long graceMillis = (record.kind() == ClientKind.BEAT
-                        ? node.sync().beatExpiry()
-                        : node.config().drainGrace())
-                .toMillis();
-        return new Orphan(record.client(), node.nowMillis() + graceMillis, Reason.GIVEN_BACK);
+        long graceMillis = record.kind() == ClientKind.BEAT
+                ? lifetimeMillis(record)
+                : node.config().drainGrace().toMillis();
+        return until(record, node.nowMillis() + graceMillis, Reason.GIVEN_BACK);
     }
 
     /** Orphans the records of the owner's earlier incarnations. */
@@ -164,23 +170,52 @@ final class Ownership<K, D> {
 
     Orphan restarted(DistroRecord<D> record) {
         long graceMillis = record.kind() == ClientKind.BEAT
-                ? node.sync().beatExpiry().toMillis()
+                ? lifetimeMillis(record)
                 : node.isEnabled(Rule.RESTART_GRACE)
                         ? node.config().drainGrace().toMillis()
                         : 0;
-        return new Orphan(record.client(), node.nowMillis() + graceMillis, Reason.OWNER_RESTARTED);
+        return until(record, node.nowMillis() + graceMillis, Reason.OWNER_RESTARTED);
     }
 
     Orphan silent(DistroRecord<D> record, @Nullable Member owner) {
         long lastSeenMillis = node.nowMillis() - (owner == null ? 0 : owner.silentMillis());
         if (record.kind() == ClientKind.BEAT) {
-            long expiryMillis = node.sync().beatExpiry().toMillis();
-            return new Orphan(record.client(), lastSeenMillis + expiryMillis, Reason.OWNER_DOWN);
+            return until(record, lastSeenMillis + lifetimeMillis(record), Reason.OWNER_DOWN);
         }
         boolean leaving = owner != null && owner.leaving();
         long leaseMillis = leaving
                 ? node.nowMillis() - lastSeenMillis + node.config().drainGrace().toMillis()
                 : node.config().ownerLease().toMillis();
         return new Orphan(record.client(), lastSeenMillis + leaseMillis, Reason.OWNER_DOWN);
+    }
+
+    /** Marks a heartbeat client's record that its owner no longer lists. */
+    Orphan omitted(DistroRecord<D> record) {
+        return until(record, node.nowMillis() + lifetimeMillis(record), Reason.OMITTED);
+    }
+
+    /** Marks a record from disk. A heartbeat client's lease may stem from an override that has not been loaded yet. */
+    Orphan restored(DistroRecord<D> record, Duration lease) {
+        long maxMillis = record.kind() == ClientKind.BEAT
+                ? LIFETIME_MILLIS_MAX
+                : node.config().ownerLease().toMillis();
+        return until(record, node.nowMillis() + Math.min(lease.toMillis(), maxMillis), Reason.RESTORED);
+    }
+
+    /** Returns how long a heartbeat client's record lasts as an orphan: at least as long as it would with an owner. */
+    long lifetimeMillis(DistroRecord<D> record) {
+        long ownMillis = Math.min(node.timeouts(record).deleteMillis(), LIFETIME_MILLIS_MAX);
+        return Math.max(node.sync().beatExpiry().toMillis(), ownMillis);
+    }
+
+    /** A heartbeat client that outlasts both the usual expiry and its heartbeat timeout is unhealthy for the rest. */
+    private Orphan until(DistroRecord<D> record, long deadlineMillis, Reason reason) {
+        long unhealthyMillis = 0;
+        if (record.kind() == ClientKind.BEAT) {
+            long healthyMillis = Math.max(
+                    node.sync().beatExpiry().toMillis(), node.timeouts(record).timeoutMillis());
+            unhealthyMillis = Math.max(0, lifetimeMillis(record) - healthyMillis);
+        }
+        return new Orphan(record.client(), deadlineMillis, reason, deadlineMillis - unhealthyMillis);
     }
 }

@@ -473,9 +473,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
                 || !versioning.accept(saved.record())) {
             return;
         }
-        long leaseMillis = Math.min(lease.toMillis(), node.config().ownerLease().toMillis());
-        Orphan orphan = new Orphan(saved.record().client(), now() + leaseMillis, Reason.RESTORED);
-        replica.apply(saved.record(), null, Cause.RESTORED, orphan);
+        replica.apply(saved.record(), null, Cause.RESTORED, ownership.restored(saved.record(), lease));
     }
 
     private void updateCandidates() {

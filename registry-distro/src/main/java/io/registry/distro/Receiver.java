@@ -95,7 +95,7 @@ final class Receiver<K, D> {
                 return;
             }
             Orphan mark = ownership.mark(from, record);
-            if (mark != null && ownership.isOver(mark)) {
+            if (mark != null && ownership.isOver(mark, record)) {
                 return;
             }
             if (known != null) {
@@ -337,8 +337,7 @@ final class Receiver<K, D> {
                     Cause.OMITTED,
                     null);
         } else if (replica.orphan(client) == null) {
-            long deadlineMillis = node.nowMillis() + node.sync().beatExpiry().toMillis();
-            replica.orphaned(new Orphan(client, deadlineMillis, Reason.OMITTED));
+            replica.orphaned(ownership.omitted(record));
             takeovers.start(record);
         }
     }

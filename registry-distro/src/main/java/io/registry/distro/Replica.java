@@ -45,7 +45,7 @@ final class Replica<K, D> {
      * Creates an empty replica.
      *
      * @param members used to retain tombstones longer while a member is down
-     * @param onOrphanEnd removes a due orphan or extends its deadline
+     * @param onOrphanEnd removes a due orphan or postpones it
      */
     Replica(LocalNode<K, D> node, GuardedListener<K, D> listener, MemberTable members, Consumer<Orphan> onOrphanEnd) {
         this.node = node;
@@ -198,7 +198,7 @@ final class Replica<K, D> {
                         && due.equals(orphans.find(due.client()))) {
                     // Otherwise it would be due again at once and block the other orphans.
                     long laterMillis = nowMillis + node.sync().memberDownAfter().toMillis();
-                    orphaned(new Orphan(due.client(), laterMillis, due.reason()));
+                    orphaned(due.postponedTo(laterMillis));
                 }
             }
         } finally {

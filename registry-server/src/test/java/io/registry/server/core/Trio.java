@@ -54,13 +54,13 @@ public final class Trio {
         public final Core core;
         public final ServiceRepair repair;
 
-        private Node(NodeId id, Trio trio) {
+        private Node(NodeId id, long incarnation, Trio trio) {
             this.id = id;
             loop = new RegistryLoop(trio.time, 1_000);
             local = LocalState.over(loop, trio.time);
             distro = new DistroProtocol<>(
                     id,
-                    1,
+                    incarnation,
                     DistroConfig.defaults(),
                     local.ports((peer, message) -> trio.send(id, peer, message), bound -> 0),
                     local.replicas());
@@ -118,7 +118,7 @@ public final class Trio {
     public Trio() {
         for (String id : List.of("n1", "n2", "n3")) {
             NodeId node = new NodeId(id);
-            nodes.put(node, new Node(node, this));
+            nodes.put(node, new Node(node, 1, this));
         }
         nodes.values().forEach(each -> each.loop.post(() -> each.distro.start(nodes.keySet(), List.of())));
         time.advance(Duration.ofSeconds(10));
@@ -131,6 +131,15 @@ public final class Trio {
             throw new IllegalArgumentException("node: " + number + " (expected: 1..3)");
         }
         return node;
+    }
+
+    /** Kills a node and starts it again without a snapshot. It has yet to load. */
+    public void restart(int number) {
+        Node old = node(number);
+        old.distro.stop();
+        Node node = new Node(old.id, old.distro.status().incarnation() + 1, this);
+        nodes.put(old.id, node);
+        node.loop.post(() -> node.distro.start(nodes.keySet(), List.of()));
     }
 
     private void send(NodeId from, NodeId to, DistroMessage<ServiceKey, ClientData> message) {
