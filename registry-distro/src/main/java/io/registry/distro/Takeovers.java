@@ -7,8 +7,8 @@ import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Keeps the timeouts of one owner from hiding a client whose heartbeats went to another.
@@ -27,7 +27,7 @@ final class Takeovers<K, D> {
     private final Replica<K, D> replica;
 
     /** For records that changed their owner, the time from which the new owner's timeouts apply. */
-    private final Map<ClientId, Long> handoverEndMillis = new HashMap<>();
+    private final Map<ClientId, Long> handoverEndMillis = new TreeMap<>();
 
     Takeovers(LocalNode<K, D> node, Replica<K, D> replica) {
         this.node = node;

@@ -263,8 +263,9 @@ class OrphanTimeoutTest {
     private void commit(PersistentCommand command) {
         for (int number = 1; number <= 3; number++) {
             Trio.Node node = trio.node(number);
-            node.loop.post(
-                    () -> node.local.services().changed(node.local.store().apply(command)));
+            node.loop.post(() -> node.local
+                    .services()
+                    .changed(node.local.store().apply(command).change()));
         }
     }
 

@@ -114,7 +114,7 @@ class OverrideCostTest {
 
     /** Applies a command, and returns the comparisons that it caused on the loop. */
     private long cost(PersistentCommand command) {
-        var change = core.store.apply(command);
+        var change = core.store.apply(command).change();
         comparisons = 0;
         core.loop.post(() -> core.services.changed(change));
         assertThat(core.loop.failures()).isZero();
