@@ -132,7 +132,10 @@ final class Ownership<K, D> {
         }
         Member member = members.find(owner, node.nowMillis());
         if (member == null || !member.up()) {
-            return silent(record, member);
+            // Another member passed on a newer version of a listed client, so the owner's silence here proves nothing.
+            boolean renewed =
+                    record.kind() == ClientKind.BEAT && replica.store().find(record.client()) != null;
+            return silent(record, renewed ? null : member);
         }
         return record.ownerIncarnation() < member.incarnation() ? restarted(record) : null;
     }
@@ -177,6 +180,7 @@ final class Ownership<K, D> {
         return until(record, node.nowMillis() + graceMillis, Reason.OWNER_RESTARTED);
     }
 
+    /** Marks a record from its owner's last message on, or from now on if {@code owner} is null. */
     Orphan silent(DistroRecord<D> record, @Nullable Member owner) {
         long lastSeenMillis = node.nowMillis() - (owner == null ? 0 : owner.silentMillis());
         if (record.kind() == ClientKind.BEAT) {

@@ -24,8 +24,11 @@ final class MemberCutOff {
     /** The heartbeat timeout, less the time between the owner's receiving a heartbeat and the answer. */
     private static final long TIMEOUT_MILLIS = 14_900;
 
+    /** Streams reconnect one by one, each after its own backoff. */
+    private static final long BACKOFF_MILLIS_MAX = 4_000;
+
     /** How long the members take to see each other after the cut. From then on, heartbeats to any member count. */
-    private static final long RECONNECT_MILLIS = 1_100;
+    private static final long RECONNECT_MILLIS = BACKOFF_MILLIS_MAX + 1_100;
 
     private enum Lost {
         BOTH_WAYS,
@@ -52,7 +55,17 @@ final class MemberCutOff {
     void start() {
         world.beaters().forEach(BeaterModel::chooseNodesAtRandom);
         world.loop().after(CUT_AT_MILLIS, this::cut);
-        world.loop().after(healAtMillis, () -> world.network().heal());
+        Chance backoff = world.chance().of("backoff");
+        for (NodeId other : majority) {
+            world.loop()
+                    .after(
+                            healAtMillis + backoff.upTo(BACKOFF_MILLIS_MAX),
+                            () -> world.network().mend(other, alone));
+            world.loop()
+                    .after(
+                            healAtMillis + backoff.upTo(BACKOFF_MILLIS_MAX),
+                            () -> world.network().mend(alone, other));
+        }
     }
 
     private void cut() {

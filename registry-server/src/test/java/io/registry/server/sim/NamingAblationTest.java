@@ -51,7 +51,7 @@ class NamingAblationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"DEFENCE, 5", "HANDOVER, 16"})
+    @CsvSource({"DEFENCE, 6", "HANDOVER, 52"})
     void aMemberThatWasCutOffHidesInstancesWithout(String rule, long seed) {
         assertThat(NamingTotals.of(new NamingSimulation(Kind.CUT, without(rule)), seed, 1)
                         .failures())

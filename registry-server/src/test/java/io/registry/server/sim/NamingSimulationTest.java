@@ -6,6 +6,8 @@ import io.registry.server.sim.NamingSimulation.Kind;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What consumers receive from the core of real servers, whatever happens to these. One seed gives one run;
@@ -43,6 +45,15 @@ class NamingSimulationTest {
     @Test
     void noInstanceIsMissingOnTheMajorityWhenAPartitionHeals() {
         assertNoObjection(Kind.CUT, Math.max(1, COUNT / 5));
+    }
+
+    /** In these runs a member receives the record of the returning member from the third one, before it reconnects. */
+    @ParameterizedTest
+    @ValueSource(longs = {23, 37})
+    void norWhenMembersReconnectAtDifferentTimes(long seed) {
+        assertThat(NamingTotals.of(new NamingSimulation(Kind.CUT, NodeMake.REAL), seed, 1)
+                        .failures())
+                .isEmpty();
     }
 
     private static void assertNoObjection(Kind kind, long count) {
