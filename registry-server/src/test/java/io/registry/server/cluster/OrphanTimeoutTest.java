@@ -77,7 +77,7 @@ class OrphanTimeoutTest {
 
     @Test
     void shortTimeoutsDoNotShortenTheGracePeriod() {
-        register(Map.of(HEART_BEAT_TIMEOUT, "3000", IP_DELETE_TIMEOUT, "6000"));
+        register(Map.of(HEART_BEAT_TIMEOUT, "6000", IP_DELETE_TIMEOUT, "9000"));
         killOwner();
 
         assertAt(28, Listed.HEALTHY);

@@ -32,7 +32,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -57,6 +56,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     private final PersistentStore store;
     private final MassLossProtection protection;
     private final Origins origins;
+    private final OverridesInForce overrides;
     private final Map<ServiceKey, ServiceEntry> byKey = new ConcurrentHashMap<>();
     private final ConcurrentSkipListMap<ServiceKey, ServiceEntry> inOrder = new ConcurrentSkipListMap<>();
     private final AtomicInteger instances = new AtomicInteger();
@@ -76,6 +76,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         this.store = store;
         this.protection = protection;
         this.origins = origins;
+        this.overrides = new OverridesInForce(events, clock);
         protection.onChange(this::hold);
     }
 
@@ -364,7 +365,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         ServiceEntry entry = entry(key, ephemeral);
         ServiceState state = entry.state();
         PersistentState.Service stored =
-                all.withOverrides(updated(key, state.stored().overrides(), targets, all.overrides()));
+                all.withOverrides(overrides.updated(key, state.stored().overrides(), targets, all.overrides()));
         TreePMap<String, InstanceBytes> persistent = state.persistent();
         int before = persistent.size();
         for (String address :
@@ -428,7 +429,8 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
                 .map(Map.Entry::getKey)
                 .toList();
         if (!expired.isEmpty()) {
-            PersistentState.Service stored = state.stored().withOverrides(updated(key, before, expired, Map.of()));
+            PersistentState.Service stored =
+                    state.stored().withOverrides(overrides.updated(key, before, expired, Map.of()));
             publish(
                     entry,
                     new ServiceState(
@@ -441,36 +443,6 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
                             drains,
                             state.leftOnPurpose()));
         }
-    }
-
-    /**
-     * Returns the overrides in force, with those of the targets brought up to date. The others are not checked for
-     * expiry: there may be many, and {@link OverrideWatch} does that.
-     */
-    private TreePMap<OverrideTarget, InstanceOverride> updated(
-            ServiceKey key,
-            TreePMap<OverrideTarget, InstanceOverride> inForce,
-            Collection<OverrideTarget> targets,
-            Map<OverrideTarget, InstanceOverride> stored) {
-        long wallMillis = clock.wallMillis();
-        TreePMap<OverrideTarget, InstanceOverride> updated = inForce;
-        for (OverrideTarget target : targets) {
-            InstanceOverride before = updated.get(target);
-            InstanceOverride now = stored.get(target);
-            if (now != null && !now.isExpired(wallMillis)) {
-                updated = now.equals(before) ? updated : updated.plus(target, now);
-            } else if (before != null) {
-                updated = updated.minus(target);
-                events.publish(new RegistryEvent.OverrideEnded(
-                        key,
-                        target.scope().name().toLowerCase(Locale.ROOT),
-                        target.ip(),
-                        target.port(),
-                        target.cluster(),
-                        before.isExpired(wallMillis) ? "expired" : "removed"));
-            }
-        }
-        return updated;
     }
 
     /** Returns the addresses of the persistent instances that a change may affect. */

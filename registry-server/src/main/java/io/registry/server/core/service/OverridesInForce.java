@@ -1,0 +1,50 @@
+package io.registry.server.core.service;
+
+import io.registry.api.model.ServiceKey;
+import io.registry.distro.port.DistroClock;
+import io.registry.server.core.event.EventBus;
+import io.registry.server.core.event.RegistryEvent;
+import io.registry.server.core.persistent.InstanceOverride;
+import io.registry.server.core.persistent.OverrideTarget;
+import java.util.Collection;
+import java.util.Locale;
+import java.util.Map;
+import org.pcollections.TreePMap;
+
+/**
+ * Derives the overrides that a service applies from the stored ones, and reports those that end.
+ *
+ * <p><b>Threading</b>: on the loop only.
+ */
+record OverridesInForce(EventBus events, DistroClock clock) {
+
+    /**
+     * Returns the overrides in force, with those of the targets brought up to date. The others are not checked for
+     * expiry: there may be many, and {@link OverrideWatch} does that.
+     */
+    TreePMap<OverrideTarget, InstanceOverride> updated(
+            ServiceKey key,
+            TreePMap<OverrideTarget, InstanceOverride> inForce,
+            Collection<OverrideTarget> targets,
+            Map<OverrideTarget, InstanceOverride> stored) {
+        long wallMillis = clock.wallMillis();
+        TreePMap<OverrideTarget, InstanceOverride> updated = inForce;
+        for (OverrideTarget target : targets) {
+            InstanceOverride before = updated.get(target);
+            InstanceOverride now = stored.get(target);
+            if (now != null && !now.isExpired(wallMillis)) {
+                updated = now.equals(before) ? updated : updated.plus(target, now);
+            } else if (before != null) {
+                updated = updated.minus(target);
+                events.publish(new RegistryEvent.OverrideEnded(
+                        key,
+                        target.scope().name().toLowerCase(Locale.ROOT),
+                        target.ip(),
+                        target.port(),
+                        target.cluster(),
+                        before.isExpired(wallMillis) ? "expired" : "removed"));
+            }
+        }
+        return updated;
+    }
+}
