@@ -1,5 +1,6 @@
 # An image of the server, from the jar that the build made:
-#   mvn -ntp -pl registry-server -am -Dmaven.test.skip=true package && docker build -f docker/Dockerfile -t registry .
+#   mvn -ntp -pl registry-server -am -Dmaven.test.skip=true package
+#   docker build -f docker/Dockerfile -t registry.invalid/registry-server .
 FROM eclipse-temurin:25-jre
 
 RUN groupadd --system --gid 10001 registry \

@@ -3,10 +3,9 @@
 name: registry
 
 x-node: &node
-  image: registry
-  build:
-    context: ..
-    dockerfile: docker/Dockerfile
+  # No host has this name, so nothing can be pulled in place of the image that node1 builds.
+  image: registry.invalid/registry-server
+  pull_policy: never
   restart: unless-stopped
   # Longer than an orderly stop takes.
   stop_grace_period: 40s
@@ -22,6 +21,10 @@ x-settings: &settings
 services:
   node1:
     <<: *node
+    pull_policy: build
+    build:
+      context: ..
+      dockerfile: docker/Dockerfile
     environment:
       <<: *settings
       REGISTRY_CLUSTER_ADVERTISE: node1:8848

@@ -1,7 +1,7 @@
-# Three nodes. First the secret, and an image under a name that the cluster can pull:
+# Three nodes. Push the image to a repository of your own, create the secret, and put the image's name in:
 #   kubectl create secret generic registry --from-literal=cluster-secret="$(head -c 32 /dev/urandom | base64)" \
 #     --from-literal=admin-password="$(head -c 18 /dev/urandom | base64)"
-#   kubectl apply -f docker/kubernetes.yaml
+#   sed "s|registry.invalid/registry-server|$IMAGE|" docker/kubernetes.yaml | kubectl apply -f -
 apiVersion: v1
 kind: Service
 metadata:
@@ -78,7 +78,8 @@ spec:
                   matchLabels: {app: registry}
       containers:
         - name: registry
-          image: registry
+          # A placeholder that cannot be pulled.
+          image: registry.invalid/registry-server
           imagePullPolicy: IfNotPresent
           env:
             - name: POD_NAME

@@ -1,8 +1,20 @@
-# Alert rules for Prometheus. Load them with rule_files; each server is a target at /nacos/actuator/prometheus.
+# Alert rules for Prometheus. Load them with rule_files; each server is a target of the job "registry" at /nacos/actuator/prometheus.
 # For details and remedies, run `java -jar registry-server.jar status`.
 groups:
   - name: registry
     rules:
+      - alert: RegistryDown
+        expr: up{job="registry"} == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer scrapes"
+      - alert: RegistryAbsent
+        expr: absent(up{job="registry"})
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus has no target in the job registry"
       - alert: RegistryNoMajority
         expr: registry_problems{kind="no-majority"} > 0
         for: 1m
@@ -28,7 +40,7 @@ groups:
         annotations:
           summary: "The scheduled backups of {{ $labels.instance }} fail or are overdue"
       - alert: RegistryNotServing
-        expr: registry_problems{kind="not-serving"} > 0
+        expr: registry_ready == 0
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -56,6 +68,18 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} subscribers of {{ $labels.instance }} may have stale lists"
+      - alert: RegistrySwitchedOff
+        expr: registry_problems{kind="switched-off"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "An operator has switched off pushes or health checks on {{ $labels.instance }}, or forced its status"
+      - alert: RegistryAtLimit
+        expr: registry_problems{kind="at-limit"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps running short of connections, threads, buffers or DNS lookups"
       - alert: RegistryCertificate
         expr: registry_problems{kind="certificate"} > 0
         labels: {severity: warning}

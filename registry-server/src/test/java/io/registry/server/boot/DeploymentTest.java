@@ -26,6 +26,7 @@ class DeploymentTest {
 
     private static final Path DIRECTORY = Path.of("..", "docker");
     private static final String SECRET = "a secret of the tests";
+    private static final String IMAGE = "registry.invalid/registry-server";
     private static final String READINESS = "/nacos/actuator/health/readiness";
     private static final String LIVENESS = "/nacos/actuator/health/liveness";
 
@@ -71,6 +72,42 @@ class DeploymentTest {
                 .allMatch(volume -> volume.endsWith(":" + imageVariables().get("REGISTRY_DATA_DIR")));
         assertThat(volumes.stream().map(volume -> volume.substring(0, volume.indexOf(':'))))
                 .containsExactlyElementsOf(map(compose, "volumes").keySet());
+    }
+
+    @Test
+    void composeBuildsTheImageOnceAndNeverPullsIt() {
+        Map<String, Object> services = map(compose(), "services");
+
+        assertThat(services.values())
+                .filteredOn(service -> map(service).containsKey("build"))
+                .hasSize(1);
+        services.forEach((name, service) -> assertThat(map(service))
+                .as(name)
+                .containsEntry("image", IMAGE)
+                .containsEntry("pull_policy", map(service).containsKey("build") ? "build" : "never"));
+    }
+
+    /** A name without a host means Docker Hub, where it belongs to somebody else. */
+    @Test
+    void noImageIsPulledFromAStrangersRepository() {
+        assertThat(container(kubernetes("StatefulSet", "registry"))).containsEntry("image", IMAGE);
+        assertThat(read("Dockerfile")).contains("-t " + IMAGE + " ");
+        assertThat(read("../docs/install.md")).contains("-t " + IMAGE + " ", "docker push ");
+    }
+
+    @Test
+    void alertsCoverARegistryThatServesNobody() {
+        Object group =
+                list(documents(read("../docs/alerts.yml")).get(0), "groups").get(0);
+
+        assertThat(list(group, "rules"))
+                .extracting(rule -> value(rule, "expr"))
+                .contains(
+                        "up{job=\"registry\"} == 0",
+                        "absent(up{job=\"registry\"})",
+                        "registry_ready == 0",
+                        "registry_problems{kind=\"switched-off\"} > 0",
+                        "registry_problems{kind=\"at-limit\"} > 0");
     }
 
     @Test
