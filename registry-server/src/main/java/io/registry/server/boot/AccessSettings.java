@@ -4,7 +4,7 @@ import io.registry.server.auth.AccessConfig;
 import io.registry.server.auth.AccountOperator;
 import io.registry.server.codec.Sha256;
 import io.registry.server.core.persistent.SigningKey;
-import io.registry.server.health.AllowedNetworks;
+import io.registry.server.net.IpNetworks;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -90,7 +90,7 @@ record AccessSettings(
     private static List<String> trustedProxies(Settings settings) {
         List<String> networks = settings.list(PROXIES, List.of());
         try {
-            AllowedNetworks.of(networks);
+            IpNetworks.of(networks);
         } catch (IllegalArgumentException e) {
             throw settings.refusal(
                     PROXIES, String.join(",", networks), "networks such as 10.0.0.0/8, with commas between them");

@@ -68,7 +68,13 @@ final class NodeConsole {
                 node.threads.clusterCalls());
         Gate gate = new ReadinessFilter(node.local.readiness(), node.local.switches());
         streams = new ChangeStreams(
-                node.httpAuth, gate, node.threads.streams(), node.systemClock::nanos, cluster::causedCpuNanos);
+                node.httpAuth,
+                gate,
+                node.threads.streams(),
+                node.systemClock::nanos,
+                cluster::causedCpuNanos,
+                node.capacity.httpLimits.streams(),
+                node.capacity.http.counters().streams);
     }
 
     /** Call last, since streams follow other routes too. */

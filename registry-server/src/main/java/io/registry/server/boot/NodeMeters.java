@@ -25,7 +25,9 @@ import io.registry.server.core.push.PushService;
 import io.registry.server.core.service.MassLossProtection;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.diagnostics.HealthWatch;
+import io.registry.server.diagnostics.Shortages;
 import io.registry.server.http.ChangeStreams;
+import io.registry.server.http.HttpConnections;
 import io.registry.server.metrics.DistroMetrics;
 import io.registry.server.metrics.PushMetrics;
 import io.registry.server.net.MemberTls;
@@ -36,6 +38,7 @@ import io.registry.server.udp.UdpEndpoint;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -53,6 +56,7 @@ final class NodeMeters {
     void bind(RegistryNode node) {
         bindCore(node);
         bindOperations(node);
+        bindCapacity(node);
         bindCluster(node);
         bindNacosNames(node);
         if (node.properties.tls().isOn()) {
@@ -135,6 +139,18 @@ final class NodeMeters {
                 .register(meters);
         for (Problem.Kind kind : Problem.Kind.values()) {
             gauge("registry.problems", node.problems, problems -> problems.count(kind), "kind", kind.externalName());
+        }
+    }
+
+    private void bindCapacity(RegistryNode node) {
+        HttpConnections http = node.capacity.http.connections();
+        gauge("registry.ready", node.local.readiness(), readiness -> readiness.isReady() ? 1 : 0);
+        gauge("registry.http.connections", http, HttpConnections::count);
+        gauge("registry.http.connections.bytes", http, HttpConnections::bytes);
+        for (Shortages.Resource resource : node.capacity.resources) {
+            FunctionCounter.builder("registry.limit.reached", resource.reached(), LongSupplier::getAsLong)
+                    .tag("resource", resource.name())
+                    .register(meters);
         }
     }
 

@@ -121,7 +121,7 @@ final class NodeRoutes {
                 new ClusterProblems(node.membership, node.peers, node.problems, node.info.address(), local.clock());
         boolean loginRequired = node.properties.access().config().clients() == AccessConfig.Login.REQUIRED;
 
-        new ProbeRoutes(local.readiness(), services, node.info.port()).addTo(routes);
+        new ProbeRoutes(local.readiness(), node.problems::isLoopStuck, services, node.info.port()).addTo(routes);
         new MetricsRoutes(local.readiness(), services, core.clients(), clients, core.pushes(), node.pushMetrics)
                 .addTo(routes);
         new ClientRoutes(clients, node.subscribers, core.time()).addTo(routes);

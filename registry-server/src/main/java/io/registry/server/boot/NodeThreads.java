@@ -19,7 +19,10 @@ final class NodeThreads {
     private final ExecutorService udp;
     private final ThreadPoolExecutor datagrams;
     private final ThreadPoolExecutor log;
-    private final ThreadPoolExecutor names;
+    private final ThreadPoolExecutor memberNames;
+    private final ThreadPoolExecutor checkNames;
+    private final ThreadPoolExecutor slowNames;
+    private final ThreadPoolExecutor httpReserve;
     private final ThreadPoolExecutor lists;
     private final ThreadPoolExecutor writes;
     private final ThreadPoolExecutor backups;
@@ -40,9 +43,10 @@ final class NodeThreads {
         this.log = new ThreadPoolExecutor(
                 1, 1, 5, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> new Thread(task, "registry-log"));
         this.log.allowCoreThreadTimeOut(true);
-        this.names = new ThreadPoolExecutor(
-                1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemon("registry-names"));
-        this.names.allowCoreThreadTimeOut(true);
+        this.memberNames = pool(16, "registry-member-names");
+        this.checkNames = pool(8, "registry-check-names");
+        this.slowNames = pool(8, "registry-slow-names");
+        this.httpReserve = pool(16, "registry-http-reserve");
         this.lists = occasional("registry-lists");
         this.writes = occasional("registry-writes");
         this.backups = occasional("registry-backups");
@@ -81,9 +85,32 @@ final class NodeThreads {
         return executor;
     }
 
-    /** Resolves host names. */
-    ExecutorService names() {
-        return names;
+    /** Threads that exit when idle. */
+    private static ThreadPoolExecutor pool(int threads, String name) {
+        ThreadPoolExecutor executor = new ThreadPoolExecutor(
+                threads, threads, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemon(name));
+        executor.allowCoreThreadTimeOut(true);
+        return executor;
+    }
+
+    /** Resolves the host names of members; has a thread for each. */
+    ExecutorService memberNames() {
+        return memberNames;
+    }
+
+    /** Resolves the host names of checked instances. */
+    ExecutorService checkNames() {
+        return checkNames;
+    }
+
+    /** Resolves those among them whose last lookup was slow. */
+    ExecutorService slowNames() {
+        return slowNames;
+    }
+
+    /** Serves probes, diagnosis and members while clients occupy Tomcat's threads. */
+    ExecutorService httpReserve() {
+        return httpReserve;
     }
 
     /** Scans all subscriptions for operators. */
@@ -158,7 +185,10 @@ final class NodeThreads {
         audit.shutdown();
         udp.shutdownNow();
         datagrams.shutdownNow();
-        names.shutdownNow();
+        memberNames.shutdownNow();
+        checkNames.shutdownNow();
+        slowNames.shutdownNow();
+        httpReserve.shutdownNow();
         lists.shutdownNow();
         writes.shutdownNow();
         backups.shutdownNow();

@@ -17,6 +17,7 @@ import io.registry.server.diagnostics.NodeProblems;
 import io.registry.server.diagnostics.ProblemSource;
 import io.registry.server.diagnostics.ProblemWatch;
 import io.registry.server.diagnostics.RisingCounter;
+import io.registry.server.diagnostics.Shortages;
 import io.registry.server.diagnostics.StorageProblems;
 import io.registry.server.diagnostics.SubscriberProblems;
 import io.registry.server.http.admin.NodeInfo;
@@ -33,6 +34,8 @@ final class ProblemSources {
     /** Automatic renewal happens a month before expiry; two weeks leave time to renew by hand. */
     private static final Duration CERTIFICATE_ENDS = Duration.ofDays(14);
 
+    private static final Duration ERRORS_SHOWN = Duration.ofHours(1);
+
     private ProblemSources() {}
 
     static ProblemWatch watch(
@@ -45,7 +48,8 @@ final class ProblemSources {
             @Nullable ScheduledBackups backups,
             TlsCertificates certificates,
             AuditLog audit,
-            NodeInfo self) {
+            NodeInfo self,
+            NodeCapacity capacity) {
         String address = self.address();
         LocalState local = core.local();
         RegistryLoop loop = local.loop();
@@ -53,6 +57,7 @@ final class ProblemSources {
         RisingCounter errors = new RisingCounter(
                 () -> loop.failures() + local.listenerFailures(),
                 clock,
+                ERRORS_SHOWN,
                 (count, since) -> new Problem(
                         Kind.OWN_MISTAKES,
                         Severity.WARNING,
@@ -63,6 +68,7 @@ final class ProblemSources {
         RisingCounter gaps = new RisingCounter(
                 audit::droppedCount,
                 clock,
+                ERRORS_SHOWN,
                 (count, since) -> new Problem(
                         Kind.NOT_RECORDED,
                         Severity.NOTICE,
@@ -78,6 +84,7 @@ final class ProblemSources {
                 new StorageProblems(address, local.readiness(), () -> backups == null ? null : backups.problem()),
                 new MemberProblems(core.distro()::status, membership, clock),
                 new LossProblems(local.protection()),
+                new Shortages(address, capacity.resources, clock),
                 errors,
                 gaps);
         List<ProblemSource> blocking = List.of(found -> {
@@ -100,7 +107,14 @@ final class ProblemSources {
                 "The disk of this member does not answer. Writes may not be stored.",
                 "Look at the disk and at what it is mounted from; then start the member again.",
                 0);
-        return new ProblemWatch(loop, clock, threads.disk(), sources, blocking, hanging);
+        Problem stuck = new Problem(
+                Kind.NOT_SERVING,
+                Severity.CRITICAL,
+                address,
+                "The event loop of this member is stuck.",
+                "Save a thread dump and the log, then start the member again.",
+                0);
+        return new ProblemWatch(loop, clock, threads.disk(), sources, blocking, hanging, stuck);
     }
 
     private static List<Problem> certificate(TlsCertificates certificates, long nowMillis, String address) {

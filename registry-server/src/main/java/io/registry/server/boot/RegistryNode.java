@@ -57,6 +57,7 @@ import io.registry.server.health.NetworkProbe;
 import io.registry.server.http.AccessGuard;
 import io.registry.server.http.AuthFilter;
 import io.registry.server.http.CrossSiteCheck;
+import io.registry.server.http.TomcatProtocol;
 import io.registry.server.http.UnreadBodies;
 import io.registry.server.http.admin.AuditFilter;
 import io.registry.server.http.admin.NodeInfo;
@@ -133,12 +134,13 @@ final class RegistryNode {
     final NodeInfo info;
     final TlsCertificates tls;
     final NodeIdentity identity;
+    final NodeCapacity capacity;
 
     final LocalState local;
     final RaftLog raft;
     final PersistentLog log;
     final Membership membership;
-    final DatumServlet datum = new DatumServlet(UnreadBodies::giveUp);
+    final DatumServlet datum = new DatumServlet(UnreadBodies::giveUp, TomcatProtocol::markMember);
     final PeerChannel peers;
 
     final PushMetrics pushMetrics;
@@ -195,6 +197,7 @@ final class RegistryNode {
         info = properties.nodeInfo(systemClock.wallMillis());
         tls = new TlsCertificates(properties.tls());
         tls.load();
+        capacity = new NodeCapacity(properties, threads, systemClock, grpcCounters);
         RegistryProperties.Limits limits = properties.limits();
 
         // The state of this node, and the loop that writes it.
@@ -236,7 +239,7 @@ final class RegistryNode {
                 links,
                 membership,
                 loop::post,
-                threads.names(),
+                threads.memberNames(),
                 jitter(),
                 systemClock::nanos,
                 new NodeMeters(meters)::bindPeer);
@@ -288,7 +291,7 @@ final class RegistryNode {
         probe = new NetworkProbe(
                 AllowedNetworks.of(properties.healthCheck().networks()),
                 new CheckHeaders(properties.healthCheck().headers()),
-                threads.names());
+                capacity.checkResolver);
         healthChecks = new HealthChecks(
                 probe, systemClock, RandomGenerator.getDefault(), probe, store, log, local.switches(), log::leads);
         unhealthy = new HealthWatch(services, clock);
@@ -296,7 +299,8 @@ final class RegistryNode {
         DeniedCalls denied = new DeniedCalls(clock);
         auth = NodeAuth.create(
                 properties, local, log, systemClock, audit.andThen(denied).andThen(recent));
-        problems = ProblemSources.watch(core, threads, membership, unhealthy, denied, raft, backups, tls, audit, info);
+        problems = ProblemSources.watch(
+                core, threads, membership, unhealthy, denied, raft, backups, tls, audit, info, capacity);
 
         // The adapters. NodeRoutes has the HTTP API.
         Authorizer authorizer = new Authorizer(auth.policy(), audit);
@@ -330,7 +334,7 @@ final class RegistryNode {
                 threads.datagrams());
         httpSubscriptions = new HttpSubscriptions(loop, clock, core.pushes(), udp);
         configPolls = new ConfigPolls(
-                configuration, auth.policy(), loop, limits.longPollBytes(), limits.longPollRequestBytes());
+                configuration, auth.policy(), loop, limits.longPollBytes(), capacity.httpLimits.pollBytes());
         httpAuth = new AuthFilter(
                 new AccessGuard(auth.policy()),
                 new AuditFilter(auth.policy(), audit.andThen(recent)),

@@ -292,10 +292,6 @@ record RegistryProperties(
             return Runtime.getRuntime().maxMemory() / 100 * persistentPercent;
         }
 
-        long longPollRequestBytes() {
-            return Runtime.getRuntime().maxMemory() / 4;
-        }
-
         long longPollBytes() {
             return Math.min(subscriptionBytes, Runtime.getRuntime().maxMemory() / 8);
         }
@@ -438,10 +434,10 @@ record RegistryProperties(
                         limits.callsPerConnection(),
                         GrpcConfig.Transport.DEFAULTS.readyBytes()),
                 new GrpcConfig.Limits(
-                        limits.connections(),
+                        HeapShares.ofThisJvm().grpcConnections(limits),
                         limits.connectionsPerAddress(),
                         limits.connectionsPerApplication(),
-                        limits.connectionsPending(),
+                        HeapShares.ofThisJvm().grpcPending(limits),
                         connection.setupTimeout()),
                 new GrpcConfig.Unfinished(limits.grpcUnfinishedPerConnectionBytes(), limits.grpcUnfinishedBytes()),
                 new GrpcConfig.Idle(

@@ -1,7 +1,6 @@
 package io.registry.server.boot;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,14 +35,8 @@ final class StartCheck implements ApplicationListener<ApplicationEnvironmentPrep
         Map<String, Object> derived = new HashMap<>();
         derived.put("server.port", properties.port());
         derived.put("server.address", properties.address().getHostAddress());
-        derived.put("server.tomcat.max-connections", properties.limits().httpConnections());
         derived.put("server.tomcat.max-http-form-post-size", properties.limits().httpBodyBytes());
         derived.put("server.tomcat.max-swallow-size", properties.limits().httpBodyBytes());
-        List<String> proxies = properties.access().trustedProxies();
-        if (!proxies.isEmpty()) {
-            derived.put("server.forward-headers-strategy", "native");
-            derived.put("server.tomcat.remoteip.internal-proxies", String.join(",", proxies));
-        }
         environment.getPropertySources().addFirst(new MapPropertySource("derived from the settings", derived));
     }
 

@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.registry.server.cluster.peer.http.DatumServlet;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.http.ActuatorGuard;
-import io.registry.server.http.BodyBudget;
+import io.registry.server.http.ForwardedFor;
 import io.registry.server.http.MalformedRequests;
 import io.registry.server.http.NamingServlet;
 import io.registry.server.http.ResponseHeaders;
@@ -13,6 +13,7 @@ import io.registry.server.http.Routes;
 import io.registry.server.http.TomcatProtocol;
 import io.registry.server.http.UnreadBodies;
 import io.registry.server.http.admin.ReadinessFilter;
+import io.registry.server.net.IpNetworks;
 import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -49,9 +50,6 @@ import org.springframework.web.filter.RequestContextFilter;
 @Configuration(proxyBeanMethods = false)
 class WebEdge {
 
-    /** The memory for all request bodies in flight: a small part of the smallest sensible heap. */
-    private static final long BODIES_BYTES_MAX = 64L * 1024 * 1024;
-
     @Bean(destroyMethod = "stop")
     RegistryNode node(
             ConfigurableEnvironment environment,
@@ -79,7 +77,8 @@ class WebEdge {
                 routes,
                 new ReadinessFilter(node.local.readiness(), node.local.switches()),
                 node.httpAuth,
-                new BodyBudget(node.properties.limits().httpBodyBytes(), BODIES_BYTES_MAX));
+                node.capacity.bodies,
+                node.capacity.http);
         ServletRegistrationBean<NamingServlet> registration = new ServletRegistrationBean<>(
                 servlet, "", "/index.html", "/console/*", "/v1/*", "/v2/*", "/v3/*", "/prometheus", "/prometheus/*");
         registration.setName("naming");
@@ -105,10 +104,21 @@ class WebEdge {
                 : Health.outOfService().withDetail("status", readiness.status()).build();
     }
 
+    /** Part of the liveness probe: only a restart frees a loop that stays stuck. */
+    @Bean
+    HealthIndicator loopHealthIndicator(RegistryNode node) {
+        return () -> (node.problems.isLoopStuck() ? Health.down() : Health.up()).build();
+    }
+
     @Bean
     WebServerFactoryCustomizer<TomcatServletWebServerFactory> tomcat(RegistryNode node) {
         return factory -> {
             factory.setProtocol(TomcatProtocol.class.getName());
+            factory.addConnectorCustomizers(connector -> {
+                ((TomcatProtocol) connector.getProtocolHandler()).limit(node.capacity.http);
+                // Tomcat would block a thread while a form arrives. The naming servlet reads forms itself.
+                connector.setParseBodyMethods("");
+            });
             // Without a login configuration, Tomcat passes every request through an authenticator that checks nothing.
             factory.addContextCustomizers(context -> context.setLoginConfig(new LoginConfig()));
             factory.addEngineValves(
@@ -116,6 +126,10 @@ class WebEdge {
                     new UnreadBodies(),
                     new MalformedRequests(),
                     new RootRedirect(RegistryNode.CONTEXT_PATH + "/"));
+            IpNetworks proxies = IpNetworks.of(node.properties.access().trustedProxies());
+            if (!proxies.isEmpty()) {
+                factory.addEngineValves(new ForwardedFor(proxies));
+            }
             TlsSettings tls = node.properties.tls();
             if (tls.http()) {
                 Ssl ssl = Ssl.forBundle(TlsCertificates.BUNDLE);

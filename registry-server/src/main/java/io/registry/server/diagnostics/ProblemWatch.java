@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +27,9 @@ public final class ProblemWatch {
 
     private static final Duration INTERVAL = Duration.ofSeconds(5);
     private static final Duration HANGS_AFTER = Duration.ofSeconds(20);
+
+    /** A poll that is this late means that the loop is stuck. */
+    private static final Duration STUCK_AFTER = Duration.ofSeconds(10);
 
     /** Limits the problems listed per kind, which keeps the list readable and replies small. */
     private static final int OF_A_KIND_MAX = 20;
@@ -44,6 +48,7 @@ public final class ProblemWatch {
     private final List<ProblemSource> blocking;
     private final Set<ProblemSource> failing = ConcurrentHashMap.newKeySet();
     private final Problem hanging;
+    private final Problem stuck;
     private Map<Id, Long> sinceMillis = new HashMap<>();
 
     /** The latest result of the blocking sources. */
@@ -53,11 +58,15 @@ public final class ProblemWatch {
     private long blockingStartMillis;
     private volatile List<Problem> now = List.of();
 
+    /** When the next poll should run, on the monotonic clock. */
+    private volatile long dueMillis = Long.MAX_VALUE;
+
     /**
      * Creates a watch.
      *
      * @param blockingExecutor runs the blocking sources
      * @param hanging the problem to report if they do not return
+     * @param stuck the problem to report if the loop does not run the polls
      */
     public ProblemWatch(
             RegistryLoop loop,
@@ -65,17 +74,20 @@ public final class ProblemWatch {
             Executor blockingExecutor,
             List<ProblemSource> sources,
             List<ProblemSource> blocking,
-            Problem hanging) {
+            Problem hanging,
+            Problem stuck) {
         this.loop = loop;
         this.clock = clock;
         this.blockingExecutor = blockingExecutor;
         this.sources = List.copyOf(sources);
         this.blocking = List.copyOf(blocking);
         this.hanging = hanging;
+        this.stuck = stuck;
     }
 
     /** Polls now and then periodically. */
     public void start() {
+        dueMillis = clock.monotonicMillis();
         loop.post(this::look);
     }
 
@@ -92,6 +104,7 @@ public final class ProblemWatch {
             ask(sources, found);
             take(found);
         } finally {
+            dueMillis = clock.monotonicMillis() + INTERVAL.toMillis();
             var unused = loop.after(INTERVAL, this::look);
         }
     }
@@ -159,13 +172,22 @@ public final class ProblemWatch {
         return last.with(" And " + more + " more of this kind.");
     }
 
-    /** Returns the latest poll's problems, most severe first. */
+    /** Needs no turn of the loop, and so also answers while it is stuck. */
+    public boolean isLoopStuck() {
+        return clock.monotonicMillis() - STUCK_AFTER.toMillis() > dueMillis;
+    }
+
+    /** Returns the latest poll's problems, most severe first, after that of a stuck loop. */
     public List<Problem> now() {
-        return now;
+        if (!isLoopStuck()) {
+            return now;
+        }
+        long since = clock.wallMillis() - (clock.monotonicMillis() - dueMillis);
+        return Stream.concat(Stream.of(stuck.since(since)), now.stream()).toList();
     }
 
     /** Counts the listed problems of a kind, so at most {@value #OF_A_KIND_MAX}. */
     public int count(Problem.Kind kind) {
-        return (int) now.stream().filter(problem -> problem.kind() == kind).count();
+        return (int) now().stream().filter(problem -> problem.kind() == kind).count();
     }
 }

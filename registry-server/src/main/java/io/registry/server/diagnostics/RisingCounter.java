@@ -7,13 +7,12 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** Reports a problem for an hour after an error counter rises. Not thread-safe. */
+/** Reports a problem for some time after a counter rises. Not thread-safe. */
 public final class RisingCounter implements ProblemSource {
-
-    private static final Duration REPORT_FOR = Duration.ofHours(1);
 
     private final LongSupplier count;
     private final DistroClock clock;
+    private final Duration reportFor;
     private final BiFunction<Long, Long, Problem> problem;
     private long known;
     private long increase;
@@ -21,9 +20,11 @@ public final class RisingCounter implements ProblemSource {
     private long lastMillis;
 
     /** {@code problem} receives the increase and its start time in epoch milliseconds. */
-    public RisingCounter(LongSupplier count, DistroClock clock, BiFunction<Long, Long, Problem> problem) {
+    public RisingCounter(
+            LongSupplier count, DistroClock clock, Duration reportFor, BiFunction<Long, Long, Problem> problem) {
         this.count = count;
         this.clock = clock;
+        this.reportFor = reportFor;
         this.problem = problem;
     }
 
@@ -37,7 +38,7 @@ public final class RisingCounter implements ProblemSource {
             increase += now - known;
             known = now;
             lastMillis = clock.monotonicMillis();
-        } else if (clock.monotonicMillis() - lastMillis > REPORT_FOR.toMillis()) {
+        } else if (clock.monotonicMillis() - lastMillis > reportFor.toMillis()) {
             increase = 0;
         }
         if (increase > 0) {

@@ -25,17 +25,16 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.ScheduledFuture;
 import io.registry.distro.port.Cancellable;
 import io.registry.distro.port.DistroTimer;
 import io.registry.server.core.persistent.HealthCheck;
+import io.registry.server.net.IpAddresses;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Queue;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -69,12 +68,12 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
     private final EventLoop loop;
     private final AllowedNetworks networks;
     private final CheckHeaders headers;
-    private final Executor resolving;
+    private final CheckResolver resolver;
     private final Queue<QueuedCheck> waiting = new ArrayDeque<>();
     private int open;
 
-    /** Creates a probe with its own thread. Blocking DNS lookups run on {@code resolving}. */
-    public NetworkProbe(AllowedNetworks networks, CheckHeaders headers, Executor resolving) {
+    /** Creates a probe with its own thread. */
+    public NetworkProbe(AllowedNetworks networks, CheckHeaders headers, CheckResolver resolver) {
         this.group = new MultiThreadIoEventLoopGroup(
                 1,
                 new DefaultThreadFactory("registry-health", true),
@@ -82,7 +81,7 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
         this.loop = group.next();
         this.networks = networks;
         this.headers = headers;
-        this.resolving = resolving;
+        this.resolver = resolver;
     }
 
     public void close() {
@@ -104,23 +103,13 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
 
     @Override
     public void check(Target target, Consumer<Result> result) {
-        InetAddress literal = AllowedNetworks.literal(target.host());
+        InetAddress literal = IpAddresses.literal(target.host());
         if (literal != null) {
             resolved(target, result, literal);
         } else {
-            resolving.execute(() -> {
-                InetAddress address = address(target.host());
-                after(Duration.ZERO, () -> resolved(target, result, address));
-            });
-        }
-    }
-
-    private static @Nullable InetAddress address(String host) {
-        try {
-            return InetAddress.getByName(host);
-        } catch (UnknownHostException e) {
             // An unknown host is an ordinary check failure.
-            return null;
+            resolver.resolve(target.host())
+                    .whenComplete((address, unknown) -> after(Duration.ZERO, () -> resolved(target, result, address)));
         }
     }
 
@@ -198,7 +187,8 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
     private DefaultFullHttpRequest request(Target target) {
         DefaultFullHttpRequest request = new DefaultFullHttpRequest(
                 HttpVersion.HTTP_1_1, HttpMethod.GET, path(target.check().path()));
-        String host = target.host().indexOf(':') >= 0 ? "[" + target.host() + "]" : target.host();
+        boolean bare = target.host().indexOf(':') >= 0 && !target.host().startsWith("[");
+        String host = bare ? "[" + target.host() + "]" : target.host();
         request.headers()
                 .set(HttpHeaderNames.HOST, host + ":" + target.port())
                 .set(HttpHeaderNames.USER_AGENT, "registry-health-check")

@@ -1,6 +1,7 @@
 package io.registry.server.http;
 
 import java.util.IdentityHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -12,6 +13,7 @@ import java.util.concurrent.locks.ReentrantLock;
 final class AnswerBudget {
 
     private final long bytesMax;
+    private final LongAdder rejected;
     private final ReentrantLock lock = new ReentrantLock();
 
     /** The reference count of each array. */
@@ -20,8 +22,9 @@ final class AnswerBudget {
     private int answers;
     private long bytes;
 
-    AnswerBudget(long bytesMax) {
+    AnswerBudget(long bytesMax, LongAdder rejected) {
         this.bytesMax = bytesMax;
+        this.rejected = rejected;
     }
 
     long bytesMax() {
@@ -37,6 +40,7 @@ final class AnswerBudget {
                 return true;
             }
             count(answer, -1);
+            rejected.increment();
             return false;
         } finally {
             lock.unlock();

@@ -2,6 +2,7 @@ package io.registry.server.http;
 
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Limits the memory of request and response bodies in flight.
@@ -10,25 +11,33 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class BodyBudget {
 
+    /** For the responses of {@link ReservedPaths}. */
+    private static final long RESERVED_BYTES_MAX = 2L << 20;
+
     private final int bodyBytesMax;
     private final long allBytesMax;
     private final AtomicLong allBytes = new AtomicLong();
     private final AnswerBudget answers;
+    private final AnswerBudget reservedAnswers;
+    private final LongAdder rejected;
 
     /**
      * Creates a budget.
      *
      * @param bodyBytesMax the limit for one request body
      * @param allBytesMax the limit for all request bodies (at least one fits), and separately for all responses
+     * @param rejected counts the bodies of both kinds that did not fit
      */
-    public BodyBudget(int bodyBytesMax, long allBytesMax) {
+    public BodyBudget(int bodyBytesMax, long allBytesMax, LongAdder rejected) {
         this.bodyBytesMax = bodyBytesMax;
         this.allBytesMax = Math.max(bodyBytesMax, allBytesMax);
-        this.answers = new AnswerBudget(allBytesMax);
+        this.answers = new AnswerBudget(allBytesMax, rejected);
+        this.reservedAnswers = new AnswerBudget(RESERVED_BYTES_MAX, rejected);
+        this.rejected = rejected;
     }
 
-    AnswerBudget answers() {
-        return answers;
+    AnswerBudget answers(boolean reserved) {
+        return reserved ? reservedAnswers : answers;
     }
 
     int bodyBytesMax() {
@@ -38,6 +47,7 @@ public final class BodyBudget {
     void take(int bytes) throws Exhausted {
         if (allBytes.addAndGet(bytes) > allBytesMax) {
             allBytes.addAndGet(-bytes);
+            rejected.increment();
             throw new Exhausted();
         }
     }

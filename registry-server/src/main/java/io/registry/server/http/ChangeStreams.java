@@ -22,6 +22,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -39,7 +40,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ChangeStreams {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeStreams.class);
-    private static final int STREAMS_MAX = 1_000;
     private static final int CALLS_MAX = 8;
     private static final int RESPONSE_BYTES_MAX = 1 << 20;
     private static final byte[] NO_BODY = {};
@@ -59,7 +59,9 @@ public final class ChangeStreams {
     private final WatchScheduler acrossMembers;
 
     private final Set<Watcher> watchers = ConcurrentHashMap.newKeySet();
-    private final Semaphore room = new Semaphore(STREAMS_MAX);
+    private final int streamsMax;
+    private final Semaphore room;
+    private final LongAdder rejected;
     private final AtomicLong blockedBytes = new AtomicLong();
     private final AtomicBoolean ticking = new AtomicBoolean();
     private long checkedAt;
@@ -71,7 +73,12 @@ public final class ChangeStreams {
             Gate gate,
             ScheduledExecutorService threads,
             LongSupplier nanos,
-            LongSupplier threadCpuNanos) {
+            LongSupplier threadCpuNanos,
+            int streamsMax,
+            LongAdder rejected) {
+        this.streamsMax = streamsMax;
+        this.room = new Semaphore(streamsMax);
+        this.rejected = rejected;
         this.auth = auth;
         this.gate = gate;
         this.threads = threads;
@@ -148,8 +155,9 @@ public final class ChangeStreams {
                     decision.refusal()));
         }
         if (!room.tryAcquire()) {
+            rejected.increment();
             throw new RegistryException(
-                    ErrorCode.OVER_LIMIT, "open streams: " + STREAMS_MAX + " (expected: fewer, try again later)");
+                    ErrorCode.OVER_LIMIT, "open streams: " + streamsMax + " (expected: fewer, try again later)");
         }
         LineStream stream;
         try {

@@ -12,16 +12,15 @@ import org.apache.tomcat.util.net.NioEndpoint.NioSocketWrapper;
  *
  * <p><b>Threading</b>: write only inside a write listener's callback, where Tomcat holds the socket's lock.
  */
-final class DirectConnection implements ServletConnection {
+final class DirectConnection extends PortConnection {
 
     /** The JDK copies each write into a direct buffer of this size, which it caches per thread. */
     private static final int WRITE_BYTES_MAX = 128 * 1024;
 
-    private final ServletConnection connection;
     private final NioSocketWrapper socket;
 
-    DirectConnection(ServletConnection connection, NioSocketWrapper socket) {
-        this.connection = connection;
+    DirectConnection(ServletConnection connection, Runnable markMember, NioSocketWrapper socket) {
+        super(connection, markMember);
         this.socket = socket;
     }
 
@@ -40,25 +39,5 @@ final class DirectConnection implements ServletConnection {
             socket.updateLastWrite();
         }
         return written;
-    }
-
-    @Override
-    public String getConnectionId() {
-        return connection.getConnectionId();
-    }
-
-    @Override
-    public String getProtocol() {
-        return connection.getProtocol();
-    }
-
-    @Override
-    public String getProtocolConnectionId() {
-        return connection.getProtocolConnectionId();
-    }
-
-    @Override
-    public boolean isSecure() {
-        return connection.isSecure();
     }
 }

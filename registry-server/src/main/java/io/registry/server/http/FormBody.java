@@ -22,7 +22,10 @@ final class FormBody {
     /** How much of an oversized body is drained, so that the sender sees the response instead of a reset. */
     private static final int THROWN_AWAY_BYTES_MAX = 32 * 1024 * 1024;
 
-    /** The initial buffer size in bytes. Most bodies are smaller. */
+    /**
+     * The initial buffer size in bytes. Most bodies are smaller. It is not taken from the budget, so that large bodies
+     * cannot keep out heartbeats and logins.
+     */
     private static final int FIRST_ROOM = 2_048;
 
     private final BodyBudget budget;
@@ -118,8 +121,10 @@ final class FormBody {
         long wanted = Math.max(FIRST_ROOM, 2L * length);
         // Without a Content-Length, one extra byte detects an oversized body.
         int room = (int) Math.min(wanted, announced > 0 ? announced : budget.bodyBytesMax() + 1L);
-        budget.take(room - taken);
-        taken = room;
+        if (room > FIRST_ROOM) {
+            budget.take(room - taken);
+            taken = room;
+        }
         bytes = Arrays.copyOf(bytes, room);
     }
 

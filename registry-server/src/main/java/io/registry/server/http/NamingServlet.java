@@ -39,13 +39,15 @@ public final class NamingServlet extends HttpServlet {
     private final transient AuthFilter auth;
     private final transient CallListener listener;
     private final transient BodyBudget bodies;
+    private final transient HttpCapacity capacity;
 
-    public NamingServlet(Routes routes, Gate gate, AuthFilter auth, BodyBudget bodies) {
+    public NamingServlet(Routes routes, Gate gate, AuthFilter auth, BodyBudget bodies, HttpCapacity capacity) {
         this.routes = routes;
         this.gate = gate;
         this.auth = auth;
         this.listener = auth.listener();
         this.bodies = bodies;
+        this.capacity = capacity;
     }
 
     @Override
@@ -59,7 +61,7 @@ public final class NamingServlet extends HttpServlet {
         }
 
         Exchange exchange = new Exchange(request, response, uri, path == null ? "" : path);
-        exchange.route = routes.at(exchange.path).get(request.getMethod());
+        exchange.route = routes.find(request.getMethod(), exchange.path);
         Route route = exchange.route;
         Answer answer = route != null && route.handler() instanceof StreamHandler.Streaming streaming
                 ? stream(exchange, route, streaming.handler())
@@ -68,8 +70,12 @@ public final class NamingServlet extends HttpServlet {
         if (poll != null) {
             awaitPoll(exchange, poll, request.startAsync(request, response));
         } else if (answer != null) {
-            AnswerWriter.write(answer, bodies.answers(), exchange.dialect(), request, response);
+            AnswerWriter.write(answer, answers(exchange), exchange.dialect(), request, response);
         }
+    }
+
+    private AnswerBudget answers(Exchange exchange) {
+        return bodies.answers(capacity.paths().contains(exchange.uri));
     }
 
     /** Tomcat decodes and normalizes the URI again to find the context path in it, which only an unusual one needs. */
@@ -87,7 +93,7 @@ public final class NamingServlet extends HttpServlet {
                     ? answer
                     : HttpErrors.answer(exchange.dialect(), ErrorCode.INTERNAL, "server error");
             try {
-                async.start(() -> AnswerWriter.writeLater(result, bodies.answers(), exchange.dialect(), async));
+                async.start(() -> AnswerWriter.writeLater(result, answers(exchange), exchange.dialect(), async));
             } catch (IllegalStateException e) {
                 log.debug("long poll not answered, the caller has disconnected", e);
             }
@@ -199,7 +205,7 @@ public final class NamingServlet extends HttpServlet {
             } else if (answer == null) {
                 async.complete();
             } else {
-                AnswerWriter.writeLater(answer, bodies.answers(), exchange.dialect(), async);
+                AnswerWriter.writeLater(answer, answers(exchange), exchange.dialect(), async);
             }
         });
     }
@@ -211,7 +217,7 @@ public final class NamingServlet extends HttpServlet {
             return answerNow(exchange, body, Route::handler);
         }
         Answer refusal = answerNow(exchange, body, served -> call -> {
-            exchange.poll = longPoll.handler().begin(call);
+            exchange.poll = begin(longPoll.handler(), call);
             return Answer.OK;
         });
         if (exchange.poll == null) {
@@ -220,10 +226,21 @@ public final class NamingServlet extends HttpServlet {
         return null;
     }
 
+    private CompletionStage<Answer> begin(LongPollHandler handler, HttpCall call) {
+        try {
+            return handler.begin(call);
+        } catch (RegistryException e) {
+            if (e.code() == ErrorCode.OVER_LIMIT) {
+                capacity.counters().polls.increment();
+            }
+            throw e;
+        }
+    }
+
     private Answer answerNow(Exchange exchange, byte[] body, Function<Route, Handler> handler) {
         Dialect dialect = exchange.dialect();
         Route route = exchange.route;
-        String method = exchange.request.getMethod();
+        String method = exchange.method();
         if (exchange.path.isEmpty()) {
             return ErrorPage.of(400, RequestPath.MALFORMED, exchange.uri);
         }
@@ -315,6 +332,7 @@ public final class NamingServlet extends HttpServlet {
             return tooLarge(dialect);
         }
         if (problem instanceof AsyncBodyReader.TooSlow || problem instanceof SocketTimeoutException) {
+            capacity.counters().deadlines.increment();
             return HttpErrors.answer(dialect, 408, ErrorCode.INVALID_PARAMETER, "body did not arrive in time");
         }
         if (problem instanceof BodyBudget.Exhausted) {
@@ -362,9 +380,15 @@ public final class NamingServlet extends HttpServlet {
             this.naming = path.startsWith(NAMING_V1);
         }
 
+        /** The route's method, so that {@code HEAD} is admitted and audited as the {@code GET} that serves it. */
+        String method() {
+            Route found = route;
+            return found == null ? request.getMethod() : found.method();
+        }
+
         HttpCall call(byte[] body) {
             return new HttpCall(
-                    request.getMethod(),
+                    method(),
                     path,
                     body.length > 0 && FormBody.isUpload(request)
                             ? HttpParams.withUpload(request.getQueryString(), body)

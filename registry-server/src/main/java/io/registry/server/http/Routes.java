@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The route table. Every route declares its {@link Access}, and tests can list all routes to check rules on each.
@@ -66,6 +67,18 @@ public final class Routes {
     /** Returns all routes, in the order in which they were added. */
     public List<Route> all() {
         return Collections.unmodifiableList(all);
+    }
+
+    /** Returns the route for a request, or null. {@code HEAD} uses the {@code GET} route, unless that one streams. */
+    @Nullable
+    Route find(String method, String path) {
+        Map<String, Route> methods = at(path);
+        Route route = methods.get(method);
+        if (route != null || !method.equals("HEAD")) {
+            return route;
+        }
+        Route get = methods.get("GET");
+        return get == null || get.handler() instanceof StreamHandler.Streaming ? null : get;
     }
 
     /** Returns the routes of a path by method; empty if there is no such path. */

@@ -18,6 +18,7 @@ class ProblemWatchTest {
 
     private static final Duration LATER = Duration.ofSeconds(11);
     private static final Problem HANGING = problem(Kind.CHANGES_REFUSED, Severity.CRITICAL, "disk");
+    private static final Problem STUCK = problem(Kind.NOT_SERVING, Severity.CRITICAL, "loop");
 
     private final ManualTime time = new ManualTime();
     private final RegistryLoop loop = new RegistryLoop(time, 1000);
@@ -28,8 +29,8 @@ class ProblemWatchTest {
     private ProblemWatch watch(ProblemSource... more) {
         List<ProblemSource> sources = new ArrayList<>(List.of(more));
         sources.add(found -> wrong.forEach(found));
-        ProblemWatch watch =
-                new ProblemWatch(loop, time, aside, sources, List.of(found -> wrongAside.forEach(found)), HANGING);
+        ProblemWatch watch = new ProblemWatch(
+                loop, time, aside, sources, List.of(found -> wrongAside.forEach(found)), HANGING, STUCK);
         watch.start();
         time.advance(Duration.ZERO);
         return watch;
@@ -117,11 +118,47 @@ class ProblemWatchTest {
     }
 
     @Test
+    void aLoopThatRunsNoPollIsReportedWithoutItsHelp() {
+        ManualTime loopTime = new ManualTime();
+        ProblemWatch watch =
+                new ProblemWatch(new RegistryLoop(loopTime, 1000), time, aside, List.of(), List.of(), HANGING, STUCK);
+        watch.start();
+        loopTime.advance(Duration.ZERO);
+
+        time.advance(Duration.ofSeconds(14));
+        assertThat(watch.isLoopStuck()).isFalse();
+        time.advance(Duration.ofSeconds(2));
+        assertThat(watch.isLoopStuck()).isTrue();
+        assertThat(watch.count(Kind.NOT_SERVING)).isEqualTo(1);
+
+        loopTime.advance(Duration.ofSeconds(5));
+        assertThat(watch.now()).isEmpty();
+    }
+
+    @Test
+    void aShortageEndsAMinuteAfterItsLastCase() {
+        long[] count = {0};
+        Shortages.Resource polls =
+                new Shortages.Resource("polls", () -> count[0], "Polls are rejected.", "Add members.");
+        ProblemWatch watch = watch(new Shortages("here", List.of(polls), time));
+
+        count[0] = 3;
+        time.advance(Duration.ofSeconds(60));
+        assertThat(watch.now())
+                .extracting(problem -> problem.subject() + ": " + problem.text())
+                .containsExactly("here polls: Polls are rejected. Cases so far: 3.");
+
+        time.advance(Duration.ofSeconds(15));
+        assertThat(watch.now()).isEmpty();
+    }
+
+    @Test
     void aCountThatHasRisenIsShownForAnHour() {
         long[] count = {0};
         ProblemWatch watch = watch(new RisingCounter(
                 () -> count[0],
                 time,
+                Duration.ofHours(1),
                 (more, since) -> new Problem(Kind.OWN_MISTAKES, Severity.WARNING, "", more + " mistakes", "", since)));
         assertThat(watch.now()).isEmpty();
 

@@ -3,6 +3,7 @@ package io.registry.server.health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.registry.server.net.IpAddresses;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -70,7 +71,7 @@ class AllowanceTest {
         "'', false",
     })
     void anAddressIsWhatCanBeReadAsOne(String host, boolean literal) {
-        assertThat(AllowedNetworks.literal(host) != null).isEqualTo(literal);
+        assertThat(IpAddresses.literal(host) != null).isEqualTo(literal);
     }
 
     @Test

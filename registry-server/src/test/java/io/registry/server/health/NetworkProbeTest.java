@@ -3,9 +3,11 @@ package io.registry.server.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.core.persistent.HealthCheck;
+import io.registry.server.testkit.RawConnections;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -13,18 +15,40 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NetworkProbeTest {
 
     /** What is to be looked up, and never is. */
     private final Queue<Runnable> names = new ConcurrentLinkedQueue<>();
 
-    private final NetworkProbe probe =
-            new NetworkProbe(AllowedNetworks.of(List.of()), CheckHeaders.DEFAULT, names::add);
+    private final NetworkProbe probe = new NetworkProbe(
+            AllowedNetworks.of(List.of()),
+            CheckHeaders.DEFAULT,
+            new CheckResolver(names::add, names::add, name -> InetAddress.getLoopbackAddress(), System::nanoTime));
 
     @AfterEach
     void close() {
         probe.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"127.0.0.1, 127.0.0.1", "::ffff:127.0.0.1, [::ffff:127.0.0.1]", "[::ffff:127.0.0.1], [::ffff:127.0.0.1]"
+    })
+    void theHostHeaderHasAnIpv6AddressInOnePairOfBrackets(String host, String expected) throws IOException {
+        try (ServerSocket there = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+            there.setSoTimeout(20_000);
+            HealthCheck check = new HealthCheck(HealthCheck.Type.HTTP, "/", "", 200);
+            HealthProbe.Target target = new HealthProbe.Target(host, there.getLocalPort(), check);
+
+            probe.after(Duration.ZERO, () -> probe.check(target, unused -> {}));
+
+            try (Socket checked = there.accept()) {
+                assertThat(RawConnections.head(checked).lines())
+                        .contains("host: " + expected + ":" + there.getLocalPort());
+            }
+        }
     }
 
     @Test

@@ -2,12 +2,13 @@ package io.registry.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
 
 class AnswerBudgetTest {
 
     /** What the container holds for each connection comes to the answers, 16 KB of long ones. */
-    private final AnswerBudget budget = new AnswerBudget(240_000);
+    private final AnswerBudget budget = new AnswerBudget(240_000, new LongAdder());
 
     private static byte[] bytes(int length) {
         return new byte[length];

@@ -9,6 +9,7 @@ import io.registry.server.auth.Principal;
 import io.registry.server.auth.Rule;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.LogCapture;
+import io.registry.server.testkit.RawConnections;
 import jakarta.servlet.ServletException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,6 +30,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -75,6 +78,7 @@ class NamingServletTest {
     private static final String FORM = "Content-Type: application/x-www-form-urlencoded";
     private static final int BODY_BYTES_MAX = 2 * 1024 * 1024;
     private static final Tomcat TOMCAT = new Tomcat();
+    private static final ExecutorService RESERVE = Executors.newSingleThreadExecutor();
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     /** The query strings of the requests that released their thread before they were answered. */
@@ -111,6 +115,7 @@ class NamingServletTest {
                 .add("DELETE", "/v2/ns/echo", Access.OPEN, Dialect.ENVELOPE, echo)
                 .add("GET", "/v1/ns/long", Access.OPEN, Dialect.NAMING_V1, call -> Answer.json(LONG, LONG, LONG))
                 .add("HEAD", "/v1/ns/long", Access.OPEN, Dialect.NAMING_V1, call -> Answer.json(new byte[20_000]))
+                .add("GET", "/v1/ns/reserved", Access.OPEN, Dialect.NAMING_V1, call -> Answer.json(new byte[20_000]))
                 .add("GET", "/v1/ns/refuse", Access.OPEN, Dialect.NAMING_V1, call -> {
                     throw new RegistryException(ErrorCode.KIND_MISMATCH, "no");
                 })
@@ -122,7 +127,15 @@ class NamingServletTest {
     @BeforeAll
     static void start() throws LifecycleException {
         TOMCAT.setBaseDir(directory.toString());
-        TOMCAT.setConnector(new Connector(new TomcatProtocol()));
+        HttpCounters counters = new HttpCounters();
+        HttpCapacity capacity = new HttpCapacity(
+                new HttpConnections(new HttpLimits(1_000, 1L << 30, false), counters, System::nanoTime),
+                counters,
+                new ReservedPaths(List.of("/nacos/v1/ns/reserved")),
+                RESERVE);
+        TomcatProtocol protocol = new TomcatProtocol();
+        protocol.limit(capacity);
+        TOMCAT.setConnector(new Connector(protocol));
         TOMCAT.getConnector().setPort(0);
         TOMCAT.getConnector().setProperty("address", "127.0.0.1");
         TOMCAT.getConnector().setProperty("minSpareThreads", "2");
@@ -147,7 +160,8 @@ class NamingServletTest {
                         routes(),
                         gate,
                         new AuthFilter(ANYBODY, NO_OP_LISTENER, new CrossSiteCheck(List.of())),
-                        new BodyBudget(BODY_BYTES_MAX, 3 * 1024 * 1024)));
+                        new BodyBudget(BODY_BYTES_MAX, 3 * 1024 * 1024, counters.buffers),
+                        capacity));
         servlet.setAsyncSupported(true);
         servlet.addMapping("/*");
         TOMCAT.start();
@@ -157,6 +171,7 @@ class NamingServletTest {
     static void stop() throws LifecycleException {
         TOMCAT.stop();
         TOMCAT.destroy();
+        RESERVE.shutdown();
     }
 
     private static HttpResponse<String> send(String method, String path, String contentType, String body)
@@ -410,11 +425,30 @@ class NamingServletTest {
     }
 
     @Test
+    void responsesOfReservedPathsHaveABudgetOfTheirOwn() throws IOException {
+        try (Socket unread = new Socket()) {
+            unread.setReceiveBufferSize(4_096);
+            unread.connect(
+                    new InetSocketAddress("127.0.0.1", TOMCAT.getConnector().getLocalPort()));
+            RawConnections.send(unread, RawConnections.get("/v1/ns/numbers"));
+            assertThat(RawConnections.head(unread)).startsWith("HTTP/1.1 200");
+
+            assertThat(raw("GET", "/v1/ns/long", "", "")).contains("responses in flight");
+            assertThat(raw("GET", "/v1/ns/reserved", "", "")).startsWith("HTTP/1.1 200");
+        }
+        awaitRoomForAResponse();
+    }
+
+    @Test
     void aReaderThatDisconnectsReleasesItsBudget() throws IOException {
         try (Socket socket = open("GET /nacos/v1/ns/numbers", "", "")) {
             assertThat(socket.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
         }
 
+        awaitRoomForAResponse();
+    }
+
+    private static void awaitRoomForAResponse() {
         Await.until("room for another response", Duration.ofSeconds(20), () -> {
             try {
                 return raw("GET", "/v1/ns/numbers", "", "").startsWith("HTTP/1.1 200");

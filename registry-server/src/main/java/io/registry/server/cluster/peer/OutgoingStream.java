@@ -6,7 +6,6 @@ import io.registry.distro.model.NodeId;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.MessageReader;
 import io.registry.server.core.client.ClientData;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -15,7 +14,6 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -282,23 +280,17 @@ final class OutgoingStream {
             // Twice the callee's timeout: a process's first connection is slow on a busy machine.
             Duration within = port.config().limits().handshake().multipliedBy(2);
             deadline = port.thread().after(within, () -> fail("no stream within " + within.toMillis() + " ms"));
-            String name = host;
             int number = portNumber;
-            try {
-                port.names().execute(() -> lookUp(name, number));
-            } catch (RejectedExecutionException e) {
-                fail("this node is stopping");
-            }
-        }
-
-        private void lookUp(String name, int number) {
-            try {
-                // Resolve on every attempt: a restarted member may have a new address.
-                InetSocketAddress address = new InetSocketAddress(InetAddress.getByName(name), number);
-                port.thread().execute(() -> start(address));
-            } catch (UnknownHostException e) {
-                port.thread().execute(() -> fail("unknown host"));
-            }
+            // Resolve on every attempt: a restarted member may have a new address.
+            var unused = port.names()
+                    .resolve(host)
+                    .whenComplete((address, failure) -> port.thread().execute(() -> {
+                        if (failure == null) {
+                            start(new InetSocketAddress(address, number));
+                        } else {
+                            fail(failure instanceof UnknownHostException ? "unknown host" : failure.toString());
+                        }
+                    }));
         }
 
         private void start(InetSocketAddress address) {

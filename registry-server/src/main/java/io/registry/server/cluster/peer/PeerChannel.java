@@ -12,8 +12,10 @@ import io.registry.server.cluster.PeerCallException;
 import io.registry.server.cluster.PeerCalls;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.InstanceInterner;
+import io.registry.server.net.HostResolver;
 import io.registry.server.net.RateLimitedLog;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -64,7 +66,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
     private final LinkTransport links;
     private final Membership membership;
     private final Executor loop;
-    private final Executor names;
+    private final HostResolver names;
     private final Jitter jitter;
     private final LongSupplier nanos;
     private final BiConsumer<NodeId, PeerCounters> onNewMember;
@@ -78,7 +80,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
      *
      * @param links must be the same transport on every member
      * @param loop runs tasks one at a time and never rejects them
-     * @param names resolves host names; may block
+     * @param names runs the blocking lookups of members' host names, and nothing that a client can cause
      * @param nanos a monotonic clock
      * @param onNewMember receives each member's counters once, on the peer thread
      */
@@ -95,7 +97,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
         this.links = links;
         this.membership = membership;
         this.loop = loop;
-        this.names = names;
+        this.names = new HostResolver(names, InetAddress::getByName);
         this.jitter = jitter;
         this.nanos = nanos;
         this.onNewMember = onNewMember;

@@ -5,8 +5,8 @@ import io.registry.distro.message.DistroMessage;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.port.Jitter;
 import io.registry.server.core.client.ClientData;
+import io.registry.server.net.HostResolver;
 import io.registry.server.net.RateLimitedLog;
-import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
@@ -14,7 +14,6 @@ import java.util.function.LongSupplier;
  * The dependencies that all streams of a port share.
  *
  * @param codec encodes this node's messages
- * @param names resolves host names; may block
  * @param clock monotonic nanoseconds
  * @param unsendable receives messages that cannot be encoded or are too long
  * @param log limits log messages that a peer can trigger repeatedly
@@ -24,7 +23,7 @@ record PortContext(
         LinkPort links,
         DistroCodec codec,
         Incarnations incarnations,
-        Executor names,
+        HostResolver names,
         Jitter jitter,
         LongSupplier clock,
         BiConsumer<NodeId, DistroMessage<ServiceKey, ClientData>> unsendable,

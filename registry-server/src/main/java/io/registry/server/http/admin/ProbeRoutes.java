@@ -9,38 +9,53 @@ import io.registry.server.http.Dialect;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
+import java.util.function.BooleanSupplier;
 
 /** The liveness and readiness probes of all API versions. */
 public final class ProbeRoutes {
 
     private static final String NOT_READY = "naming not in readiness";
+    private static final String STUCK = "event loop is stuck";
 
     private final Readiness readiness;
+    private final BooleanSupplier loopStuck;
     private final ServiceManager services;
     private final int port;
 
-    public ProbeRoutes(Readiness readiness, ServiceManager services, int port) {
+    public ProbeRoutes(Readiness readiness, BooleanSupplier loopStuck, ServiceManager services, int port) {
         this.readiness = readiness;
+        this.loopStuck = loopStuck;
         this.services = services;
         this.port = port;
     }
 
     public void addTo(Routes routes) {
         Answer alive = Answer.text(200, "OK");
-        routes.add("GET", "/v1/console/health/liveness", Access.OPEN, Dialect.CONSOLE_V1, call -> alive)
+        routes.add(
+                        "GET",
+                        "/v1/console/health/liveness",
+                        Access.OPEN,
+                        Dialect.CONSOLE_V1,
+                        call -> loopStuck.getAsBoolean() ? Answer.text(500, STUCK) : alive)
                 .add(
                         "GET",
                         "/v1/console/health/readiness",
                         Access.OPEN,
                         Dialect.CONSOLE_V1,
                         call -> readiness.isReady() ? alive : Answer.text(500, NOT_READY))
-                .add("GET", "/v2/console/health/liveness", Access.OPEN, Dialect.ENVELOPE, call -> ResultBody.OK)
+                .add("GET", "/v2/console/health/liveness", Access.OPEN, Dialect.ENVELOPE, call -> live())
                 .add("GET", "/v2/console/health/readiness", Access.OPEN, Dialect.ENVELOPE, call -> ready(200))
-                .add("GET", "/v3/admin/core/state/liveness", Access.OPEN, Dialect.ENVELOPE, call -> ResultBody.OK)
+                .add("GET", "/v3/admin/core/state/liveness", Access.OPEN, Dialect.ENVELOPE, call -> live())
                 .add("GET", "/v3/admin/core/state/readiness", Access.OPEN, Dialect.ENVELOPE, call -> ready(200))
-                .add("GET", "/v3/console/health/liveness", Access.OPEN, Dialect.ENVELOPE, call -> ResultBody.OK)
+                .add("GET", "/v3/console/health/liveness", Access.OPEN, Dialect.ENVELOPE, call -> live())
                 .add("GET", "/v3/console/health/readiness", Access.OPEN, Dialect.ENVELOPE, call -> ready(500))
                 .add("GET", "/v1/ns/health/server", Access.OPEN, Dialect.NAMING_V1, this::hello);
+    }
+
+    private Answer live() {
+        return loopStuck.getAsBoolean()
+                ? ResultBody.error(500, ResultBody.Code.SERVER_ERROR, STUCK, null)
+                : ResultBody.OK;
     }
 
     /** Some versions report "not ready" in the status, others only in the body. */

@@ -1,6 +1,7 @@
 package io.registry.server.cluster.peer;
 
 import io.registry.server.cluster.peer.http.DatumServlet;
+import io.registry.server.http.TomcatProtocol;
 import io.registry.server.http.UnreadBodies;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,7 +15,7 @@ import org.apache.catalina.startup.Tomcat;
 /** An HTTP port with only the replication path, and with few threads, so that a blocked thread is noticed. */
 final class PeerContainer {
 
-    private final DatumServlet servlet = new DatumServlet(UnreadBodies::giveUp);
+    private final DatumServlet servlet = new DatumServlet(UnreadBodies::giveUp, TomcatProtocol::markMember);
     private final int port;
     private final Tomcat tomcat = new Tomcat();
 

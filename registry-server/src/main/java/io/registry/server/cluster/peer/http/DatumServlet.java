@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ public final class DatumServlet extends HttpServlet {
     private static final long serialVersionUID = 1L;
 
     private final transient BiConsumer<HttpServletRequest, HttpServletResponse> closeConnection;
+    private final transient Consumer<HttpServletRequest> markMember;
 
     /** Null before the peer transport starts and after it stops. */
     private final transient AtomicReference<@Nullable HttpPort> port = new AtomicReference<>();
@@ -31,8 +33,12 @@ public final class DatumServlet extends HttpServlet {
      * Creates a servlet that answers 503 until a port is attached.
      *
      * @param closeConnection closes a request's connection after the response, without reading the rest of the body
+     * @param markMember exempts a request's connection from the limits for clients
      */
-    public DatumServlet(BiConsumer<HttpServletRequest, HttpServletResponse> closeConnection) {
+    public DatumServlet(
+            BiConsumer<HttpServletRequest, HttpServletResponse> closeConnection,
+            Consumer<HttpServletRequest> markMember) {
+        this.markMember = markMember;
         this.closeConnection = closeConnection;
     }
 
@@ -69,6 +75,9 @@ public final class DatumServlet extends HttpServlet {
             return;
         }
         HttpPort.Entry entry = attached.entry(asked);
+        if (entry.member()) {
+            markMember.accept(request);
+        }
         if (entry.refusal() != null) {
             answer(response, entry.status(), entry.refusal());
         } else if (request.getContentLengthLong() > entry.limit().bytesMax()) {

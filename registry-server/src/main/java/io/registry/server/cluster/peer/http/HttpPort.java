@@ -55,10 +55,12 @@ final class HttpPort implements LinkPort {
     /**
      * The limits for a request, or its rejection.
      *
+     * @param member whether the request belongs to an authenticated link
      * @param status the HTTP status of the rejection
      * @param refusal the error message; null if the request is accepted
      */
     record Entry(
+            boolean member,
             BodyLimit limit,
             Duration within,
             int status,
@@ -118,16 +120,17 @@ final class HttpPort implements LinkPort {
         HttpIncomingLink link = name == null ? null : links.get(name);
         Duration handshakeTimeout = config.limits().handshake().plusSeconds(1);
         if (link != null && link.isAdmitted()) {
-            return new Entry(memberLimit, MEMBER_TIMEOUT, 0, null);
+            return new Entry(true, memberLimit, MEMBER_TIMEOUT, 0, null);
         }
         if (name != null && link == null) {
-            return new Entry(handshakeLimit, handshakeTimeout, HttpServletResponse.SC_NOT_FOUND, unknown());
+            return new Entry(false, handshakeLimit, handshakeTimeout, HttpServletResponse.SC_NOT_FOUND, unknown());
         }
         if (name == null && unauthenticated.get() >= config.limits().sockets()) {
             refused();
-            return new Entry(handshakeLimit, handshakeTimeout, HttpServletResponse.SC_SERVICE_UNAVAILABLE, full());
+            return new Entry(
+                    false, handshakeLimit, handshakeTimeout, HttpServletResponse.SC_SERVICE_UNAVAILABLE, full());
         }
-        return new Entry(handshakeLimit, handshakeTimeout, 0, null);
+        return new Entry(false, handshakeLimit, handshakeTimeout, 0, null);
     }
 
     /** Counts a rejected caller. */

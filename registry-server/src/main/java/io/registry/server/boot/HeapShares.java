@@ -1,0 +1,33 @@
+package io.registry.server.boot;
+
+import io.registry.server.http.HttpLimits;
+
+/** Lowers the limits on connections and their buffers to what a heap of so many bytes can hold. */
+record HeapShares(long heapBytes) {
+
+    private static final long BODIES_BYTES_MAX = 64L << 20;
+
+    /** The heap for a gRPC connection with its stream, as measured. */
+    private static final int GRPC_CONNECTION_BYTES = 12 * 1024;
+
+    static HeapShares ofThisJvm() {
+        return new HeapShares(Runtime.getRuntime().maxMemory());
+    }
+
+    HttpLimits http(RegistryProperties.Limits limits, boolean tls) {
+        return new HttpLimits(limits.httpConnections(), heapBytes / 3, tls);
+    }
+
+    /** The memory for request bodies in flight, and as much again for responses. */
+    long httpBodies() {
+        return Math.min(BODIES_BYTES_MAX, heapBytes / 16);
+    }
+
+    int grpcConnections(RegistryProperties.Limits limits) {
+        return (int) Math.min(limits.connections(), heapBytes / 4 / GRPC_CONNECTION_BYTES);
+    }
+
+    int grpcPending(RegistryProperties.Limits limits) {
+        return (int) Math.min(limits.connectionsPending(), heapBytes / 16 / GRPC_CONNECTION_BYTES);
+    }
+}

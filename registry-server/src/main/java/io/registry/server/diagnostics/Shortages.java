@@ -1,0 +1,76 @@
+package io.registry.server.diagnostics;
+
+import io.registry.distro.port.DistroClock;
+import io.registry.server.cluster.Problem;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reports each shared resource that has run short in the last minute, and logs when that begins. Not thread-safe. */
+public final class Shortages implements ProblemSource {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Shortages.class);
+    private static final Duration REPORT_FOR = Duration.ofMinutes(1);
+
+    /**
+     * A resource that clients can use up.
+     *
+     * @param name its name in the log, in problems and in metrics
+     * @param reached counts how often it was short
+     * @param effect what then happens, as a sentence
+     */
+    public record Resource(String name, LongSupplier reached, String effect, String advice) {}
+
+    private final List<Watch> watches;
+
+    /** {@code address} is this node's HTTP address. */
+    public Shortages(String address, List<Resource> resources, DistroClock clock) {
+        this.watches = resources.stream()
+                .map(resource -> new Watch(address, resource, clock))
+                .toList();
+    }
+
+    @Override
+    public void collect(Consumer<Problem> found) {
+        watches.forEach(watch -> watch.collect(found));
+    }
+
+    private static final class Watch {
+
+        private final Resource resource;
+        private final RisingCounter counter;
+        private boolean reported;
+
+        Watch(String address, Resource resource, DistroClock clock) {
+            this.resource = resource;
+            this.counter = new RisingCounter(
+                    resource.reached(),
+                    clock,
+                    REPORT_FOR,
+                    (count, since) -> new Problem(
+                            Problem.Kind.AT_LIMIT,
+                            Problem.Severity.WARNING,
+                            address + " " + resource.name(),
+                            resource.effect() + " Cases so far: " + count + ".",
+                            resource.advice(),
+                            since));
+        }
+
+        void collect(Consumer<Problem> found) {
+            boolean before = reported;
+            reported = false;
+            counter.collect(problem -> {
+                reported = true;
+                found.accept(problem);
+            });
+            if (reported && !before) {
+                LOG.warn("limit reached: resource={} {} {}", resource.name(), resource.effect(), resource.advice());
+            } else if (before && !reported) {
+                LOG.info("limit not reached for a minute: resource={}", resource.name());
+            }
+        }
+    }
+}

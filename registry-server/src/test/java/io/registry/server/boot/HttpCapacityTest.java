@@ -1,0 +1,326 @@
+package io.registry.server.boot;
+
+import static io.registry.server.testkit.RawConnections.form;
+import static io.registry.server.testkit.RawConnections.get;
+import static io.registry.server.testkit.RawConnections.head;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.AnyCertificate;
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.RawConnections;
+import io.registry.server.testkit.TestCertificates;
+import io.registry.server.testkit.TestServer;
+import java.net.Socket;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Whatever clients do on the HTTP port, probes and diagnosis are answered, and they tell what is short. */
+class HttpCapacityTest {
+
+    private static final Duration SOON = Duration.ofSeconds(30);
+    private static final int CONNECTIONS = 40;
+    private static final int THREADS = 4;
+    private static final String PROBLEMS = "/v3/admin/core/state/problems";
+    private static final String METRICS = "/actuator/prometheus";
+    private static final List<String> RESERVED = List.of(
+            "/actuator/health/liveness",
+            "/actuator/health/readiness",
+            "/v1/console/health/readiness",
+            METRICS,
+            PROBLEMS);
+
+    private static TestServer server;
+
+    private final RawConnections clients = new RawConnections(server.port());
+
+    /** The long timeout keeps unfinished requests open for the whole of a test. */
+    @BeforeAll
+    static void start() {
+        server = TestServer.start(
+                "--registry.limits.http-connections=" + CONNECTIONS,
+                "--server.tomcat.threads.max=" + THREADS,
+                "--server.tomcat.connection-timeout=2m");
+    }
+
+    @AfterAll
+    static void stop() {
+        server.close();
+    }
+
+    @AfterEach
+    void disconnect() {
+        clients.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"nothing", "head", "body", "idle"})
+    void theConnectionsThatHaveWaitedLongestMakeRoom(String sent) {
+        String text = switch (sent) {
+            case "head" -> RawConnections.UNFINISHED_HEAD;
+            case "body" -> RawConnections.UNFINISHED_BODY;
+            case "idle" -> get("/v1/ns/operator/metrics");
+            default -> "";
+        };
+        Socket oldest = clients.open(RawConnections.UNFINISHED_HEAD);
+        clients.open(CONNECTIONS, "");
+
+        clients.open(2 * CONNECTIONS, text);
+
+        assertReservedPathsAnswer();
+        Await.until("the oldest is closed", SOON, () -> RawConnections.isClosed(oldest));
+        assertThat(clients.countOpen()).isLessThanOrEqualTo(CONNECTIONS);
+        awaitShortage("http-connections");
+    }
+
+    /** Together the bodies are several times the budget for all of them. */
+    @Test
+    void anEvictedRequestReturnsTheMemoryOfItsBody() {
+        String request = form("/v1/ns/instance?serviceName=large&ip=127.0.0.9&port=1", 2_000_000) + "a=";
+        for (int round = 0; round < 4; round++) {
+            clients.open(CONNECTIONS / 2, request + "x".repeat(1_100_000));
+            clients.open(2 * CONNECTIONS, "");
+        }
+
+        assertThat(head(clients.open(request + "x".repeat(1_999_998)))).startsWith("HTTP/1.1 200");
+    }
+
+    @Test
+    void nearTheLimitConnectionsAreNotKeptAlive() {
+        clients.open(CONNECTIONS, "");
+
+        assertThat(head(clients.open(get("/v1/ns/operator/metrics"))))
+                .startsWith("HTTP/1.1 200")
+                .contains("Connection: close");
+
+        clients.close();
+        Await.until(
+                "kept alive again",
+                SOON,
+                () -> !head(clients.open(get("/v1/ns/operator/metrics"))).contains("Connection: close"));
+    }
+
+    @Test
+    void pollsAndStreamsLeaveConnectionsToOthersAndAreNotEvicted() {
+        try (TestServer own = TestServer.start("--registry.limits.http-connections=" + CONNECTIONS);
+                RawConnections held = new RawConnections(own.port())) {
+            Socket stream = held.open(RawConnections.STREAM);
+            assertThat(head(stream)).startsWith("HTTP/1.1 200");
+            Socket poll = held.open(RawConnections.POLL);
+            Await.until(
+                    "the poll waits",
+                    SOON,
+                    () -> send(own, "GET", "/v3/admin/cs/config/listeners?dataId=absent&groupName=g")
+                            .body()
+                            .contains("127.0.0.1\""));
+
+            held.open(CONNECTIONS, RawConnections.POLL);
+            held.open(CONNECTIONS, RawConnections.STREAM);
+            held.open(CONNECTIONS, RawConnections.UNFINISHED_HEAD);
+
+            assertThat(head(held.open(get("/actuator/health/liveness")))).startsWith("HTTP/1.1 200");
+            Await.until(
+                    "the log names both",
+                    SOON,
+                    () -> own.log().contains("resource=long-polls") && own.log().contains("resource=change-streams"));
+            assertThat(RawConnections.isClosed(stream)).isFalse();
+            assertThat(send(own, "POST", "/v1/cs/configs?dataId=absent&group=g&content=x")
+                            .body())
+                    .isEqualTo("true");
+            assertThat(head(poll)).startsWith("HTTP/1.1 200");
+        }
+    }
+
+    @Test
+    void requestsThatHoldAllThreadsDelayOnlyOtherClients() {
+        CompletableFuture<Boolean> resume = blockLoop(server);
+        List<Socket> writes;
+        try {
+            writes = IntStream.range(0, 3 * THREADS)
+                    .mapToObj(i -> clients.open(form("/v1/ns/instance?serviceName=s&ip=127.0.0.9&port=" + (i + 1), 0)))
+                    .toList();
+
+            Await.until(
+                    "requests wait for a thread",
+                    SOON,
+                    () -> metric(server, "registry_limit_reached_total{resource=\"http-threads\"}") > 0);
+            assertReservedPathsAnswer();
+        } finally {
+            resume.complete(true);
+        }
+
+        assertThat(writes).allSatisfy(write -> assertThat(head(write)).startsWith("HTTP/1.1 200"));
+        awaitShortage("http-threads");
+    }
+
+    @Test
+    void theReserveAlsoServesProbesOverTls(@TempDir Path directory) {
+        TestCertificates.Pair pair = TestCertificates.in(directory).issue("server");
+        try (TestServer own = TestServer.start(
+                        "--server.tomcat.threads.max=" + THREADS,
+                        "--registry.limits.http-connections=" + CONNECTIONS,
+                        "--registry.tls.http=required",
+                        "--registry.tls.certificate=" + pair.certificate(),
+                        "--registry.tls.private-key=" + pair.key());
+                RawConnections handshakes = new RawConnections(own.port())) {
+            // The first bytes of a TLS record.
+            handshakes.open(2 * CONNECTIONS, "\026\003");
+            CompletableFuture<Boolean> resume = blockLoop(own);
+            List<CompletableFuture<HttpResponse<String>>> writes;
+            try {
+                writes = IntStream.range(0, 2 * THREADS)
+                        .mapToObj(i -> begin(own, "POST", "/v1/ns/instance?serviceName=s&ip=127.0.0.9&port=" + (i + 1)))
+                        .toList();
+
+                Await.until(
+                        "requests wait for a thread, and the metrics answer",
+                        SOON,
+                        () -> metric(own, "registry_limit_reached_total{resource=\"http-threads\"}") > 0);
+            } finally {
+                resume.complete(true);
+            }
+
+            assertThat(writes)
+                    .allSatisfy(write -> assertThat(write.join().body()).isEqualTo("ok"));
+        }
+    }
+
+    @Test
+    void aFormThatNeverArrivesAtTheActuatorHoldsNoThread() {
+        for (int i = 0; i < 2 * THREADS; i++) {
+            assertThat(head(clients.open(form("/actuator/health", 100)))).startsWith("HTTP/1.1 405");
+        }
+    }
+
+    @Test
+    void aHeadThatDripsMissesItsDeadline() {
+        try (TestServer own = TestServer.start("--server.tomcat.connection-timeout=1s");
+                RawConnections slow = new RawConnections(own.port())) {
+            Socket keptAlive = slow.open(get("/v1/console/health/liveness"));
+            assertThat(head(keptAlive)).startsWith("HTTP/1.1 200");
+            Socket line = slow.open(RawConnections.UNFINISHED_HEAD);
+            Socket header = slow.open("GET /nacos/x HTTP/1.1\r\nName: ");
+            Socket blankLines = slow.open("\r\n");
+
+            Await.until(
+                    "all three are closed",
+                    SOON,
+                    () -> !List.of(
+                                    RawConnections.send(line, "x"),
+                                    RawConnections.send(header, "x"),
+                                    RawConnections.send(blankLines, "\r\n"))
+                            .contains(true));
+
+            assertThat(RawConnections.isClosed(keptAlive)).as("an idle one").isFalse();
+        }
+    }
+
+    @Test
+    void theReadyGaugeFollowsTheReadinessProbe() {
+        String status = "/v1/ns/operator/switches?entry=overriddenServerStatus&value=";
+        assertThat(metric(server, "registry_ready")).isEqualTo(1);
+
+        assertThat(send(server, "PUT", status + "DOWN").body()).isEqualTo("ok");
+        try {
+            assertThat(server.isReady()).isFalse();
+            assertThat(metric(server, "registry_ready")).isZero();
+        } finally {
+            send(server, "PUT", status + "null");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aStuckLoopShowsInProbesMetricsAndProblems() {
+        try (TestServer own = TestServer.start()) {
+            CompletableFuture<Boolean> resume = blockLoop(own);
+            try {
+                Await.until("not alive", SOON, () -> !own.passesProbe("liveness"));
+                Await.until("not ready", SOON, () -> metric(own, "registry_ready") == 0);
+
+                assertThat(send(own, "GET", "/v1/console/health/liveness").statusCode())
+                        .isEqualTo(500);
+                assertThat(metric(own, "registry_problems{kind=\"not-serving\"}"))
+                        .isEqualTo(1);
+                assertThat(send(own, "GET", PROBLEMS).body()).contains("event loop");
+            } finally {
+                resume.complete(true);
+            }
+
+            Await.until("alive and ready", SOON, () -> own.passesProbe("liveness") && own.isReady());
+        }
+    }
+
+    /** Blocks the loop until the result is completed. */
+    private static CompletableFuture<Boolean> blockLoop(TestServer node) {
+        RegistryLoop loop = node.bean(RegistryNode.class).local.loop();
+        CompletableFuture<Boolean> blocked = new CompletableFuture<>();
+        CompletableFuture<Boolean> resume = new CompletableFuture<>();
+        var unused = loop.after(Duration.ofMillis(1), () -> {
+            blocked.complete(true);
+            resume.join();
+        });
+        assertThat(blocked).succeedsWithin(SOON);
+        return resume;
+    }
+
+    /** Each on a new connection, as a kubelet asks. */
+    private void assertReservedPathsAnswer() {
+        for (String path : RESERVED) {
+            try (RawConnections probe = new RawConnections(server.port())) {
+                assertThat(head(probe.open(get(path)))).as(path).startsWith("HTTP/1.1 200");
+            }
+        }
+    }
+
+    private static void awaitShortage(String resource) {
+        Await.until(
+                "a problem names " + resource,
+                SOON,
+                () -> send(server, "GET", PROBLEMS).body().contains(resource));
+        assertThat(server.log()).contains("resource=" + resource);
+        assertThat(metric(server, "registry_problems{kind=\"at-limit\"}")).isPositive();
+        assertThat(metric(server, "registry_http_connections")).isPositive();
+    }
+
+    private static double metric(TestServer node, String series) {
+        return send(node, "GET", METRICS)
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(series + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(series.length() + 1)))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no metric " + series));
+    }
+
+    private static HttpResponse<String> send(TestServer node, String method, String path) {
+        return begin(node, method, path).join();
+    }
+
+    /** On a new connection, which the server cannot have evicted. */
+    private static CompletableFuture<HttpResponse<String>> begin(TestServer node, String method, String path) {
+        HttpRequest request = Administrator.request(node.url(path))
+                .method(method, HttpRequest.BodyPublishers.noBody())
+                .timeout(SOON)
+                .build();
+        return HttpClient.newBuilder()
+                .sslContext(AnyCertificate.context())
+                .build()
+                .sendAsync(request, HttpResponse.BodyHandlers.ofString());
+    }
+}
