@@ -117,6 +117,13 @@ public final class TestServer implements AutoCloseable {
         return new TestServer(forked ? Starter.ofScript(384) : null, place, newDirectory(), List.copyOf(options));
     }
 
+    /** Prepares a process on a port of 127.0.0.1, with a heap and JVM options of its own, for {@link #launch}. */
+    public static TestServer prepare(int port, int megabytes, String javaOptions, String... options) {
+        Starter script = Starter.ofScript(megabytes);
+        Starter starter = new Starter(script.command(), script.javaOptions() + " " + javaOptions);
+        return new TestServer(starter, Place.onLoopback(port), newDirectory(), List.of(options));
+    }
+
     /** Prepares a process that runs a command of the test's own. */
     static TestServer preparedBy(String... command) {
         return new TestServer(
