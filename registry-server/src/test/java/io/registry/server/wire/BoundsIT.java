@@ -76,7 +76,9 @@ class BoundsIT {
 
     private Map<String, Row> rows() {
         Map<String, Row> rows = new LinkedHashMap<>();
-        rows.put("HTTP connections", shownBy("TransportLimitsTest"));
+        rows.put("HTTP connections", shownBy("HttpCapacityTest"));
+        rows.put("Buffers of HTTP connections", shownBy("CapacityIT"));
+        rows.put("Time for an HTTP request to arrive", shownBy("HttpCapacityTest"));
         rows.put("HTTP request body", shownBy("NodeLimitsWireTest"));
         rows.put("HTTP request buffers", shownBy("NamingServletTest"));
         rows.put("HTTP response buffers", holds(12, 80, "responses in flight: \\d+ bytes", this::unread));
@@ -101,6 +103,7 @@ class BoundsIT {
         rows.put("Incomplete gRPC messages per connection", shownBy("UnfinishedMessagesIT"));
         rows.put("Subscriptions and fuzzy watches", shownBy("SubscriptionLimitTest"));
         rows.put("Configuration long polls", shownBy("ConfigPollsTest"));
+        rows.put("Change streams", shownBy("HttpCapacityTest"));
         rows.put("Unsent datagrams", shownBy("SenderTest"));
         rows.put("Unacknowledged datagrams", shownBy("UnacknowledgedTest"));
         rows.put("Queued commands", shownBy("OverloadTest"));
