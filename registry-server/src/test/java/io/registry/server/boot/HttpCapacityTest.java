@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +48,7 @@ class HttpCapacityTest {
 
     private static TestServer server;
 
-    private final RawConnections clients = new RawConnections(server.port());
+    private RawConnections clients;
 
     /** The long timeout keeps unfinished requests open for the whole of a test. */
     @BeforeAll
@@ -61,6 +62,11 @@ class HttpCapacityTest {
     @AfterAll
     static void stop() {
         server.close();
+    }
+
+    @BeforeEach
+    void connect() {
+        clients = new RawConnections(server.port());
     }
 
     @AfterEach

@@ -37,7 +37,7 @@ class NetworkProbeTest {
     @CsvSource({"127.0.0.1, 127.0.0.1", "::ffff:127.0.0.1, [::ffff:127.0.0.1]", "[::ffff:127.0.0.1], [::ffff:127.0.0.1]"
     })
     void theHostHeaderHasAnIpv6AddressInOnePairOfBrackets(String host, String expected) throws IOException {
-        try (ServerSocket there = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket there = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             there.setSoTimeout(20_000);
             HealthCheck check = new HealthCheck(HealthCheck.Type.HTTP, "/", "", 200);
             HealthProbe.Target target = new HealthProbe.Target(host, there.getLocalPort(), check);

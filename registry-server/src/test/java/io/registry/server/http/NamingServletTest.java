@@ -428,8 +428,8 @@ class NamingServletTest {
     void responsesOfReservedPathsHaveABudgetOfTheirOwn() throws IOException {
         try (Socket unread = new Socket()) {
             unread.setReceiveBufferSize(4_096);
-            unread.connect(
-                    new InetSocketAddress("127.0.0.1", TOMCAT.getConnector().getLocalPort()));
+            unread.connect(new InetSocketAddress(
+                    InetAddress.getLoopbackAddress(), TOMCAT.getConnector().getLocalPort()));
             RawConnections.send(unread, RawConnections.get("/v1/ns/numbers"));
             assertThat(RawConnections.head(unread)).startsWith("HTTP/1.1 200");
 
