@@ -50,8 +50,6 @@ import io.registry.server.grpc.ConfigRequests;
 import io.registry.server.grpc.GrpcCounters;
 import io.registry.server.grpc.NamingCalls;
 import io.registry.server.grpc.SdkServer;
-import io.registry.server.health.AllowedNetworks;
-import io.registry.server.health.CheckHeaders;
 import io.registry.server.health.HealthChecks;
 import io.registry.server.health.NetworkProbe;
 import io.registry.server.http.AccessGuard;
@@ -288,10 +286,7 @@ final class RegistryNode {
 
         // Beside the core: access, audit, health checks, diagnostics.
         audit = new AuditLog(properties.audit(), systemClock::wallMillis, threads.audit());
-        probe = new NetworkProbe(
-                AllowedNetworks.of(properties.healthCheck().networks()),
-                new CheckHeaders(properties.healthCheck().headers()),
-                capacity.checkResolver);
+        probe = properties.healthCheck().newProbe(capacity.checkResolver);
         healthChecks = new HealthChecks(
                 probe, systemClock, RandomGenerator.getDefault(), probe, store, log, local.switches(), log::leads);
         unhealthy = new HealthWatch(services, clock);

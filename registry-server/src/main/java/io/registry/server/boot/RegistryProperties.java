@@ -14,6 +14,8 @@ import io.registry.server.core.service.MassLossConfig;
 import io.registry.server.grpc.GrpcConfig;
 import io.registry.server.health.AllowedNetworks;
 import io.registry.server.health.CheckHeaders;
+import io.registry.server.health.CheckResolver;
+import io.registry.server.health.NetworkProbe;
 import io.registry.server.http.admin.NodeInfo;
 import io.registry.server.net.PeerSecret;
 import io.registry.server.net.SocketTls;
@@ -396,6 +398,10 @@ record RegistryProperties(
             }
             return new HealthCheck(
                     networks, settings.list("registry.health-check.headers", CheckHeaders.DEFAULT.allowed()));
+        }
+
+        NetworkProbe newProbe(CheckResolver resolver) {
+            return new NetworkProbe(AllowedNetworks.of(networks), new CheckHeaders(headers), resolver);
         }
     }
 
