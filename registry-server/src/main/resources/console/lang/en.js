@@ -93,6 +93,7 @@ const texts = {
   'problem.records-set-aside': 'Records quarantined',
   'problem.clock': 'Clocks differ',
   'problem.certificate': 'Certificate',
+  'problem.at-limit': 'Limit reached',
   'problem.loss-held': 'Mass-loss protection',
   'problem.unhealthy': 'Unhealthy instances',
   'problem.subscriber-behind': 'Consumers behind',

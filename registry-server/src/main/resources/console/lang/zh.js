@@ -93,6 +93,7 @@ const texts = {
   'problem.records-set-aside': '记录被隔离',
   'problem.clock': '时钟不一致',
   'problem.certificate': '证书问题',
+  'problem.at-limit': '已达上限',
   'problem.loss-held': '大规模掉线保护',
   'problem.unhealthy': '实例不健康',
   'problem.subscriber-behind': '消费者滞后',

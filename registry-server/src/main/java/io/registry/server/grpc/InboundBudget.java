@@ -30,6 +30,9 @@ final class InboundBudget extends ServerStreamTracer.Factory {
     /** Overhead per chunk. It matters because a client may send a message in one-byte chunks. */
     private static final int CHUNK_OVERHEAD_BYTES = 256;
 
+    /** The heap for a call that still waits for its first byte, as measured. */
+    private static final int CALL_BYTES = 2_048;
+
     private final GrpcConfig.Unfinished limits;
     private final ConnectionManager manager;
     private final GrpcCounters counters;
@@ -127,6 +130,9 @@ final class InboundBudget extends ServerStreamTracer.Factory {
         public void serverCallStarted(ServerCallInfo<?, ?> info) {
             connection = info.getAttributes().get(Connection.KEY);
             unary = info.getMethodDescriptor().getType().clientSendsOneMessage();
+            if (connection != null && budget.take(connection, CALL_BYTES) == null) {
+                bytes += CALL_BYTES;
+            }
         }
 
         @Override

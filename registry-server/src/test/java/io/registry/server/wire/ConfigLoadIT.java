@@ -186,7 +186,7 @@ class ConfigLoadIT {
                 "POST /nacos/v1/cs/configs/listener?Listening-Configs=a%02G%02%01 HTTP/1.1\r\nHost: localhost\r\nLong-Pulling-Timeout: 60000\r\nConnection: close\r\n\r\n"
                         .getBytes(StandardCharsets.US_ASCII);
         List<Socket> polls = new ArrayList<>();
-        try (TestServer server = TestServer.forkWithHeap(4_500);
+        try (TestServer server = TestServer.forkWithHeap(4_500, "--registry.limits.http-connections=16384");
                 ConfigClient writer = ConfigClient.on(server, "G")) {
             Http http = new Http(server);
             long empty = server.heapAfterCollection();
