@@ -60,7 +60,7 @@ public final class ForceNewClusterCommand {
             throw new IOException(directory + ": has no Raft log (expected: the data directory of a surviving member)");
         }
         // A copy of a directory is fit for this, because it gets an id of its own.
-        try (NodeIdentity identity = NodeIdentity.take(directory, confirmed)) {
+        try (NodeIdentity identity = NodeIdentity.inspect(directory)) {
             ForcedCluster survivor = ForcedCluster.read(log, identity.id());
             describe(survivor);
             if (!confirmed) {

@@ -174,7 +174,7 @@ final class CatchUp {
         long askedNanos = nanos.getAsLong();
         RaftMember open = log.member();
         RaftMember member = open == null || open.isClosed() ? null : open;
-        OptionalLong committed = leaderCommit(member);
+        OptionalLong committed = leaderCommit(member, !callers.isEmpty());
         if (committed.isEmpty()) {
             return false;
         }
@@ -206,22 +206,22 @@ final class CatchUp {
         loop.post(() -> callers.forEach(caller -> caller.complete(null)));
     }
 
-    private OptionalLong leaderCommit(@Nullable RaftMember member) throws IOException {
-        if (member != null && member.leadsMajority()) {
-            return OptionalLong.of(member.committed());
+    private OptionalLong leaderCommit(@Nullable RaftMember member, boolean exact) throws IOException {
+        if (member != null && member.leads()) {
+            return member.leaderCommit(exact);
         }
         String leader = member == null ? null : member.leader();
         if (leader == null) {
             String reported = reportedLeader;
             reportedLeader = null;
-            OptionalLong committed = reported == null ? OptionalLong.empty() : group.commitIndex(reported);
+            OptionalLong committed = reported == null ? OptionalLong.empty() : group.commitIndex(reported, exact);
             if (committed.isPresent()) {
                 reportedLeader = reported;
             }
             return committed;
         }
         try {
-            return group.commitIndex(leader);
+            return group.commitIndex(leader, exact);
         } catch (PeerClient.Refused e) {
             // An older member lacks the request, and reports its index in any role.
             return OptionalLong.of(group.hello(leader).committed());
@@ -253,7 +253,7 @@ final class CatchUp {
 
     private boolean leads(String address) {
         try {
-            return group.commitIndex(address).isPresent();
+            return group.commitIndex(address, false).isPresent();
         } catch (IOException | RuntimeException e) {
             LOG.debug("no answer from {}", address, e);
             return false;

@@ -1,6 +1,7 @@
 package io.registry.server.raft;
 
 import io.registry.server.core.persistent.PersistentState;
+import io.registry.server.core.persistent.StateCodec;
 import java.io.IOException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -19,7 +20,7 @@ final class Compaction {
 
     private static final Logger LOG = LoggerFactory.getLogger(Compaction.class);
 
-    /** The calls of {@link #whenDue} that are skipped after a write has failed. */
+    /** The calls of {@link #whenDue} that are skipped after a failure. */
     private static final int CHECKS_BEFORE_RETRY = 5;
 
     /**
@@ -63,6 +64,7 @@ final class Compaction {
     /** Records a snapshot that was written, loaded or installed. */
     void covered(Position position) {
         baseline = new Baseline(position.at().getIndex(), position.stateBytes(), position.logBytes());
+        disk.snapshotTaken(files.latestBytes(), position.stateBytes());
     }
 
     /** Call about once a second. */
@@ -115,11 +117,11 @@ final class Compaction {
     }
 
     private void compact(Position now) {
-        if (!disk.fits(now.stateBytes())) {
-            failed("no room for " + now.stateBytes() + " bytes");
-            return;
-        }
         try {
+            // Text at most doubles in UTF-8. Only a tight disk is worth measuring it.
+            if (!disk.fits(2 * now.stateBytes()) && !disk.fits(StateCodec.size(now.state()))) {
+                throw new IOException("no room on the disk");
+            }
             files.write(now.state(), now.at());
             covered(now);
             log.purge(now.at().getIndex());

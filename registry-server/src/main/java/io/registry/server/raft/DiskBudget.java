@@ -10,7 +10,8 @@ import java.util.function.LongSupplier;
  *
  * <p>The log is compacted when its <i>surplus</i>, the bytes that are stored beyond one snapshot of the state, reaches a
  * third of the state or 16 MB, whichever is more. Applying waits at one and a half times that. With the open segment,
- * and two snapshots while one is written, the files stay within 2.5 times the state plus 40 MB.
+ * and two snapshots while one is written, the files stay within 2.5 times the state plus 40 MB. The state counts
+ * with its size in memory or in a snapshot, whichever is more.
  *
  * <p><b>Threading</b>: thread-safe. Checking for room costs one system call.
  */
@@ -25,6 +26,9 @@ final class DiskBudget {
     private final long reserve;
     private final LongSupplier stateBytes;
 
+    /** By how much the latest snapshot exceeded its state's size in memory, as UTF-8 makes Chinese text do. */
+    private volatile long encodingExcess;
+
     /** With a {@code reserve} of 0 only snapshots are checked. */
     DiskBudget(Path directory, long reserve, LongSupplier stateBytes) {
         this.directory = directory.toFile();
@@ -34,7 +38,15 @@ final class DiskBudget {
 
     /** Returns whether writes are accepted. */
     boolean hasRoom() {
-        return reserve == 0 || directory.getUsableSpace() >= reserve + stateBytes.getAsLong();
+        return reserve == 0 || directory.getUsableSpace() >= reserve + snapshotBytes();
+    }
+
+    void snapshotTaken(long fileBytes, long state) {
+        encodingExcess = Math.max(0, fileBytes - state);
+    }
+
+    private long snapshotBytes() {
+        return stateBytes.getAsLong() + encodingExcess;
     }
 
     /** Returns whether so many bytes fit, if necessary into the reserve. */
@@ -55,6 +67,6 @@ final class DiskBudget {
     /** Returns the error message for a rejected write. */
     String refusal() {
         return "the disk of " + directory + " has " + directory.getUsableSpace() + " bytes left (expected: at least "
-                + reserve + "; a snapshot needs " + stateBytes.getAsLong() + " more; writes resume when space is free)";
+                + reserve + "; a snapshot needs " + snapshotBytes() + " more; writes resume when space is free)";
     }
 }

@@ -5,6 +5,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -32,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * sends an empty request instead of waiting entries when asked for a heartbeat, and ends at a timeout. Ratis then starts
  * another one that treats the follower as a joining server for the rest of the term, so this one outlives every failure.
  *
- * <p><b>Threading</b>: {@link #run} on a thread of Ratis; {@link #confirmsLeader} from any thread.
+ * <p><b>Threading</b>: {@link #run} on a thread of Ratis; {@link #confirmation} from any thread.
  */
 final class FollowerAppender extends LogAppenderBase {
 
@@ -40,7 +43,7 @@ final class FollowerAppender extends LogAppenderBase {
 
     private static final long HEARTBEAT_MILLIS = RaftSettings.ELECTION_MILLIS_MIN / 2;
 
-    /** A follower votes for nobody else during the election timeout; the rest allows for clock drift. */
+    /** A follower begins no election within this time of a request. */
     private static final long LEASE_MILLIS = RaftSettings.ELECTION_MILLIS_MIN * 9 / 10;
 
     private static final int RETRY_MILLIS = 100;
@@ -50,6 +53,8 @@ final class FollowerAppender extends LogAppenderBase {
 
     /** The signal of the superclass is lost unless its thread is waiting at that moment. */
     private final Semaphore signals = new Semaphore(0);
+
+    private final Queue<CompletableFuture<@Nullable Void>> confirmations = new ConcurrentLinkedQueue<>();
 
     /** After a failure only heartbeats are sent, until one is answered. */
     private boolean failing;
@@ -78,10 +83,23 @@ final class FollowerAppender extends LogAppenderBase {
         }
     }
 
-    /** Returns whether the follower has accepted a request so recently that it cannot have elected another leader. */
-    boolean confirmsLeader() {
-        return isRunning()
-                && getFollower().getLastRespondedAppendEntriesSendTime().elapsedTimeMs() < LEASE_MILLIS;
+    /**
+     * Completes when the follower has accepted this leader, which may be never.
+     *
+     * @param exact whether it takes a request that is sent after this call, instead of a recent one
+     */
+    CompletableFuture<@Nullable Void> confirmation(boolean exact) {
+        CompletableFuture<@Nullable Void> confirmation = new CompletableFuture<>();
+        if (!isRunning()) {
+            return confirmation;
+        }
+        if (exact) {
+            confirmations.add(confirmation);
+            notifyLogAppender();
+        } else if (getFollower().getLastRespondedAppendEntriesSendTime().elapsedTimeMs() < LEASE_MILLIS) {
+            confirmation.complete(null);
+        }
+        return confirmation;
     }
 
     @Override
@@ -119,7 +137,7 @@ final class FollowerAppender extends LogAppenderBase {
         List<LogEntryProto> entries = !failing && snapshot == null && continues ? entriesFrom(next) : List.of();
         long commit = getRaftLog().getLastCommittedIndex();
         long idleMillis = HEARTBEAT_MILLIS - getFollower().getLastRpcSendTime().elapsedTimeMs();
-        if (!failing && entries.isEmpty() && commit <= announcedCommit && idleMillis > 0) {
+        if (!failing && entries.isEmpty() && confirmations.isEmpty() && commit <= announcedCommit && idleMillis > 0) {
             return idleMillis;
         }
         append(entries, previous);
@@ -149,14 +167,22 @@ final class FollowerAppender extends LogAppenderBase {
         FollowerInfo follower = getFollower();
         AppendEntriesRequestProto request =
                 getLeaderState().newAppendEntriesRequestProto(follower, entries, previous, CallId.getAndIncrement());
+        List<CompletableFuture<@Nullable Void>> asked = new ArrayList<>();
+        for (var next = confirmations.poll(); next != null; next = confirmations.poll()) {
+            asked.add(next);
+        }
         Timestamp sent = Timestamp.currentTime();
         follower.updateLastRpcSendTime(entries.isEmpty());
         AppendEntriesReplyProto reply = getServerRpc().appendEntries(request);
         if (reply.getResult() == AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
             throw deposed(reply.getTerm());
         }
-        follower.updateLastRpcResponseTime();
+        // Ratis gives up an addition only when the server falls silent, so one that refuses the snapshot must seem to.
+        if (!getLeaderState().isFollowerBootstrapping(follower) || follower.hasAttemptedToInstallSnapshot()) {
+            follower.updateLastRpcResponseTime();
+        }
         follower.updateLastRespondedAppendEntriesSendTime(sent);
+        asked.forEach(confirmation -> confirmation.complete(null));
         getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
         if (reply.getResult() != AppendEntriesReplyProto.AppendResult.SUCCESS) {
             long first = entries.isEmpty()

@@ -200,11 +200,12 @@ final class Group implements Closeable {
     /**
      * Returns a member's commit index; empty unless it leads a majority.
      *
+     * @param exact see {@link RaftMember#leaderCommit}
      * @throws PeerClient.Refused if the member is too old for the request
      */
-    OptionalLong commitIndex(String address) throws IOException {
+    OptionalLong commitIndex(String address, boolean exact) throws IOException {
         Outcome outcome = PeerMessages.outcomes(
-                        clients.to(address).call(PeerMessages.COMMIT_INDEX, new byte[0], HELLO_MILLIS))
+                        clients.to(address).call(PeerMessages.COMMIT_INDEX, new byte[exact ? 1 : 0], HELLO_MILLIS))
                 .get(0);
         return outcome.code().isEmpty() ? OptionalLong.of(outcome.index()) : OptionalLong.empty();
     }
@@ -216,7 +217,7 @@ final class Group implements Closeable {
         } catch (PeerClient.Refused older) {
             try {
                 // This request came with the release that stores configuration and drains.
-                var unused = commitIndex(address);
+                var unused = commitIndex(address, false);
                 return new Status(FeatureLevel.CONFIGURATION, true);
             } catch (PeerClient.Refused oldest) {
                 return new Status(FeatureLevel.BASE, true);

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -71,9 +72,10 @@ final class GroupRequestHandler implements PeerServer.Handler {
                     FeatureLevel.SUPPORTED, open != null && admission.disk().hasRoom()));
         }
         if (kind == PeerMessages.COMMIT_INDEX) {
+            OptionalLong committed = open == null ? OptionalLong.empty() : open.leaderCommit(request.length > 0);
             return PeerMessages.encodeOutcomes(List.of(
-                    open != null && !open.isClosed() && open.leadsMajority()
-                            ? Outcome.done(open.committed())
+                    committed.isPresent()
+                            ? Outcome.done(committed.getAsLong())
                             : Outcome.refused(new RegistryException(
                                     ErrorCode.NO_LEADER, "this member does not lead a majority"))));
         }
@@ -84,17 +86,17 @@ final class GroupRequestHandler implements PeerServer.Handler {
             case PeerMessages.VOTE -> {
                 var vote = RequestVoteRequestProto.parseFrom(request);
                 checkAddressee(vote.getServerRequest());
-                yield open.server().requestVote(vote).toByteArray();
+                yield kept(open, open.server().requestVote(vote).toByteArray());
             }
             case PeerMessages.APPEND -> {
                 var append = AppendEntriesRequestProto.parseFrom(request);
                 checkAddressee(append.getServerRequest());
-                yield open.server().appendEntries(append).toByteArray();
+                yield kept(open, open.server().appendEntries(append).toByteArray());
             }
             case PeerMessages.INSTALL_SNAPSHOT -> {
                 var install = InstallSnapshotRequestProto.parseFrom(request);
                 checkAddressee(install.getServerRequest());
-                yield install(open, install);
+                yield kept(open, install(open, install));
             }
             case PeerMessages.START_ELECTION -> {
                 var election = StartLeaderElectionRequestProto.parseFrom(request);
@@ -122,11 +124,20 @@ final class GroupRequestHandler implements PeerServer.Handler {
         }
     }
 
+    /** The request may have changed the term or the vote. */
+    private static byte[] kept(RaftMember open, byte[] response) throws IOException {
+        open.keepVote();
+        return response;
+    }
+
     private byte[] install(RaftMember open, InstallSnapshotRequestProto request) throws IOException {
         installing.lock();
         try {
-            if (request.getSnapshotChunk().getRequestIndex() == 0) {
-                open.machine().beginTransfer(request.getSnapshotChunk().getTotalSize());
+            var chunk = request.getSnapshotChunk();
+            // A leader that missed the last response offers what is installed already, which needs no room.
+            if (chunk.getRequestIndex() == 0
+                    && open.committed() < chunk.getTermIndex().getIndex()) {
+                open.machine().beginTransfer(chunk.getTotalSize());
             }
             return open.server().installSnapshot(request).toByteArray();
         } finally {

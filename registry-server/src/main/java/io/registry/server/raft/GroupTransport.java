@@ -6,7 +6,9 @@ import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -41,6 +43,7 @@ final class GroupTransport implements RaftServerRpc {
     private final Map<RaftPeerId, String> addresses = new ConcurrentHashMap<>();
     private final Set<RaftPeerId> unreachable = ConcurrentHashMap.newKeySet();
     private final Map<RaftPeerId, FollowerAppender> appenders = new ConcurrentHashMap<>();
+    private volatile @Nullable VoteFile vote;
 
     GroupTransport(PeerClients clients, InetSocketAddress own) {
         this.clients = clients;
@@ -52,10 +55,15 @@ final class GroupTransport implements RaftServerRpc {
         appenders.put(appender.getFollowerId(), appender);
     }
 
-    /** Returns whether a follower has just accepted this member as its leader. */
-    boolean confirmsLeader(RaftPeerId follower) {
+    /** See {@link FollowerAppender#confirmation}. */
+    CompletableFuture<@Nullable Void> confirmation(RaftPeerId follower, boolean exact) {
         FollowerAppender appender = appenders.get(follower);
-        return appender != null && appender.confirmsLeader();
+        return appender == null ? new CompletableFuture<>() : appender.confirmation(exact);
+    }
+
+    /** Sets the file to keep before this member asks for votes. */
+    void guard(VoteFile file) {
+        vote = file;
     }
 
     /** Returns the last entry that a follower is known to have. */
@@ -76,6 +84,7 @@ final class GroupTransport implements RaftServerRpc {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+        Objects.requireNonNull(vote).keep();
         return RequestVoteReplyProto.parseFrom(
                 call(request.getServerRequest(), PeerMessages.VOTE, request.toByteArray()));
     }

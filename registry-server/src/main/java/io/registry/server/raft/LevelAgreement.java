@@ -9,20 +9,25 @@ import io.registry.server.core.persistent.PersistentStore;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises the committed {@link FeatureLevel} to the highest that all members support. Any member may do so, because the
- * leader may be of a version that does not. Once a level is committed, nobody is asked about it again.
+ * Keeps the committed {@link FeatureLevel} at the highest that all members support. Any member may commit it, because the
+ * leader may be of a version that does not. Raising it takes the answers of all members. It falls only if a member answers
+ * with less, as after a downgrade, and never because one is down.
  *
  * <p><b>Threading</b>: thread-safe; never blocks. Concurrent callers share one attempt.
  */
 final class LevelAgreement {
 
     private static final Logger LOG = LoggerFactory.getLogger(LevelAgreement.class);
+
+    /** At the highest level, the members are asked once in this many checks. */
+    private static final int CHECKS_PER_REVIEW = 5;
 
     private final Group group;
     private final GroupMembership membership;
@@ -31,6 +36,7 @@ final class LevelAgreement {
     private final Forwarding forwarding;
     private final Executor threads;
     private final AtomicReference<@Nullable CompletableFuture<String>> running = new AtomicReference<>();
+    private final AtomicLong checks = new AtomicLong();
 
     LevelAgreement(
             Group group,
@@ -51,11 +57,15 @@ final class LevelAgreement {
         return FeatureLevel.of(store.state());
     }
 
-    /** Makes an attempt if this server supports more than is committed. Completes when it has ended, in any way. */
-    CompletableFuture<@Nullable Void> raise() {
-        if (committed() >= FeatureLevel.SUPPORTED) {
-            return CompletableFuture.completedFuture(null);
+    /** Call about once a second. */
+    void check() {
+        if (committed() < FeatureLevel.SUPPORTED || checks.incrementAndGet() % CHECKS_PER_REVIEW == 0) {
+            var unused = review();
         }
+    }
+
+    /** Asks the members and commits what follows. Completes when that has ended, in any way. */
+    CompletableFuture<@Nullable Void> review() {
         return attempt().handle((obstacle, failure) -> {
             LOG.debug("feature level: committed={} obstacle={}", committed(), obstacle, failure);
             return null;
@@ -95,13 +105,10 @@ final class LevelAgreement {
     }
 
     private CompletableFuture<String> agree() {
-        int committed = committed();
         int level = FeatureLevel.SUPPORTED;
+        boolean allAnswered = true;
         String obstacle = "no member objects";
         for (ClusterMember member : membership.others()) {
-            if (level <= committed) {
-                break;
-            }
             try {
                 int supported = group.status(member.raft()).featureLevel();
                 if (supported < level) {
@@ -109,16 +116,18 @@ final class LevelAgreement {
                     obstacle = "member " + member.http() + " supports only level " + supported;
                 }
             } catch (IOException e) {
-                return CompletableFuture.completedFuture(
-                        "member " + member.http() + " has not confirmed it: " + e.getMessage());
+                allAnswered = false;
+                obstacle = "member " + member.http() + " has not confirmed it: " + e.getMessage();
             }
         }
         String found = obstacle;
-        // Read again: another member may have committed more meanwhile. If that is lowered, the next attempt mends it.
-        if (level <= committed()) {
+        int committed = committed();
+        // A level above this server's is not its business: the members that know it lower it.
+        boolean falls = level < Math.min(committed, FeatureLevel.SUPPORTED);
+        if (!falls && !(allAnswered && level > committed)) {
             return CompletableFuture.completedFuture(found);
         }
-        LOG.info("all members support feature level {}, committing it", level);
+        LOG.info("committing the feature level that all members support: level={} before={}", level, committed);
         return forwarding
                 .propose(CommandCodec.encode(FeatureLevel.commit(level)))
                 .thenApply(result -> found);

@@ -38,7 +38,10 @@ final class PeerMessages {
     /** Removes a member by address or id. */
     static final int REMOVE = 9;
 
-    /** Requests the commit index as an {@link Outcome}, which only a leader in contact with a majority gives. */
+    /**
+     * Requests the commit index as an {@link Outcome}, which only a leader in contact with a majority gives. With any
+     * content, the majority must confirm it anew.
+     */
     static final int COMMIT_INDEX = 10;
 
     /** Requests a node's {@link Status}. */

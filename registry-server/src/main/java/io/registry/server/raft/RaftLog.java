@@ -215,6 +215,7 @@ public final class RaftLog implements PersistentLog {
         RaftMember member = open == null ? null : open.member;
         if (open != null && member != null) {
             open.machine.compactIfDue();
+            open.keepVote(member);
             if (group != null) {
                 settled = watchMembership(group, open, member);
             } else if (member.isClosed()) {
@@ -233,7 +234,7 @@ public final class RaftLog implements PersistentLog {
         switch (state) {
             case BEHIND -> {}
             case MEMBER -> {
-                var unused = parts.levels().raise();
+                parts.levels().check();
                 if (!disk.hasRoom()) {
                     parts.asLeader().yieldToMemberWithRoom(member);
                 }
@@ -278,10 +279,10 @@ public final class RaftLog implements PersistentLog {
     }
 
     /** Completes the start with what the local log holds, once that is replayed. */
-    private void serveLocalState() throws IOException {
+    private void serveLocalState() {
         OpenLog last = latest;
-        RaftMember member = openMember();
-        if (last == null || member != null && !member.isClosed() && !member.hasReplayed()) {
+        RaftMember member = last == null ? null : last.member;
+        if (last == null || member == null || !member.hasReplayed()) {
             return;
         }
         LOG.warn(
@@ -342,6 +343,15 @@ public final class RaftLog implements PersistentLog {
             }
         }
 
+        /** Reopening restores the term and vote that Ratis has failed to write. */
+        private void keepVote(RaftMember of) {
+            try {
+                of.keepVote();
+            } catch (IOException e) {
+                logFailed(new IOException("term and vote are not stored", e));
+            }
+        }
+
         private void closedItself() {
             logFailed(new IOException("Ratis has closed it; an error before this line says why"));
         }
@@ -387,8 +397,8 @@ public final class RaftLog implements PersistentLog {
         public void caughtUp() {
             // A long replay ends stale; the next round follows at once.
             if (group != null && !ready.isDone() && staleness().isCurrent()) {
-                // First, so that a new cluster has all features even if a member fails right after it became ready.
-                var unused = group.levels().raise().thenRun(RaftLog.this::completeStart);
+                // First, so that the level fits the members from the first write on.
+                var unused = group.levels().review().thenRun(RaftLog.this::completeStart);
             }
         }
     }
@@ -487,7 +497,7 @@ public final class RaftLog implements PersistentLog {
         return openMember() == null && ready.isDone() && !membership.left() ? CLOSED : null;
     }
 
-    /** Returns how old the state that readers see may be. Thread-safe. */
+    @Override
     public Staleness staleness() {
         if (group != null) {
             return group.catchUp().staleness();
@@ -530,7 +540,9 @@ public final class RaftLog implements PersistentLog {
     @Override
     public void close() {
         closed = true;
-        RaftMember open = openMember();
+        // Also one that has failed and waits to be reopened.
+        OpenLog last = latest;
+        RaftMember open = last == null ? null : last.member;
         current = null;
         try {
             if (open != null) {

@@ -11,8 +11,11 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.apache.ratis.protocol.ClientId;
@@ -43,19 +46,31 @@ final class RaftMember implements AutoCloseable {
 
     private static final int TRANSFER_MILLIS = 5_000;
 
+    /** Less than a member waits for the commit index. */
+    private static final int CONFIRM_MILLIS = 1_500;
+
     private final RaftServer server;
     private final RaftGroupId group;
     private final StoreStateMachine machine;
     private final @Nullable GroupTransport transport;
+    private final VoteFile vote;
+    private final long committedAtOpening;
     private final ClientId proposer = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
 
     private RaftMember(
-            RaftServer server, RaftGroupId group, StoreStateMachine machine, @Nullable GroupTransport transport) {
+            RaftServer server,
+            RaftGroupId group,
+            StoreStateMachine machine,
+            @Nullable GroupTransport transport,
+            VoteFile vote)
+            throws IOException {
         this.server = server;
         this.group = group;
         this.machine = machine;
         this.transport = transport;
+        this.vote = vote;
+        this.committedAtOpening = committed();
     }
 
     /**
@@ -74,6 +89,11 @@ final class RaftMember implements AutoCloseable {
         RaftGroupId group = groupId(config.cluster());
         new LogFiles(directory(config).resolve("current")).check();
         machine.files().recover();
+        VoteFile vote = new VoteFile(directory(config).resolve("current"));
+        vote.recover();
+        if (transport != null) {
+            transport.guard(vote);
+        }
         RaftPeerId self = RaftPeerId.valueOf(config.self().id().value());
         List<RaftPeer> peers = members.stream().map(RaftMember::peer).toList();
         boolean among = peers.stream().anyMatch(peer -> peer.getId().equals(self));
@@ -87,11 +107,11 @@ final class RaftMember implements AutoCloseable {
                 .build();
         try {
             server.start();
+            return new RaftMember(server, group, machine, transport, vote);
         } catch (IOException | RuntimeException e) {
             server.close();
             throw e;
         }
-        return new RaftMember(server, group, machine, transport);
     }
 
     static Path directory(RaftConfig config) {
@@ -162,9 +182,14 @@ final class RaftMember implements AutoCloseable {
         return server.getDivision(group).getRaftLog().getLastCommittedIndex();
     }
 
-    /** Returns whether all that this member knows to be committed is applied. */
-    boolean hasReplayed() throws IOException {
-        return machine.getLastAppliedTermIndex().getIndex() >= committed();
+    /** Returns whether all that was known to be committed at the opening is applied. Works after closing too. */
+    boolean hasReplayed() {
+        return machine.getLastAppliedTermIndex().getIndex() >= committedAtOpening;
+    }
+
+    /** Call before a term or vote leaves this member. Throws if Ratis has failed to store them. */
+    void keepVote() throws IOException {
+        vote.keep();
     }
 
     /** Returns the leader's Raft address; null if there is no leader or this member is the leader. */
@@ -183,22 +208,49 @@ final class RaftMember implements AutoCloseable {
         return server.getDivision(group).getInfo().isLeaderReady();
     }
 
-    /** A deposed leader does not know it yet, for example right after a pause; so a majority must have just responded. */
-    boolean leadsMajority() throws IOException {
-        if (!leadsReady()) {
-            return false;
+    /**
+     * Returns the commit index if this member leads a majority. A deposed leader does not know it yet, for example right
+     * after a pause, so the followers must confirm it.
+     *
+     * @param exact whether to block until they have answered a new request. Otherwise their recent answers count, and a
+     *     new leader may have existed for part of a second
+     */
+    OptionalLong leaderCommit(boolean exact) throws IOException {
+        if (isClosed() || !leadsReady()) {
+            return OptionalLong.empty();
         }
-        RaftConfiguration members = server.getDivision(group).getRaftConf();
-        Collection<RaftPeer> previous = members.getPreviousPeers();
-        return confirm(members.getCurrentPeers()) && (previous.isEmpty() || confirm(previous));
+        RaftServer.Division division = server.getDivision(group);
+        long term = division.getInfo().getCurrentTerm();
+        long committed = committed();
+        RaftConfiguration members = division.getRaftConf();
+        Set<RaftPeerId> confirming = ConcurrentHashMap.newKeySet();
+        CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
+        for (RaftPeer peer : members.getAllPeers()) {
+            CompletableFuture<?> confirmation =
+                    transport == null || peer.getId().equals(server.getId())
+                            ? CompletableFuture.completedFuture(null)
+                            : transport.confirmation(peer.getId(), exact);
+            var unused = confirmation.thenRun(() -> {
+                confirming.add(peer.getId());
+                Collection<RaftPeer> previous = members.getPreviousPeers();
+                if (isMajority(confirming, members.getCurrentPeers())
+                        && (previous.isEmpty() || isMajority(confirming, previous))) {
+                    confirmed.complete(true);
+                }
+            });
+        }
+        boolean leads = exact
+                ? confirmed
+                        .completeOnTimeout(false, CONFIRM_MILLIS, TimeUnit.MILLISECONDS)
+                        .join()
+                : confirmed.isDone();
+        return leads && leadsReady() && division.getInfo().getCurrentTerm() == term
+                ? OptionalLong.of(committed)
+                : OptionalLong.empty();
     }
 
-    private boolean confirm(Collection<RaftPeer> voters) {
-        long confirming = voters.stream()
-                .map(RaftPeer::getId)
-                .filter(id -> id.equals(server.getId()) || transport != null && transport.confirmsLeader(id))
-                .count();
-        return confirming > voters.size() / 2;
+    private static boolean isMajority(Set<RaftPeerId> some, Collection<RaftPeer> voters) {
+        return voters.stream().map(RaftPeer::getId).filter(some::contains).count() > voters.size() / 2;
     }
 
     StoreStateMachine machine() {

@@ -100,6 +100,12 @@ final class SnapshotFiles {
         storage.cleanupOldSnapshots(LATEST_ONLY);
     }
 
+    /** Returns the size of the latest snapshot; 0 if there is none. */
+    long latestBytes() {
+        SingleFileSnapshotInfo latest = storage.getLatestSnapshot();
+        return latest == null ? 0 : latest.getFile().getFileSize();
+    }
+
     void discardTransfers() throws IOException {
         for (Path transfer : list(transfers, "*")) {
             FileUtils.deleteFully(transfer);

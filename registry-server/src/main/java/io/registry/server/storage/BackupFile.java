@@ -1,6 +1,7 @@
 package io.registry.server.storage;
 
 import io.registry.api.model.ServiceKey;
+import io.registry.server.codec.CountingStream;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.Sha256;
 import io.registry.server.core.persistent.Account;
@@ -82,18 +83,16 @@ public record BackupFile(
     }
 
     private static long headerBytes(BackupSource source) throws IOException {
-        Counting counting = new Counting();
+        CountingStream counting = new CountingStream();
         DataOutputStream header = new DataOutputStream(counting);
         header.writeUTF(source.cluster());
         header.writeUTF(source.node());
-        return 3L * Long.BYTES + Integer.BYTES + counting.count;
+        return 3L * Long.BYTES + Integer.BYTES + counting.count();
     }
 
     /** Encodes the state to measure its size. */
     public static long stateBytes(PersistentState state) throws IOException {
-        Counting counting = new Counting();
-        StateCodec.write(state.portable(), counting);
-        return counting.count;
+        return StateCodec.size(state.portable());
     }
 
     /**
@@ -226,21 +225,6 @@ public record BackupFile(
         private BackupCounts tally() {
             return new BackupCounts(
                     services, instances, overrides, namespaces, switches, users, configuration, drains, count);
-        }
-    }
-
-    private static final class Counting extends OutputStream {
-
-        private long count;
-
-        @Override
-        public void write(int one) {
-            count++;
-        }
-
-        @Override
-        public void write(byte[] bytes, int offset, int length) {
-            count += length;
         }
     }
 

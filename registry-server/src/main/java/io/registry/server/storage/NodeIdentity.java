@@ -62,6 +62,25 @@ public final class NodeIdentity implements AutoCloseable {
         }
     }
 
+    /** Locks the directory of a stopped node, or a copy of it, and changes nothing in it. */
+    public static NodeIdentity inspect(Path directory) throws IOException {
+        Path file = directory.resolve(FILE);
+        FileChannel channel =
+                FileChannel.open(directory.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        try {
+            FileLock lock = lock(channel, directory);
+            Properties properties = read(file);
+            String id = properties.getProperty(ID);
+            if (id == null) {
+                throw new IOException(file + ": has no " + ID + " (expected: the data directory of a node)");
+            }
+            return new NodeIdentity(directory, new NodeId(id), incarnation(file, properties), channel, lock);
+        } catch (IOException | RuntimeException e) {
+            channel.close();
+            throw e;
+        }
+    }
+
     private static NodeIdentity open(Path directory, boolean moved) throws IOException {
         PrivateFiles.makeDirectory(directory);
         FileChannel channel =

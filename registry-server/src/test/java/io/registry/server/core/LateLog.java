@@ -7,6 +7,7 @@ import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.core.persistent.Staleness;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -74,6 +75,11 @@ public final class LateLog implements PersistentLog {
     @Override
     public <T extends @Nullable Object> CompletionStage<T> whenCurrent(Supplier<CompletionStage<T>> step) {
         return step.get();
+    }
+
+    @Override
+    public Staleness staleness() {
+        return Staleness.NONE;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.core.persistent.Staleness;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -44,6 +45,11 @@ public record UnkeptLog(
     @Override
     public <T extends @Nullable Object> CompletionStage<T> whenCurrent(Supplier<CompletionStage<T>> step) {
         return step.get();
+    }
+
+    @Override
+    public Staleness staleness() {
+        return Staleness.NONE;
     }
 
     @Override

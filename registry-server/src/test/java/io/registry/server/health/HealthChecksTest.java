@@ -17,6 +17,7 @@ import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.HealthCheck;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
+import io.registry.server.core.persistent.Staleness;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,6 +100,11 @@ class HealthChecksTest {
         @Override
         public <T extends @Nullable Object> CompletionStage<T> whenCurrent(Supplier<CompletionStage<T>> step) {
             return step.get();
+        }
+
+        @Override
+        public Staleness staleness() {
+            return Staleness.NONE;
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.registry.server.raft;
 
 import static io.registry.server.raft.GroupFixture.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigKey;
@@ -101,6 +102,57 @@ class DiskBudgetTest {
                 again.insist(LogFixture.put(200));
                 assertThat(again.log.staleness().isCurrent()).isTrue();
             }
+        }
+    }
+
+    @Test
+    void aMemberThatMeetsAnElectionOnAFullDiskHealsAlsoAfterARestart() throws IOException {
+        List<SmallDisk> disks = new ArrayList<>();
+        try (GroupFixture group = new GroupFixture(directory, 3, MB)) {
+            for (Node node : group.nodes()) {
+                disks.add(SmallDisk.of(node.data, 16 * MB));
+            }
+            List<Node> nodes = group.start();
+            Node full = nodes.get(0);
+            Path vote = RaftMember.directory(full.config()).resolve("current/raft-meta");
+            Path ballast = disks.get(group.nodes().indexOf(full)).fill();
+
+            Await.until("the new term does not fit", SOON, () -> vote.toFile().length() == 0);
+            nodes.get(1).fixture().insist(LogFixture.put(1));
+            full.stop();
+            Files.delete(ballast);
+            full.launch();
+
+            full.awaitStarted();
+            assertThat(full.fixture().instances()).isEqualTo(1);
+        } finally {
+            disks.forEach(SmallDisk::close);
+        }
+    }
+
+    @Test
+    void addingAServerWithoutRoomFailsAndBlocksNoOtherChange() throws IOException {
+        List<SmallDisk> disks = new ArrayList<>();
+        try (GroupFixture group = new GroupFixture(directory, 1, 0)) {
+            Node leader = group.start().get(0);
+            for (int i = 0; i < 30; i++) {
+                leader.fixture().insist(LogFixture.text("entry" + i, 900_000, 0));
+            }
+            Node small = group.add();
+            disks.add(SmallDisk.of(small.data, 8 * MB));
+            Node roomy = group.add();
+            for (Node waiting : List.of(small, roomy)) {
+                waiting.launch();
+                Await.until("it waits", SOON, () -> Files.exists(RaftMember.directory(waiting.config())));
+            }
+
+            assertThatThrownBy(() -> leader.log().changes().add(small.member.http()))
+                    .hasMessageContaining("NOPROGRESS");
+
+            leader.log().changes().add(roomy.member.http());
+            roomy.awaitStarted();
+        } finally {
+            disks.forEach(SmallDisk::close);
         }
     }
 

@@ -139,6 +139,15 @@ class FollowerTest {
     }
 
     @Test
+    void aLeaderConfirmsNothingByAnswersFromBeforeTheQuestion() {
+        leader.fixture().insist(LogFixture.put(1));
+        other.proxy.silence();
+        follower.proxy.silence();
+
+        assertThat(leader.log().catchUp()).failsWithin(SOON);
+    }
+
+    @Test
     void aLogThatRatisHasClosedIsOpenedAgain() throws IOException {
         RaftServer server = follower.log().member().server();
         server.getDivision(server.getGroupIds().iterator().next()).close();

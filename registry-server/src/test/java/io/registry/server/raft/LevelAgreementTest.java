@@ -77,6 +77,20 @@ class LevelAgreementTest {
     }
 
     @Test
+    void theLevelFallsWhenAMemberIsDowngraded() throws IOException {
+        try (GroupFixture group = new GroupFixture(directory, 3, 0)) {
+            List<Node> nodes = group.start();
+            Node old = nodes.get(2);
+            old.stop();
+            try (PeerServer port = olderServer(old, Known.NOTHING)) {
+                port.open(old.listen());
+
+                Await.until("lowered", SOON, () -> nodes.get(0).log().featureLevel() == FeatureLevel.CONFIGURATION);
+            }
+        }
+    }
+
+    @Test
     void aServerBelowTheCommittedLevelIsNotAdded() throws IOException {
         try (GroupFixture group = new GroupFixture(directory, 1, 0)) {
             Node only = group.start().get(0);

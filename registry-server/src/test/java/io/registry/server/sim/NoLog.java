@@ -6,6 +6,8 @@ import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
+import io.registry.server.core.persistent.Staleness;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -27,6 +29,11 @@ final class NoLog implements PersistentLog {
     @Override
     public <T extends @Nullable Object> CompletionStage<T> whenCurrent(Supplier<CompletionStage<T>> step) {
         return CompletableFuture.failedFuture(new RegistryException(ErrorCode.NO_LEADER, "nobody leads"));
+    }
+
+    @Override
+    public Staleness staleness() {
+        return new Staleness(Duration.ofHours(1), Staleness.State.UNCONFIRMED);
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.RandomCommands;
 import io.registry.server.core.persistent.SigningKey;
+import io.registry.server.core.persistent.Staleness;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -268,6 +269,11 @@ class BackupFileTest {
         @Override
         public <T extends @Nullable Object> CompletionStage<T> whenCurrent(Supplier<CompletionStage<T>> step) {
             return step.get();
+        }
+
+        @Override
+        public Staleness staleness() {
+            return Staleness.NONE;
         }
 
         @Override

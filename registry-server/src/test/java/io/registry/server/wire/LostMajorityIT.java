@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.util.FileSystemUtils;
 
 /** The manual's procedure, step by step, with the jar's command. */
 class LostMajorityIT {
@@ -48,7 +49,9 @@ class LostMajorityIT {
             assertThat(force("--yes", data).output()).contains("is in use by another process");
             survivor.kill();
 
-            Run preview = force(data);
+            Path copy = survivor.dataDirectory().resolveSibling("copy");
+            FileSystemUtils.copyRecursively(survivor.dataDirectory(), copy);
+            Run preview = force(copy.toString());
             assertThat(preview.status()).isZero();
             assertThat(preview.output())
                     .startsWith("survivor " + survivor.address() + ": term ")

@@ -15,10 +15,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,20 +68,28 @@ class ScheduledBackupsTest {
 
     @Test
     void aRestartContinuesTheSchedule() {
-        try (TestServer server = TestServer.start("--registry.backup.directory=" + directory)) {
-            Await.until("the first backup", SOON, () -> !files(directory).isEmpty());
-            List<Path> first = files(directory);
-            server.stop();
-            server.restart();
+        AtomicLong now = new AtomicLong(Duration.ofDays(1).toMillis());
+        List<Duration> delays = new ArrayList<>();
+        List<Runnable> due = new ArrayList<>();
+        Supplier<ScheduledBackups> node = () -> new ScheduledBackups(
+                new BackupSchedule(directory, Duration.ofHours(1), 1, 0),
+                new LateLog(new PersistentStore()),
+                new PersistentStore(),
+                () -> new BackupSource(now.get(), "cluster", "node"),
+                (delay, task) -> {
+                    delays.add(delay);
+                    due.add(task);
+                    return () -> {};
+                },
+                Runnable::run);
+        node.get().start();
+        due.get(0).run();
 
-            Http http = new Http(server);
-            Await.until(
-                    "it is found",
-                    SOON,
-                    () -> !http.send("GET", "/actuator/prometheus")
-                            .contains("registry_backup_latest_timestamp_seconds 0.0"));
-            assertThat(files(directory)).isEqualTo(first);
-        }
+        now.addAndGet(Duration.ofMinutes(20).toMillis());
+        node.get().start();
+
+        assertThat(delays).containsExactly(Duration.ZERO, Duration.ofHours(1), Duration.ofMinutes(40));
+        assertThat(files(directory)).hasSize(1);
     }
 
     @Test

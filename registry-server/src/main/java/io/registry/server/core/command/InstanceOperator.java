@@ -103,7 +103,9 @@ public final class InstanceOperator {
      * @throws RegistryException {@code INVALID_PARAMETER} if the instance exists and {@code ephemeral} does not match
      */
     public CompletionStage<@Nullable Void> deregister(Origin origin, ServiceKey service, InstanceRef instance) {
-        if (instance.ephemeral() != null || services.ephemeral(service) != null) {
+        if (instance.ephemeral() != null
+                || services.ephemeral(service) != null
+                || !log.staleness().isCurrent()) {
             return deregisterByKind(origin, service, instance);
         }
         // Another member may just have created a persistent service. Without a leader the default kind applies, because

@@ -71,6 +71,11 @@ public final class BoundedLog implements PersistentLog {
     }
 
     @Override
+    public Staleness staleness() {
+        return log.staleness();
+    }
+
+    @Override
     public int featureLevel() {
         return log.featureLevel();
     }

@@ -48,6 +48,9 @@ public interface PersistentLog extends AutoCloseable {
         return this.<@Nullable Void>whenCurrent(() -> CompletableFuture.completedFuture(null));
     }
 
+    /** Returns how old the state that readers see may be. Thread-safe. */
+    Staleness staleness();
+
     /** Returns the {@link FeatureLevel} up to which commands may be proposed now. Thread-safe. */
     int featureLevel();
 

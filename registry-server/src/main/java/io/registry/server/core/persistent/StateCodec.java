@@ -3,6 +3,7 @@ package io.registry.server.core.persistent;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.codec.Codec;
+import io.registry.server.codec.CountingStream;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.MessageReader;
 import io.registry.server.codec.MessageWriter;
@@ -135,6 +136,13 @@ public final class StateCodec {
         new MessageWriter().writeDelimitedTo(out);
         out.writeLong(checked.getChecksum().getValue());
         out.flush();
+    }
+
+    /** Encodes a state to measure its size. */
+    public static long size(PersistentState state) throws IOException {
+        CountingStream counting = new CountingStream();
+        write(state, counting);
+        return counting.count();
     }
 
     private static <T> void record(OutputStream out, int field, Codec<T> codec, T value) throws IOException {
