@@ -10,12 +10,13 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeSet;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * HTTP calls to nodes that may not be there. A call that fails in whatever way is answered by the empty text.
+ * HTTP calls to nodes that may not be there.
  *
  * <p><b>Threading</b>: safe for use by any thread.
  */
@@ -27,24 +28,44 @@ final class NodeCalls {
     private final HttpClient http =
             HttpClient.newBuilder().connectTimeout(CONNECT_MAX).build();
 
-    /** Returns the body of a good answer, or the empty text. */
-    String send(String address, Duration max, String method, String path, Object... parameters) {
-        StringBuilder query = new StringBuilder("http://" + address + "/nacos" + path);
-        for (int i = 0; i < parameters.length; i += 2) {
-            query.append(i == 0 ? '?' : '&')
-                    .append(parameters[i])
-                    .append('=')
-                    .append(URLEncoder.encode(String.valueOf(parameters[i + 1]), StandardCharsets.UTF_8));
+    /** What a node has answered; status 0, with the reason, where it has not. */
+    record Answer(int status, String body) {
+
+        /** Returns the {@code data} of an answer in the format of v2 and v3. */
+        JsonNode data() {
+            return JSON.readTree(body).required("data");
         }
-        HttpRequest request = Administrator.request(URI.create(query.toString()))
-                .method(method, HttpRequest.BodyPublishers.noBody())
+    }
+
+    /** Returns the body of a good answer, or the empty text for a call that fails in whatever way. */
+    String send(String address, Duration max, String method, String path, Object... parameters) {
+        Answer answer = exchange(address, max, method, path, parameters);
+        return answer.status() == 200 ? answer.body() : "";
+    }
+
+    /** Returns the answer, good or bad. The parameters of a POST go in its body, where they may be long. */
+    Answer exchange(String address, Duration max, String method, String path, Object... parameters) {
+        StringJoiner form = new StringJoiner("&");
+        for (int i = 0; i < parameters.length; i += 2) {
+            form.add(
+                    parameters[i] + "=" + URLEncoder.encode(String.valueOf(parameters[i + 1]), StandardCharsets.UTF_8));
+        }
+        boolean inBody = method.equals("POST");
+        HttpRequest request = Administrator.request(
+                        URI.create("http://" + address + "/nacos" + path + (inBody ? "" : "?" + form)))
+                .header("Content-Type", "application/x-www-form-urlencoded")
+                .method(
+                        method,
+                        inBody
+                                ? HttpRequest.BodyPublishers.ofString(form.toString())
+                                : HttpRequest.BodyPublishers.noBody())
                 .timeout(max)
                 .build();
         try {
             HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-            return answer.statusCode() == 200 ? answer.body() : "";
+            return new Answer(answer.statusCode(), answer.body());
         } catch (IOException e) {
-            return "";
+            return new Answer(0, e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);

@@ -63,10 +63,17 @@ final class WatchedLists implements AutoCloseable {
 
     /** Has a node stand still for a time, and waits until all clients are settled again. */
     void standStill(int node, Duration time) {
-        now = "node " + node + " stood still for " + time;
-        cluster.node(node).pause();
-        sleep(time);
-        cluster.node(node).resume();
+        during("node " + node + " stood still for " + time, () -> {
+            cluster.node(node).pause();
+            sleep(time);
+            cluster.node(node).resume();
+        });
+    }
+
+    /** Lets something happen to the cluster, and waits until all clients are settled again. */
+    void during(String what, Runnable event) {
+        now = what;
+        event.run();
         awaitAll();
     }
 
@@ -128,7 +135,7 @@ final class WatchedLists implements AutoCloseable {
     }
 
     /** A fault lasts for a time: there is nothing to wait for. */
-    private static void sleep(Duration time) {
+    static void sleep(Duration time) {
         try {
             TimeUnit.MILLISECONDS.sleep(time.toMillis());
         } catch (InterruptedException e) {

@@ -31,6 +31,7 @@ public final class CutProxy implements AutoCloseable {
     }
 
     private final int port;
+    private final InetAddress serverHost;
     private final List<ServerSocket> listeners = new ArrayList<>();
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final Object stateChange = new Object();
@@ -38,8 +39,9 @@ public final class CutProxy implements AutoCloseable {
     private volatile State state = State.PASSING;
     private volatile long delayMillis;
 
-    private CutProxy(int port) {
+    private CutProxy(int port, InetAddress serverHost) {
         this.port = port;
+        this.serverHost = serverHost;
     }
 
     /**
@@ -48,9 +50,23 @@ public final class CutProxy implements AutoCloseable {
      * @param serverPort the server's HTTP port; its gRPC port is this plus 1000
      */
     public static CutProxy to(int serverPort) {
-        CutProxy proxy = new CutProxy(Ports.free());
+        CutProxy proxy = new CutProxy(Ports.free(), InetAddress.getLoopbackAddress());
         for (int offset : List.of(0, 1000)) {
             proxy.listen(proxy.port + offset, serverPort + offset);
+        }
+        return proxy;
+    }
+
+    /**
+     * Opens a proxy on 127.0.0.1 for some ports of a server that has the same ports at another address.
+     *
+     * @param serverPort the server's HTTP port
+     * @param offsets of the ports to serve, from that one
+     */
+    public static CutProxy before(InetAddress serverHost, int serverPort, int... offsets) {
+        CutProxy proxy = new CutProxy(serverPort, serverHost);
+        for (int offset : offsets) {
+            proxy.listen(serverPort + offset, serverPort + offset);
         }
         return proxy;
     }
@@ -143,7 +159,7 @@ public final class CutProxy implements AutoCloseable {
             }
             Socket server;
             try {
-                server = new Socket(InetAddress.getLoopbackAddress(), to);
+                server = new Socket(serverHost, to);
             } catch (IOException e) {
                 // The server is down, and the client shall see just that.
                 close(client);
@@ -163,8 +179,12 @@ public final class CutProxy implements AutoCloseable {
         try {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
+            to.setTcpNoDelay(true);
+            boolean continued = false;
             for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
-                awaitPassing(fromServer);
+                // The rest of a long piece has waited with its beginning: a delay does not narrow the link.
+                awaitPassing(fromServer, continued ? 0 : delayMillis);
+                continued = n == buffer.length;
                 out.write(buffer, 0, n);
                 if (fromServer) {
                     answered.add(n);
@@ -180,10 +200,10 @@ public final class CutProxy implements AutoCloseable {
         }
     }
 
-    private void awaitPassing(boolean fromServer) throws IOException {
+    private void awaitPassing(boolean fromServer, long millis) throws IOException {
         synchronized (stateChange) {
-            long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMillis);
-            long left = delayMillis;
+            long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+            long left = millis;
             while (left > 0 || state == State.SILENT || fromServer && state == State.DEAF) {
                 try {
                     stateChange.wait(Math.max(0, left));

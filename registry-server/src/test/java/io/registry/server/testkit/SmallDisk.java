@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 
 /** A real file system of little space, in memory; tests that need it are skipped where none may be mounted. */
 public final class SmallDisk implements AutoCloseable {
@@ -20,11 +21,17 @@ public final class SmallDisk implements AutoCloseable {
 
     /** Mounts one. */
     public static SmallDisk of(Path path, int bytes) throws IOException {
+        Optional<SmallDisk> disk = tryMount(path, bytes);
+        assumeTrue(disk.isPresent(), "a file system can be mounted here");
+        return disk.orElseThrow();
+    }
+
+    /** Mounts one if this process may, for a test that can do without. */
+    public static Optional<SmallDisk> tryMount(Path path, int bytes) throws IOException {
         Files.createDirectories(path);
-        assumeTrue(
-                run("mount", "-t", "tmpfs", "-o", "size=" + bytes, "small-disk", path.toString()) == 0,
-                "a file system can be mounted here");
-        return new SmallDisk(path);
+        return run("mount", "-t", "tmpfs", "-o", "size=" + bytes, "small-disk", path.toString()) == 0
+                ? Optional.of(new SmallDisk(path))
+                : Optional.empty();
     }
 
     /** Returns where it is mounted. */

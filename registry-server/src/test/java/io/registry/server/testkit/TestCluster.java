@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -20,19 +21,21 @@ import java.util.stream.Collectors;
 public final class TestCluster implements AutoCloseable {
 
     private final HostNetwork network;
+    private final UnaryOperator<TestServer> preparation;
     private final List<String> options;
     private final List<TestServer> nodes = new ArrayList<>();
     private final List<TestServer> all = new ArrayList<>();
 
-    private TestCluster(HostNetwork network, String... options) {
+    private TestCluster(HostNetwork network, UnaryOperator<TestServer> preparation, String... options) {
         this.network = network;
+        this.preparation = preparation;
         this.options = new ArrayList<>(List.of(options));
         this.options.add("--registry.cluster.secret=a secret of the tests");
     }
 
     /** Starts a cluster in this JVM and waits until each of its nodes is ready. */
     public static TestCluster start(int size, String... options) {
-        return startOn(false, LoopbackNetwork.onOneHost(Ports::free), size, options);
+        return startOn(false, LoopbackNetwork.onOneHost(Ports::free), size, UnaryOperator.identity(), options);
     }
 
     /** Starts a cluster of processes on ports of 127.0.0.1 and waits until each of its nodes is ready. */
@@ -63,11 +66,22 @@ public final class TestCluster implements AutoCloseable {
 
     /** Starts a cluster on a network, and waits until each of its nodes is ready; the network ends with it. */
     public static TestCluster forkOn(HostNetwork network, int size, String... options) {
-        return startOn(true, network, size, options);
+        return forkOn(network, size, UnaryOperator.identity(), options);
     }
 
-    private static TestCluster startOn(boolean forked, HostNetwork network, int size, String... options) {
-        TestCluster cluster = new TestCluster(network, options);
+    /**
+     * Starts a cluster on a network, and waits until each of its nodes is ready; the network ends with it.
+     *
+     * @param preparation gets each node before its first start, later ones too, and returns the one to start
+     */
+    public static TestCluster forkOn(
+            HostNetwork network, int size, UnaryOperator<TestServer> preparation, String... options) {
+        return startOn(true, network, size, preparation, options);
+    }
+
+    private static TestCluster startOn(
+            boolean forked, HostNetwork network, int size, UnaryOperator<TestServer> preparation, String... options) {
+        TestCluster cluster = new TestCluster(network, preparation, options);
         try {
             List<Place> places = new ArrayList<>();
             for (int i = 0; i < size; i++) {
@@ -131,12 +145,19 @@ public final class TestCluster implements AutoCloseable {
         return changed;
     }
 
+    /** Counts another server in the place of a stopped node; does not start it. */
+    public void replace(TestServer node, TestServer successor) {
+        nodes.set(nodes.indexOf(node), successor);
+        all.add(successor);
+    }
+
     /** No longer counts a node as one of the cluster; it ends with the cluster, if not before. */
     public void forget(TestServer node) {
         nodes.remove(node);
     }
 
-    private TestServer keep(TestServer node) {
+    private TestServer keep(TestServer prepared) {
+        TestServer node = preparation.apply(prepared);
         nodes.add(node);
         all.add(node);
         return node;

@@ -93,7 +93,8 @@ public final class LoopbackNetwork implements HostNetwork {
         return new UnsupportedOperationException(description());
     }
 
-    private static boolean isThere(String host) {
+    /** Returns whether this machine has an address. */
+    public static boolean isThere(String host) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.bind(new InetSocketAddress(InetAddress.getByName(host), 0));
             return true;

@@ -1,0 +1,76 @@
+package io.registry.server.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.fault.PersistentFaults.Kind;
+import io.registry.server.fault.PersistentFaults.Step;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Writes to the persistent state through all members are linearizable under faults, and all members end with the same
+ * state. Reads may be stale by design, so only the results of writes and the final state count. A seed fixes the faults
+ * and each writer's choices, but not the timing.
+ */
+class PersistentFaultIT {
+
+    private static final int FAULTS_PER_SEED = 8;
+
+    @Test
+    void writesAreLinearizableUnderEachKindOfFault() {
+        run(
+                1,
+                List.of(
+                        new Step(Kind.DELAY, false, 4),
+                        new Step(Kind.ADD, false, 0),
+                        new Step(Kind.REMOVE, true, 1),
+                        new Step(Kind.HANG, true, 3),
+                        new Step(Kind.FULL_DISK, true, 4),
+                        new Step(Kind.LARGE_TEXTS, false, 2),
+                        new Step(Kind.KILL, true, 0),
+                        new Step(Kind.KILL_ALL, false, 0)));
+    }
+
+    @Test
+    @Tag("long")
+    void writesAreLinearizableUnderRandomFaults() {
+        long seed = Long.getLong("tests.persistent.seed", new Random().nextLong());
+        long end = System.nanoTime()
+                + Duration.ofMinutes(Long.getLong("tests.persistent.minutes", 20))
+                        .toNanos();
+        do {
+            run(seed, steps(new Random(seed)));
+            seed++;
+        } while (end - System.nanoTime() > 0);
+    }
+
+    /** Keeps the cluster between three and five members. */
+    private static List<Step> steps(Random random) {
+        List<Step> steps = new ArrayList<>();
+        int members = 3;
+        while (steps.size() < FAULTS_PER_SEED) {
+            Kind kind = Kind.values()[random.nextInt(Kind.values().length)];
+            int after = members + (kind == Kind.ADD ? 1 : kind == Kind.REMOVE ? -1 : 0);
+            if (after >= 3 && after <= 5) {
+                members = after;
+                steps.add(new Step(kind, random.nextBoolean(), 1 + random.nextInt(12)));
+            }
+        }
+        return steps;
+    }
+
+    private static void run(long seed, List<Step> steps) {
+        System.out.println("tests.persistent.seed=" + seed);
+        try (PersistentFaults faults = new PersistentFaults(seed)) {
+            List<String> violations = faults.run(steps);
+
+            assertThat(violations)
+                    .withFailMessage(() -> "tests.persistent.seed=" + seed + "\n" + String.join("\n", violations))
+                    .isEmpty();
+        }
+    }
+}

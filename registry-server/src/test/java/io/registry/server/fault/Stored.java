@@ -1,0 +1,302 @@
+package io.registry.server.fault;
+
+import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.fault.Linearizability.Effect;
+import io.registry.server.fault.NodeCalls.Answer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.DigestUtils;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The kinds of objects in the persistent state: how each is written and read over HTTP, and what a write must do to it.
+ * An object is known by a number, and its state is a short text.
+ */
+enum Stored {
+
+    /** The state is the MD5 of the text. */
+    CONFIGURATION("/v3/admin/cs/config", Pattern.quote(ConfigOperator.CAS_FAILED)) {
+        @Override
+        Write write(int object, int value, String presumed, Random random) {
+            return random.nextInt(6) == 0
+                    ? new Write("delete", request("DELETE", object), state -> done(ABSENT))
+                    : publish(object, "text " + value, random.nextInt(3) == 0 ? ABSENT : presumed);
+        }
+
+        @Override
+        List<Object> key(int object) {
+            return List.of("groupName", "G", "dataId", "entry-" + object);
+        }
+
+        @Override
+        String state(JsonNode data) {
+            return md5(data.required("content").asString());
+        }
+    },
+
+    /** A persistent instance; the state is its weight. */
+    INSTANCE("/v3/admin/ns/instance", Stored.NEVER) {
+        @Override
+        Write write(int object, int value, String presumed, Random random) {
+            return removes(presumed, random)
+                    ? new Write("deregister", request("DELETE", object), state -> done(ABSENT))
+                    : new Write(
+                            "register " + value, request("POST", object, "weight", value), state -> done("" + value));
+        }
+
+        @Override
+        List<Object> key(int object) {
+            return instance(object);
+        }
+
+        @Override
+        String state(JsonNode data) {
+            return "" + data.required("weight").asInt();
+        }
+    },
+
+    /** A persistent instance that is disabled and enabled again; the state is its {@code enabled}. */
+    ENABLED("/v3/admin/ns/instance", Stored.NOT_FOUND) {
+        @Override
+        Write write(int object, int value, String presumed, Random random) {
+            if (presumed.equals(ABSENT)) {
+                return new Write(
+                        "register", request("POST", object), state -> done(state.equals(ABSENT) ? "true" : state));
+            }
+            String enabled = "" + presumed.equals("false");
+            return new Write(
+                    "update enabled=" + enabled,
+                    request("PUT", object, "enabled", enabled),
+                    state -> state.equals(ABSENT) ? declined(state) : done(enabled));
+        }
+
+        @Override
+        List<Object> key(int object) {
+            return instance(object);
+        }
+
+        @Override
+        String state(JsonNode data) {
+            return data.required("enabled").asString();
+        }
+    },
+
+    /** The state is the weight that it sets. */
+    OVERRIDE("/v3/admin/ns/override", Stored.FALSE) {
+        @Override
+        Write write(int object, int value, String presumed, Random random) {
+            return removes(presumed, random)
+                    ? new Write("delete", request("DELETE", object), Stored::removeIfPresent)
+                    : new Write("set " + value, request("PUT", object, "weight", value), state -> done("" + value));
+        }
+
+        @Override
+        List<Object> key(int object) {
+            return List.of("serviceName", "service-" + object, "scope", "service");
+        }
+
+        @Override
+        Request read(int object) {
+            return list(object);
+        }
+
+        @Override
+        String state(JsonNode data) {
+            JsonNode items = data.required("pageItems");
+            return items.isEmpty()
+                    ? ABSENT
+                    : "" + items.required(0).required("weight").asInt();
+        }
+    },
+
+    DRAIN("/v3/admin/ns/drain", Stored.FALSE) {
+        @Override
+        Write write(int object, int value, String presumed, Random random) {
+            return removes(presumed, random)
+                    ? new Write("end", request("DELETE", object), Stored::removeIfPresent)
+                    : new Write("start", request("PUT", object), state -> done(PRESENT));
+        }
+
+        @Override
+        List<Object> key(int object) {
+            return List.of("ip", "127.8." + object / 256 + "." + object % 256);
+        }
+
+        @Override
+        Request read(int object) {
+            return list(object);
+        }
+    },
+
+    /** The state is its name. */
+    NAMESPACE("/v3/admin/core/namespace", Stored.EXISTS) {
+        @Override
+        Write write(int object, int value, String presumed, Random random) {
+            String name = "name" + value;
+            if (random.nextInt(4) == 0) {
+                return new Write(
+                        "rename to " + name,
+                        request("PUT", object, "namespaceName", name),
+                        state -> done(state.equals(ABSENT) ? ABSENT : name));
+            }
+            return removes(presumed, random)
+                    ? new Write("delete", request("DELETE", object), state -> done(ABSENT))
+                    : new Write(
+                            "create " + name,
+                            request("POST", object, "namespaceName", name),
+                            state -> create(state, name));
+        }
+
+        @Override
+        List<Object> key(int object) {
+            return List.of("namespaceId", "namespace-" + object);
+        }
+
+        @Override
+        String state(JsonNode data) {
+            return data.required("namespaceShowName").asString();
+        }
+    },
+
+    USER("/v3/auth/user", Stored.EXISTS) {
+        @Override
+        Write write(int object, int value, String presumed, Random random) {
+            return removes(presumed, random)
+                    ? new Write("delete", request("DELETE", object), state -> done(ABSENT))
+                    : new Write(
+                            "create",
+                            request("POST", object, "password", "password " + value),
+                            state -> create(state, PRESENT));
+        }
+
+        @Override
+        List<Object> key(int object) {
+            return List.of("username", "user-" + object);
+        }
+
+        @Override
+        Request read(int object) {
+            return list(object);
+        }
+    };
+
+    static final String ABSENT = "absent";
+
+    private static final String PRESENT = "present";
+    private static final String DONE = "done";
+    private static final String DECLINED = "declined";
+
+    private static final String NEVER = "(?!)";
+    private static final String FALSE = "\"data\":false";
+    private static final String EXISTS = "already exist";
+    private static final String NOT_FOUND = "not found|not exist|no ips found|no matched ip";
+    private static final Pattern READ_ABSENT = Pattern.compile(NOT_FOUND);
+
+    record Request(String method, String path, List<Object> parameters) {}
+
+    /** A request with what it must do to each state. */
+    record Write(String description, Request request, Function<String, Effect> specification) {}
+
+    private final String path;
+    private final String declining;
+
+    /** @param declining matches the answer to a write that the object's state did not allow */
+    Stored(String path, String declining) {
+        this.path = path;
+        this.declining = declining;
+    }
+
+    /**
+     * Chooses a write.
+     *
+     * @param value from 1 to 10,000; another one for each write to the object
+     * @param presumed the state that the writes before this one have probably left
+     */
+    abstract Write write(int object, int value, String presumed, Random random);
+
+    abstract List<Object> key(int object);
+
+    Request read(int object) {
+        return request("GET", object);
+    }
+
+    String state(JsonNode data) {
+        return data.required("pageItems").isEmpty() ? ABSENT : PRESENT;
+    }
+
+    /** Returns the state that the answer to {@link #read} shows, or null if the member did not say. */
+    final @Nullable String shown(Answer answer) {
+        if (answer.status() == 200) {
+            return state(answer.data());
+        }
+        return READ_ABSENT.matcher(answer.body()).find() ? ABSENT : null;
+    }
+
+    /** Returns the result of a write, or null if its outcome is unknown. */
+    final @Nullable String result(Answer answer) {
+        if (Pattern.compile(declining).matcher(answer.body()).find()) {
+            return DECLINED;
+        }
+        return answer.status() == 200 ? DONE : null;
+    }
+
+    /** Publishes a text, by compare-and-set unless the expected MD5 is {@link #ABSENT}. That always creates an absent entry. */
+    static Write publish(int object, String text, String expected) {
+        String md5 = md5(text);
+        if (expected.equals(ABSENT)) {
+            return new Write(
+                    "publish " + md5, CONFIGURATION.request("POST", object, "content", text), state -> done(md5));
+        }
+        return new Write(
+                "compare " + expected + " and set " + md5,
+                CONFIGURATION.request("POST", object, "content", text, "casMd5", expected),
+                state -> state.equals(ABSENT) || state.equals(expected) ? done(md5) : declined(state));
+    }
+
+    final Request request(String method, int object, Object... more) {
+        List<Object> parameters = new ArrayList<>(key(object));
+        parameters.addAll(List.of(more));
+        return new Request(method, path, parameters);
+    }
+
+    final Request list(int object) {
+        return new Request(
+                "GET",
+                path + "/list",
+                request("GET", object, "pageNo", 1, "pageSize", 1).parameters());
+    }
+
+    private static List<Object> instance(int object) {
+        return List.of("serviceName", "service-" + object, "ip", "127.9.0.1", "port", 9, "ephemeral", false);
+    }
+
+    /** Mostly undoes the last write, which looks unnecessary to a member that has not applied that one yet. */
+    private static boolean removes(String presumed, Random random) {
+        return presumed.equals(ABSENT) == (random.nextInt(5) == 0);
+    }
+
+    private static Effect create(String state, String value) {
+        return state.equals(ABSENT) ? done(value) : declined(state);
+    }
+
+    private static Effect removeIfPresent(String state) {
+        return state.equals(ABSENT) ? declined(state) : done(ABSENT);
+    }
+
+    private static Effect done(String state) {
+        return new Effect(state, DONE);
+    }
+
+    private static Effect declined(String state) {
+        return new Effect(state, DECLINED);
+    }
+
+    private static String md5(String text) {
+        return DigestUtils.md5DigestAsHex(text.getBytes(StandardCharsets.UTF_8));
+    }
+}

@@ -1,0 +1,284 @@
+package io.registry.server.fault;
+
+import io.registry.server.fault.Linearizability.Operation;
+import io.registry.server.fault.NodeCalls.Answer;
+import io.registry.server.testkit.Await;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Threads that write objects of all {@link Stored} kinds through all members, and record what they are told. Each sends a
+ * few writes to one object in a row, through changing members, and competes with the others for it. Nothing is retried.
+ *
+ * <p><b>Threading</b>: one thread, beside those of its own.
+ */
+final class Writers implements AutoCloseable {
+
+    private static final int THREADS = 6;
+
+    /** A member that hangs holds no more threads than this, so that the others go on writing. */
+    private static final int THREADS_PER_MEMBER = 3;
+
+    private static final int TEXT_BYTES_MAX = 1_024_000;
+    private static final int WRITES_PER_OBJECT_MAX = 16;
+    private static final int REPORTED_MAX = 5;
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+    private static final Duration SETTLED = Duration.ofSeconds(60);
+
+    private final NodeCalls calls = new NodeCalls();
+    private final long startNanos = System.nanoTime();
+    private final Random seeds;
+    private final Map<Stored, History> current = new ConcurrentHashMap<>();
+    private final List<History> histories = new ArrayList<>();
+    private final List<CompletableFuture<?>> threads = new ArrayList<>();
+    private final Map<String, Semaphore> turns = new ConcurrentHashMap<>();
+    private final Map<String, Integer> results = new ConcurrentHashMap<>();
+    private final Map<String, Set<Stored>> answered = new ConcurrentHashMap<>();
+    private final Queue<String> rejected = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger markers = new AtomicInteger();
+    private volatile List<String> members;
+    private volatile boolean mindingStaleCopies;
+    private volatile boolean closed;
+
+    /** @param members their addresses */
+    Writers(long seed, List<String> members) {
+        this.seeds = new Random(seed);
+        this.members = List.copyOf(members);
+    }
+
+    void start() {
+        for (int i = 0; i < THREADS; i++) {
+            Random random = new Random(seeds.nextLong());
+            threads.add(CompletableFuture.runAsync(() -> write(random), task -> new Thread(task, "writer").start()));
+        }
+    }
+
+    /** Sends further writes to these addresses. */
+    void use(List<String> addresses) {
+        members = List.copyOf(addresses);
+    }
+
+    /**
+     * Makes allowance for members that answer some writes from their local copy, as those of 85e8ea5d do: except for
+     * configuration, an object gets one write at a time, and a member catches up before it.
+     */
+    void mindStaleCopies() {
+        mindingStaleCopies = true;
+    }
+
+    /** Returns the time that histories are recorded in. */
+    long micros() {
+        return TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - startNanos);
+    }
+
+    /** Waits until a member acknowledges a write, and so has applied all earlier ones; returns the entry that it wrote. */
+    Stored.Request awaitWrite(String member) {
+        int marker = -markers.incrementAndGet();
+        AtomicReference<Answer> last = new AtomicReference<>();
+        try {
+            Await.until("a write through " + member, SETTLED, () -> {
+                Answer answer = mark(member, marker);
+                last.set(answer);
+                return answer.status() == 200;
+            });
+        } catch (AssertionError e) {
+            throw new AssertionError(e.getMessage() + ", which says " + last, e);
+        }
+        return Stored.CONFIGURATION.read(marker);
+    }
+
+    /** Waits until every member has answered a write of every kind from now on. */
+    void awaitAllKinds() {
+        answered.clear();
+        try {
+            Await.until(
+                    "writes of all kinds through " + members,
+                    SETTLED,
+                    () -> members.stream()
+                            .allMatch(member ->
+                                    answered.getOrDefault(member, Set.of()).size() == Stored.values().length));
+        } catch (AssertionError e) {
+            throw new AssertionError(e.getMessage() + "; answered: " + answered, e);
+        }
+    }
+
+    /** Writes texts of up to the greatest length through some members, until so many are acknowledged. */
+    void writeLargeTexts(int count, List<String> through) {
+        Random random = new Random(seeds.nextLong());
+        AtomicReference<History> entry = new AtomicReference<>(newHistory(Stored.CONFIGURATION, count));
+        for (int i = 0; i < count; i++) {
+            int length = TEXT_BYTES_MAX - (i % 2 == 0 ? 0 : random.nextInt(TEXT_BYTES_MAX / 4));
+            Await.until("a text of " + length + " bytes is written", SETTLED, () -> {
+                History history = Objects.requireNonNull(
+                        entry.updateAndGet(last -> last.isFull() ? newHistory(last.kind, count) : last));
+                Stored.Write write = history.next((value, presumed) ->
+                        Stored.publish(history.object, (value + "x".repeat(length)).substring(0, length), presumed));
+                return record(history, write, through.get(random.nextInt(through.size())));
+            });
+        }
+    }
+
+    Answer send(String member, Stored.Request request) {
+        return calls.exchange(
+                member,
+                ANSWER_MAX,
+                request.method(),
+                request.path(),
+                request.parameters().toArray());
+    }
+
+    /** Ends the writes, and adds to the histories what the members store; fails unless they all store the same. */
+    void readFinalState() {
+        close();
+        members.forEach(this::awaitWrite);
+        long time = micros();
+        for (History history : histories()) {
+            Map<String, @Nullable String> states = new TreeMap<>();
+            try {
+                // A write with an unknown outcome may still be committed between the reads.
+                Await.until("equal state", SETTLED, () -> {
+                    members.forEach(member ->
+                            states.put(member, history.kind.shown(send(member, history.kind.read(history.object)))));
+                    return !states.containsValue(null) && new HashSet<>(states.values()).size() == 1;
+                });
+            } catch (AssertionError e) {
+                throw new AssertionError("the members differ: " + states + " after " + history, e);
+            }
+            history.end(Objects.requireNonNull(states.get(members.get(0))), time);
+        }
+    }
+
+    /** Ends the writes; returns in words what no order of them explains, and the valid ones that were rejected. */
+    List<String> violations() {
+        close();
+        List<String> found =
+                new ArrayList<>(rejected.stream().limit(REPORTED_MAX).toList());
+        histories().stream()
+                .filter(history -> !history.isLinearizable())
+                .collect(Collectors.groupingBy(history -> history.kind, TreeMap::new, Collectors.toList()))
+                .forEach((kind, bad) -> found.add(bad.size()
+                        + " histories are not linearizable, such as this one, in microseconds: "
+                        + Collections.min(
+                                bad,
+                                Comparator.comparingInt(each -> each.toString().length()))));
+        return found;
+    }
+
+    String summary() {
+        return histories().size() + " objects, writes: " + new TreeMap<>(results);
+    }
+
+    /** Waits for the writes in flight; throws what ended a thread early. */
+    @Override
+    public void close() {
+        closed = true;
+        threads.forEach(CompletableFuture::join);
+    }
+
+    private void write(Random random) {
+        while (!closed) {
+            History history = current(kind(random), random);
+            for (int left = 2 + random.nextInt(2); left > 0 && !history.isFull(); left--) {
+                writeOnce(history, random);
+            }
+            WatchedLists.sleep(Duration.ofMillis(random.nextInt(150)));
+        }
+    }
+
+    private static Stored kind(Random random) {
+        Stored kind =
+                random.nextInt(4) == 0 ? Stored.CONFIGURATION : Stored.values()[random.nextInt(Stored.values().length)];
+        // Hashing a password takes as long as dozens of other writes.
+        return kind == Stored.USER && random.nextInt(3) > 0 ? Stored.CONFIGURATION : kind;
+    }
+
+    private void writeOnce(History history, Random random) {
+        List<String> candidates = new ArrayList<>(members);
+        Collections.shuffle(candidates, random);
+        for (String member : candidates) {
+            Semaphore turn = turns.computeIfAbsent(member, key -> new Semaphore(THREADS_PER_MEMBER));
+            if (turn.tryAcquire()) {
+                try {
+                    if (!writeThrough(member, history, random)) {
+                        // Or a member that is down would fill the histories with unknown outcomes.
+                        WatchedLists.sleep(Duration.ofMillis(500));
+                    }
+                    return;
+                } finally {
+                    turn.release();
+                }
+            }
+        }
+    }
+
+    private boolean writeThrough(String member, History history, Random random) {
+        History.Choice choice = (value, presumed) -> history.kind.write(history.object, value, presumed, random);
+        if (!mindingStaleCopies || history.kind == Stored.CONFIGURATION) {
+            return record(history, history.next(choice), member);
+        }
+        synchronized (history) {
+            return mark(member, 0).status() == 200 && record(history, history.next(choice), member);
+        }
+    }
+
+    /** Returns whether the outcome is known. */
+    private boolean record(History history, Stored.Write write, String member) {
+        long invoked = micros();
+        Answer answer = send(member, write.request());
+        String result = history.kind.result(answer);
+        String description = write.description() + " at " + member + " (" + answer.status() + ")";
+        history.add(new Operation(description, write.specification(), invoked, micros(), result));
+        results.merge(result == null ? "unknown" : result, 1, Integer::sum);
+        if (result != null) {
+            answered.computeIfAbsent(member, key -> ConcurrentHashMap.newKeySet())
+                    .add(history.kind);
+        } else if (answer.status() / 100 == 4) {
+            rejected.add("a valid write was rejected: " + history.name() + ", " + description + ": " + answer.body());
+        }
+        return result != null;
+    }
+
+    /** Writes an entry that has no history, since those count from 1. */
+    private Answer mark(String member, int marker) {
+        return send(member, Stored.publish(marker, "marker", Stored.ABSENT).request());
+    }
+
+    private History current(Stored kind, Random random) {
+        History last = current.get(kind);
+        if (last != null && !last.isFull()) {
+            return last;
+        }
+        History next = newHistory(kind, 2 + random.nextInt(WRITES_PER_OBJECT_MAX - 1));
+        current.put(kind, next);
+        return next;
+    }
+
+    private synchronized History newHistory(Stored kind, int writesMax) {
+        History history = new History(kind, histories.size() + 1, writesMax);
+        histories.add(history);
+        return history;
+    }
+
+    private synchronized List<History> histories() {
+        return List.copyOf(histories);
+    }
+}
