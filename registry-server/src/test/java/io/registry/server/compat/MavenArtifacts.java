@@ -46,10 +46,16 @@ final class MavenArtifacts {
     }
 
     private static void resolve(Path directory) throws IOException {
+        maven(directory, GOAL, "-DincludeScope=runtime", "-Dmdep.outputFile=classpath.new");
+    }
+
+    /** Runs Maven in a directory. */
+    static void maven(Path directory, String... arguments) throws IOException {
         List<String> command = new ArrayList<>();
         String home = System.getProperty("foreign.maven-home", "");
         command.add(home.isEmpty() ? "mvn" : Path.of(home, "bin", "mvn").toString());
-        command.addAll(List.of("-B", "-q", GOAL, "-DincludeScope=runtime", "-Dmdep.outputFile=classpath.new"));
+        command.addAll(List.of("-B", "-q"));
+        command.addAll(List.of(arguments));
         String repository = System.getProperty("foreign.local-repository", "");
         if (!repository.isEmpty()) {
             command.add("-Dmaven.repo.local=" + repository);

@@ -1,0 +1,46 @@
+package io.registry.server.compat;
+
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** An earlier version of the server, built from the git history once and kept in {@code target}. */
+public final class ReleasedServer {
+
+    private ReleasedServer() {}
+
+    /** Returns the start script of a commit's server; skips the test where the history lacks that commit. */
+    @SuppressWarnings("try")
+    public static Path startScript(String commit) {
+        Path directory = Path.of("target", "foreign", "registry-" + commit).toAbsolutePath();
+        Path script = directory.resolve("registry-server/target/bin/registry");
+        try (var unused = Installer.lock(directory)) {
+            // The build writes the script last, after the jar.
+            if (!Files.exists(script)) {
+                extract(commit, directory);
+                MavenArtifacts.maven(directory, "-Dmaven.test.skip=true", "-pl", "registry-server", "-am", "package");
+            }
+            return script;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void extract(String commit, Path directory) throws IOException {
+        String root = Path.of("..").toAbsolutePath().toString();
+        try {
+            Installer.run(directory, List.of("git", "-C", root, "cat-file", "-e", commit + "^{commit}"));
+        } catch (IOException | IllegalStateException e) {
+            abort("needs git and a history with commit " + commit
+                    + ", which a shallow clone or a source archive lacks: " + e.getMessage());
+        }
+        Path archive = directory.resolve("sources.tar");
+        Installer.run(directory, List.of("git", "-C", root, "archive", "--output=" + archive, commit));
+        Installer.run(directory, List.of("tar", "-xf", archive.toString()));
+        Files.delete(archive);
+    }
+}

@@ -1,0 +1,125 @@
+package io.registry.server.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.compat.ReleasedServer;
+import io.registry.server.fault.NodeCalls.Answer;
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Ports;
+import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestServer;
+import io.registry.server.testkit.network.LoopbackNetwork;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Three members of a released version are upgraded one after another, under {@link Writers} and {@link WatchedLists}. At
+ * each stage, old and new members alike take writes of every kind. Nothing acknowledged is lost, and no list is short.
+ */
+@Tag("long")
+class RollingUpgradeIT {
+
+    private static final String RELEASE = "85e8ea5d";
+    private static final String SERVICE = "partly-drained";
+    private static final String SERVING = "10.6.0.1:8080";
+    private static final String DRAINED_IP = "10.6.0.2";
+    private static final String PASSWORD = "a password from before the upgrade";
+    private static final Duration SETTLED = Duration.ofSeconds(60);
+
+    private final NodeCalls calls = new NodeCalls();
+
+    @Test
+    void nothingIsLostAndNoListIsShort() {
+        Path released = ReleasedServer.startScript(RELEASE);
+        List<TestServer> upgraded = new ArrayList<>();
+        try (TestCluster cluster = TestCluster.forkOn(new LoopbackNetwork(Ports::free), 3, node -> {
+            upgraded.add(node);
+            return node.startedBy(released);
+        })) {
+            List<String> members =
+                    cluster.nodes().stream().map(TestServer::address).toList();
+            try (WatchedLists lists = new WatchedLists(cluster);
+                    LightClient provider = new LightClient(members, 1, (service, addresses) -> {});
+                    Writers writers = new Writers(1, members)) {
+                writers.mindStaleCopies();
+                writers.start();
+                writers.awaitAllKinds();
+                drainAndCreateAccount(members.get(0));
+                provider.publish(SERVICE, Set.of(SERVING, DRAINED_IP + ":8080"));
+                assertDrainAndAccount(members, writers);
+
+                for (TestServer successor : upgraded) {
+                    TestServer old = cluster.node(upgraded.indexOf(successor));
+                    lists.during("upgrade of " + old.address() + ", see " + old.logFile(), () -> {
+                        old.stop();
+                        cluster.replace(old, successor);
+                        successor.restart();
+                    });
+                    writers.awaitAllKinds();
+                    assertDrainAndAccount(members, writers);
+                    System.out.println("upgraded " + old.address() + ": " + writers.summary());
+                }
+
+                // What both versions have written to the log must load again.
+                lists.during("restart after the upgrade", () -> {
+                    cluster.node(0).stop();
+                    cluster.node(0).restart();
+                });
+                writers.awaitAllKinds();
+                assertDrainAndAccount(members, writers);
+                writers.readFinalState();
+                System.out.println("at the end: " + writers.summary());
+                assertThat(writers.violations()).isEmpty();
+                lists.assertComplete();
+            }
+        }
+    }
+
+    private void drainAndCreateAccount(String member) {
+        call(member, "PUT", "/v3/admin/ns/drain", "ip", DRAINED_IP);
+        call(member, "POST", "/v3/auth/user", "username", "shop", "password", PASSWORD);
+        call(member, "POST", "/v3/auth/role", "username", "shop", "role", "apps");
+        call(member, "POST", "/v3/auth/permission", "role", "apps", "resource", "public:*:*", "action", "rw");
+    }
+
+    private void assertDrainAndAccount(List<String> members, Writers writers) {
+        for (String member : members) {
+            writers.awaitWrite(member);
+            Await.until(
+                    member + " lists " + SERVICE,
+                    SETTLED,
+                    () -> !calls.shown(member, SERVICE).isEmpty());
+            assertThat(calls.shown(member, SERVICE)).containsExactly(SERVING);
+            assertThat(call(member, "POST", "/v3/auth/user/login", "username", "shop", "password", PASSWORD)
+                            .body())
+                    .contains("\"username\":\"shop\"");
+            assertThat(call(
+                                    member,
+                                    "GET",
+                                    "/v3/auth/permission",
+                                    "role",
+                                    "apps",
+                                    "resource",
+                                    "public:*:*",
+                                    "action",
+                                    "rw")
+                            .data()
+                            .asBoolean())
+                    .as("the permission at " + member)
+                    .isTrue();
+        }
+    }
+
+    private Answer call(String member, String method, String path, Object... parameters) {
+        Answer answer = calls.exchange(member, SETTLED, method, path, parameters);
+        assertThat(answer.status())
+                .as("%s %s at %s: %s", method, path, member, answer.body())
+                .isEqualTo(200);
+        return answer;
+    }
+}
