@@ -50,10 +50,11 @@ class PersistentFaultIT {
 
     /** Keeps the cluster between three and five members. */
     private static List<Step> steps(Random random) {
+        List<Kind> kinds = List.of(Kind.values());
         List<Step> steps = new ArrayList<>();
         int members = 3;
         while (steps.size() < FAULTS_PER_SEED) {
-            Kind kind = Kind.values()[random.nextInt(Kind.values().length)];
+            Kind kind = kinds.get(random.nextInt(kinds.size()));
             int after = members + (kind == Kind.ADD ? 1 : kind == Kind.REMOVE ? -1 : 0);
             if (after >= 3 && after <= 5) {
                 members = after;

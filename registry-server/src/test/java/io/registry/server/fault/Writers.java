@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Writers implements AutoCloseable {
 
+    private static final List<Stored> KINDS = List.of(Stored.values());
     private static final int THREADS = 6;
 
     /** A member that hangs holds no more threads than this, so that the others go on writing. */
@@ -115,7 +116,7 @@ final class Writers implements AutoCloseable {
                     SETTLED,
                     () -> members.stream()
                             .allMatch(member ->
-                                    answered.getOrDefault(member, Set.of()).size() == Stored.values().length));
+                                    answered.getOrDefault(member, Set.of()).size() == KINDS.size()));
         } catch (AssertionError e) {
             throw new AssertionError(e.getMessage() + "; answered: " + answered, e);
         }
@@ -205,8 +206,7 @@ final class Writers implements AutoCloseable {
     }
 
     private static Stored kind(Random random) {
-        Stored kind =
-                random.nextInt(4) == 0 ? Stored.CONFIGURATION : Stored.values()[random.nextInt(Stored.values().length)];
+        Stored kind = random.nextInt(4) == 0 ? Stored.CONFIGURATION : KINDS.get(random.nextInt(KINDS.size()));
         // Hashing a password takes as long as dozens of other writes.
         return kind == Stored.USER && random.nextInt(3) > 0 ? Stored.CONFIGURATION : kind;
     }
