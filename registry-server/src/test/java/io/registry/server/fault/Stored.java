@@ -194,8 +194,8 @@ enum Stored {
     private static final String NEVER = "(?!)";
     private static final String FALSE = "\"data\":false";
     private static final String EXISTS = "already exist";
-    private static final String NOT_FOUND = "not found|not exist|no ips found|no matched ip";
-    private static final Pattern READ_ABSENT = Pattern.compile(NOT_FOUND);
+    private static final String NOT_FOUND = "service not found|no ips found|no matched ip";
+    private static final Pattern READ_ABSENT = Pattern.compile(NOT_FOUND + "|not exist");
 
     record Request(String method, String path, List<Object> parameters) {}
 
