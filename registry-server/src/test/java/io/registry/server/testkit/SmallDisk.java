@@ -42,7 +42,7 @@ public final class SmallDisk implements AutoCloseable {
     /** Takes all the space that is left; returns the file to delete. */
     public Path fill() throws IOException {
         Path ballast = path.resolve("ballast");
-        byte[] bytes = new byte[1 << 12];
+        byte[] bytes = new byte[1 << 20];
         try (FileChannel channel = FileChannel.open(ballast, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             while (true) {
                 channel.write(ByteBuffer.wrap(bytes));
