@@ -136,6 +136,12 @@ public final class TestServer implements AutoCloseable {
         return new TestServer(starter, elsewhere, directory, List.copyOf(newOptions));
     }
 
+    /** Returns this process with the start script of another build, over the same ports and directory. */
+    public TestServer startedBy(Path script) {
+        String javaOptions = Objects.requireNonNull(starter, "not a process").javaOptions();
+        return new TestServer(new Starter(List.of("sh", script.toString()), javaOptions), place, directory, options);
+    }
+
     /** Returns this server with other options, over the same ports and directory; this one must not run. */
     public TestServer with(String... newOptions) {
         return moved(place.port(), List.of(newOptions));
