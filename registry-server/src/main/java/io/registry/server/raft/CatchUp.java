@@ -165,7 +165,9 @@ final class CatchUp {
             if (nextRound != null) {
                 nextRound.cancel();
             }
-            nextRound = loop.after(served && staleness().isCurrent() ? INTERVAL : RETRY_DELAY, this::start);
+            if (!log.isStopped()) {
+                nextRound = loop.after(served && staleness().isCurrent() ? INTERVAL : RETRY_DELAY, this::start);
+            }
         });
     }
 

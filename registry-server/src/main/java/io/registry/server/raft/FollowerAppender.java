@@ -59,6 +59,9 @@ final class FollowerAppender extends LogAppenderBase {
     /** After a failure only heartbeats are sent, until one is answered. */
     private boolean failing;
 
+    /** The end of the latest batch. A follower without {@link AppendOrder} must not get a longer one in its place. */
+    private long batchEnd;
+
     private long announcedCommit = RaftLog.INVALID_LOG_INDEX;
     private Timestamp snapshotNotBefore = Timestamp.currentTime();
 
@@ -147,8 +150,9 @@ final class FollowerAppender extends LogAppenderBase {
 
     private List<LogEntryProto> entriesFrom(long first) throws IOException {
         List<LogEntryProto> entries = new ArrayList<>();
+        long end = batchEnd > first ? batchEnd : Long.MAX_VALUE;
         long bytes = 0;
-        for (long index = first; index < getRaftLog().getNextIndex(); index++) {
+        for (long index = first; index < Math.min(getRaftLog().getNextIndex(), end); index++) {
             LogEntryProto entry = getRaftLog().get(index);
             if (entry == null) {
                 // Purged meanwhile; the snapshot follows.
@@ -173,6 +177,12 @@ final class FollowerAppender extends LogAppenderBase {
         }
         Timestamp sent = Timestamp.currentTime();
         follower.updateLastRpcSendTime(entries.isEmpty());
+        long last = entries.isEmpty()
+                ? RaftLog.INVALID_LOG_INDEX
+                : entries.get(entries.size() - 1).getIndex();
+        if (!entries.isEmpty()) {
+            batchEnd = last + 1;
+        }
         AppendEntriesReplyProto reply = getServerRpc().appendEntries(request);
         if (reply.getResult() == AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
             throw deposed(reply.getTerm());
@@ -190,7 +200,6 @@ final class FollowerAppender extends LogAppenderBase {
                     : entries.get(0).getIndex();
             follower.setNextIndex(getNextIndexForInconsistency(first, reply.getNextIndex()));
         } else if (!entries.isEmpty()) {
-            long last = entries.get(entries.size() - 1).getIndex();
             follower.updateMatchIndex(last);
             follower.increaseNextIndex(last + 1);
             getLeaderState().onFollowerSuccessAppendEntries(follower);

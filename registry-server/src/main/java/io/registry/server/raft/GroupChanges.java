@@ -103,7 +103,8 @@ final class GroupChanges {
     }
 
     private void exclusively(RaftMember leader, Change change) throws IOException {
-        if (!leader.leadsReady()) {
+        // Without a majority a change could only begin, and would leave a joining node as half a member.
+        if (leader.leaderCommit(true).isEmpty()) {
             throw Refusal.noLeader();
         }
         if (!busy.compareAndSet(false, true)) {

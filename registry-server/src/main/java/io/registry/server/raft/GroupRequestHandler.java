@@ -91,7 +91,7 @@ final class GroupRequestHandler implements PeerServer.Handler {
             case PeerMessages.APPEND -> {
                 var append = AppendEntriesRequestProto.parseFrom(request);
                 checkAddressee(append.getServerRequest());
-                yield kept(open, open.server().appendEntries(append).toByteArray());
+                yield kept(open, open.append(append).toByteArray());
             }
             case PeerMessages.INSTALL_SNAPSHOT -> {
                 var install = InstallSnapshotRequestProto.parseFrom(request);

@@ -18,6 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -55,6 +57,7 @@ final class RaftMember implements AutoCloseable {
     private final @Nullable GroupTransport transport;
     private final VoteFile vote;
     private final long committedAtOpening;
+    private final AppendOrder appends = new AppendOrder();
     private final ClientId proposer = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
 
@@ -165,6 +168,10 @@ final class RaftMember implements AutoCloseable {
                         .setType(RaftClientRequest.writeRequestType())
                         .build())
                 .thenCompose(reply -> submission.settle(reply, division, machine));
+    }
+
+    AppendEntriesReplyProto append(AppendEntriesRequestProto request) throws IOException {
+        return appends.append(server, request);
     }
 
     RaftServer server() {

@@ -2,6 +2,7 @@ package io.registry.server.raft;
 
 import static io.registry.server.raft.GroupFixture.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.Namespace;
@@ -17,7 +18,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -136,6 +141,23 @@ class FollowerTest {
         assertThat(follower.fixture().state()).isEqualTo(leader.fixture().state());
         assertThat(LogFixture.files(follower.data, "snapshot.")).isNotEmpty();
         assertThat(broken).doesNotExist();
+    }
+
+    @Test
+    void aRequestThatWasOvertakenIsRefused() throws IOException {
+        RaftServer server = leader.log().member().server();
+        RaftGroupId id = server.getGroupIds().iterator().next();
+        leader.fixture().insist(LogFixture.put(1));
+        Await.until("applied", SOON, () -> follower.fixture().instances() == 1);
+        AppendEntriesRequestProto late = AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(RaftRpcRequestProto.newBuilder()
+                        .setRequestorId(server.getId().toByteString())
+                        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(id))
+                        .setCallId(0))
+                .setLeaderTerm(server.getDivision(id).getInfo().getCurrentTerm())
+                .build();
+
+        assertThatThrownBy(() -> follower.log().member().append(late)).hasMessageContaining("overtaken");
     }
 
     @Test
