@@ -31,12 +31,12 @@ record LocalNode<K, D>(NodeId id, long incarnation, DistroConfig config, DistroP
         return ports.data();
     }
 
-    /** The monotonic time. */
     /** Returns the timeouts of a heartbeat client's live record. */
     Timeouts timeouts(DistroRecord<D> record) {
         return ports.heartbeats().timeouts(Objects.requireNonNull(record.data()));
     }
 
+    /** The monotonic time. */
     long nowMillis() {
         return ports.clock().monotonicMillis();
     }

@@ -219,6 +219,11 @@ final class Ownership<K, D> {
             long healthyMillis = Math.max(
                     node.sync().beatExpiry().toMillis(), node.timeouts(record).timeoutMillis());
             unhealthyMillis = Math.max(0, lifetimeMillis(record) - healthyMillis);
+            long leftMillis = deadlineMillis - node.nowMillis();
+            if ((reason == Reason.RESTORED || reason == Reason.REPORTED_BY_PEER) && leftMillis <= unhealthyMillis) {
+                // An older version gives these deadlines without regard to the lifetime, so they do not tell the age.
+                unhealthyMillis = Math.max(0, leftMillis - healthyMillis);
+            }
         }
         return new Orphan(record.client(), deadlineMillis, reason, deadlineMillis - unhealthyMillis);
     }

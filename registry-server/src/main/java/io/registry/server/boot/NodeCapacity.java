@@ -24,7 +24,6 @@ final class NodeCapacity {
             "/actuator/health",
             "/actuator/health/liveness",
             "/actuator/health/readiness",
-            "/actuator/prometheus",
             "/v1/console/health/liveness",
             "/v1/console/health/readiness",
             "/v2/console/health/liveness",
@@ -33,8 +32,10 @@ final class NodeCapacity {
             "/v3/console/health/readiness",
             "/v3/admin/core/state/liveness",
             "/v3/admin/core/state/readiness",
-            "/v3/admin/core/state/problems",
             DatumServlet.PATH);
+
+    private static final List<String> DIAGNOSIS_PATHS =
+            List.of("/actuator/prometheus", "/v3/admin/core/state/problems");
 
     private static final String MORE_HTTP = "Add members, or raise the heap or registry.limits.http-connections.";
 
@@ -51,9 +52,7 @@ final class NodeCapacity {
         http = new HttpCapacity(
                 new HttpConnections(httpLimits, counters, clock::nanos),
                 counters,
-                new ReservedPaths(RESERVED_PATHS.stream()
-                        .map(path -> RegistryNode.CONTEXT_PATH + path)
-                        .toList()),
+                new ReservedPaths(uris(RESERVED_PATHS), uris(DIAGNOSIS_PATHS)),
                 threads.httpReserve());
         bodies = new BodyBudget(properties.limits().httpBodyBytes(), heap.httpBodies(), counters.buffers);
         checkResolver =
@@ -113,5 +112,9 @@ final class NodeCapacity {
                 .map(name -> Objects.requireNonNull(grpc.streams().get(name), name))
                 .toList();
         return () -> counters.stream().mapToLong(LongAdder::sum).sum();
+    }
+
+    private static List<String> uris(List<String> paths) {
+        return paths.stream().map(path -> RegistryNode.CONTEXT_PATH + path).toList();
     }
 }

@@ -12,21 +12,36 @@ public final class ReservedPaths {
     private static final int START_BYTES_MAX = 128;
 
     private final Set<String> uris;
+    private final Set<String> slowUris;
 
-    /** {@code uris} include the context path. */
-    public ReservedPaths(Collection<String> uris) {
+    /**
+     * Both include the context path.
+     *
+     * @param slowUris further paths, whose requests can wait for a login, other members or their reader
+     */
+    public ReservedPaths(Collection<String> uris, Collection<String> slowUris) {
         this.uris = Set.copyOf(uris);
+        this.slowUris = Set.copyOf(slowUris);
     }
 
     boolean contains(String uri) {
-        return uris.contains(uri);
+        return uris.contains(uri) || slowUris.contains(uri);
     }
 
     /** Returns whether unparsed bytes begin a request for a reserved path. Consumes none of them. */
     boolean isRequestedBy(ByteBuffer received) {
+        return contains(uri(received));
+    }
+
+    /** Like {@link #isRequestedBy}, for the slow paths only. */
+    boolean isSlowRequestedBy(ByteBuffer received) {
+        return slowUris.contains(uri(received));
+    }
+
+    private static String uri(ByteBuffer received) {
         byte[] start = new byte[Math.min(received.remaining(), START_BYTES_MAX)];
         received.get(received.position(), start);
         String[] parts = new String(start, StandardCharsets.ISO_8859_1).split("[ ?]", 3);
-        return parts.length == 3 && contains(parts[1]);
+        return parts.length == 3 ? parts[1] : "";
     }
 }

@@ -3,6 +3,7 @@ package io.registry.server.http;
 import io.registry.server.http.HttpConnections.Connection;
 import io.registry.server.http.HttpConnections.Phase;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Objects;
@@ -11,6 +12,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -62,6 +64,9 @@ final class TomcatEndpoint extends NioEndpoint {
 
     /** The events that run on Tomcat's threads or wait for one. */
     private final AtomicInteger clientEvents = new AtomicInteger();
+
+    /** The reserve threads that slow paths may hold, so that the others stay free for probes and members. */
+    private final Semaphore slowRequests = new Semaphore(4);
 
     private volatile @Nullable HttpCapacity capacity;
     private @Nullable Future<?> deadlines;
@@ -271,22 +276,34 @@ final class TomcatEndpoint extends NioEndpoint {
                 socket.registerReadInterest();
                 return SocketState.OPEN;
             }
-            if (isReserved(socket)) {
-                tracked.lane = Lane.RESERVED;
+            boolean slow = capacity().paths().isSlowRequestedBy(received(socket));
+            if (slow ? slowRequests.tryAcquire() : isReserved(socket)) {
+                // The rest of a slow request that arrives in pieces would hold no permit.
+                tracked.lane = slow ? Lane.CLIENT : Lane.RESERVED;
                 // A pipelined request would run on this thread too.
                 socket.setKeepAliveLeft(1);
-                return protocol.process(socket, SocketEvent.OPEN_READ);
+                try {
+                    return protocol.process(socket, SocketEvent.OPEN_READ);
+                } finally {
+                    if (slow) {
+                        slowRequests.release();
+                    }
+                }
             }
             capacity().counters().threads.increment();
             tracked.connection.queue(false);
             return runAsClient(tracked, socket, SocketEvent.OPEN_READ) ? SocketState.OPEN : SocketState.CLOSED;
         }
 
-        /** Looks at the bytes that {@code isReadyForRead} has buffered. */
         private boolean isReserved(SocketWrapperBase<NioChannel> socket) {
+            return capacity().paths().isRequestedBy(received(socket));
+        }
+
+        /** Returns the bytes that {@code isReadyForRead} has buffered. */
+        private ByteBuffer received(SocketWrapperBase<NioChannel> socket) {
             SocketBufferHandler buffers = socket.getSocketBufferHandler();
             buffers.configureReadBufferForRead();
-            return capacity().paths().isRequestedBy(buffers.getReadBuffer());
+            return buffers.getReadBuffer();
         }
 
         @Override

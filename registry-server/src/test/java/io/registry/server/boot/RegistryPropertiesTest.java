@@ -57,9 +57,6 @@ class RegistryPropertiesTest {
         expected.put("registry.grpc.workers", "2");
         expected.put("registry.raft.port", "7848");
         expected.put("registry.raft.disk-reserve", "64MB");
-        expected.put("registry.backup.directory", "");
-        expected.put("registry.backup.interval", "1h");
-        expected.put("registry.backup.keep", "24");
         expected.put("registry.cluster.name", "registry");
         expected.put("registry.cluster.members", "");
         expected.put("registry.cluster.file", "");
@@ -112,6 +109,9 @@ class RegistryPropertiesTest {
         expected.put("registry.loss-guard.hold", "60s");
         expected.put("registry.flight-recorder.enabled", "true");
         expected.put("registry.flight-recorder.size", "128MB");
+        expected.put("registry.backup.directory", "");
+        expected.put("registry.backup.interval", "1h");
+        expected.put("registry.backup.keep", "24");
         expected.put("registry.tls.http", "off");
         expected.put("registry.tls.grpc", "off");
         expected.put("registry.tls.cluster", "off");

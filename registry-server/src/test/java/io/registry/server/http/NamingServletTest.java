@@ -131,7 +131,7 @@ class NamingServletTest {
         HttpCapacity capacity = new HttpCapacity(
                 new HttpConnections(new HttpLimits(1_000, 1L << 30, false), counters, System::nanoTime),
                 counters,
-                new ReservedPaths(List.of("/nacos/v1/ns/reserved")),
+                new ReservedPaths(List.of("/nacos/v1/ns/reserved"), List.of()),
                 RESERVE);
         TomcatProtocol protocol = new TomcatProtocol();
         protocol.limit(capacity);

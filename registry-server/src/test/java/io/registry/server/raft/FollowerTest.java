@@ -104,7 +104,7 @@ class FollowerTest {
         follower.proxy.restore();
 
         Await.until("current", SOON, () -> follower.log().staleness().isCurrent());
-        assertThat(follower.fixture().instances()).isEqualTo(2);
+        Await.until("both writes", SOON, () -> follower.fixture().instances() == 2);
         assertThat(leader.log().leads()).isTrue();
         assertThat(follower.log().membership().members()).hasSize(4);
     }

@@ -247,7 +247,8 @@ public final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls
         if (!pollPermits.tryAcquire()) {
             throw new RegistryException(
                     ErrorCode.OVER_LIMIT,
-                    "polls for configuration: " + pollsMax + " are open (expected: fewer, or a larger heap)");
+                    "polls for configuration: " + pollsMax
+                            + " are open (expected: fewer, or a larger heap and registry.limits.http-connections)");
         }
         poll.permits = 1;
         poll.bytes = watched.stream().mapToLong(WatchedEntry::bytes).sum();

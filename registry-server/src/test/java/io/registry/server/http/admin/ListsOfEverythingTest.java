@@ -29,6 +29,7 @@ import io.registry.server.core.client.Publication;
 import io.registry.server.core.command.ClientCatalog;
 import io.registry.server.core.command.SubscriberSearch;
 import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.ServiceMetadata;
 import io.registry.server.core.persistent.Switches;
 import io.registry.server.core.push.HttpSubscriptions;
@@ -200,7 +201,7 @@ class ListsOfEverythingTest {
             node.store.apply(new PersistentCommand.PutInstance(
                     orders, new Instance("", "10.0.0.1", i, 1, i % 100 == 0, true, false, "DEFAULT", metadata)));
         }
-        keep(new PersistentCommand.PutService(orders, ServiceMetadata.plain(false)));
+        new PersistentStore().restore(node.store.state()).forEach(node.services::changed);
 
         String list = "/v3/admin/ns/instance/list";
         assertThatThrownBy(() -> get(list, "serviceName=orders"))
