@@ -10,9 +10,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.DistroConfig;
+import io.registry.distro.SavedRecord;
 import io.registry.distro.member.Responsibility;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.Trio;
+import io.registry.server.core.client.ClientData;
 import io.registry.server.core.persistent.InstanceOverride;
 import io.registry.server.core.persistent.OverrideTarget;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -22,6 +24,7 @@ import io.registry.server.storage.WarmRestart;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -231,7 +234,29 @@ class OrphanTimeoutTest {
         assertThat(listed(third.services)).isEqualTo(Listed.ABSENT);
     }
 
+    @Test
+    void itIsHealthyAtFirstIfAnOlderVersionSavedItWithTheOwnerLease(@TempDir Path directory) throws IOException {
+        CoreFixture before = new CoreFixture();
+        before.start(List.of());
+        before.operators.instances().register(CALLER, ORDERS, instance(NINETY_SECONDS));
+        Duration lease = DistroConfig.defaults().ownerLease();
+        CoreFixture after = new CoreFixture();
+
+        after.start(saved(before, directory).stream()
+                .map(each -> new SavedRecord<>(each.record(), lease))
+                .toList());
+
+        after.time.advance(Duration.ofSeconds(29));
+        assertThat(listed(after.services)).isEqualTo(Listed.HEALTHY);
+    }
+
     private static CoreFixture restarted(CoreFixture before, Path directory) throws IOException {
+        CoreFixture after = new CoreFixture();
+        after.start(saved(before, directory));
+        return after;
+    }
+
+    private static Collection<SavedRecord<ClientData>> saved(CoreFixture before, Path directory) throws IOException {
         WarmRestart snapshot = new WarmRestart(
                 directory,
                 Duration.ofSeconds(10),
@@ -241,9 +266,7 @@ class OrphanTimeoutTest {
                 before.distro,
                 Runnable::run);
         snapshot.writeNow();
-        CoreFixture after = new CoreFixture();
-        after.start(snapshot.load());
-        return after;
+        return snapshot.load();
     }
 
     private Instance instance(Map<String, String> metadata) {
