@@ -66,7 +66,9 @@ final class DiskBudget {
 
     /** Returns the error message for a rejected write. */
     String refusal() {
-        return "the disk of " + directory + " has " + directory.getUsableSpace() + " bytes left (expected: at least "
-                + reserve + "; a snapshot needs " + snapshotBytes() + " more; writes resume when space is free)";
+        long left = directory.getUsableSpace();
+        String snapshot = left < reserve ? "" : ", and " + snapshotBytes() + " for a snapshot";
+        return "the disk of " + directory + " has " + left + " bytes left (expected: at least " + reserve + snapshot
+                + "; writes resume when space is free)";
     }
 }
