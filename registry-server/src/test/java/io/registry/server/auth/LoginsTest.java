@@ -16,8 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -101,22 +104,25 @@ class LoginsTest {
     }
 
     @Test
-    void anErrorDuringAComparisonLeavesNoCallerWaiting() throws InterruptedException {
+    void anErrorDuringAComparisonLeavesNoCallerWaiting() {
         passwords.gate = new CountDownLatch(1);
         passwords.broken = true;
         CompletableFuture<Account> login =
                 CompletableFuture.supplyAsync(() -> logins.account("nacos", RIGHT, "10.0.0.1"), threads);
         Await.until("it is compared", MAX_WAIT, () -> passwords.compared.get() == 1);
-        Thread other = new Thread(() -> assertThatThrownBy(() -> logins.account("nacos", RIGHT, "10.0.0.1"))
-                .hasMessageContaining("a comparison that fails"));
+        FutureTask<Account> waiting = new FutureTask<>(() -> logins.account("nacos", RIGHT, "10.0.0.1"));
+        Thread other = new Thread(waiting);
         other.setDaemon(true);
         other.start();
         Await.until("the other one waits", MAX_WAIT, () -> other.getState() == Thread.State.WAITING);
         passwords.gate.countDown();
 
-        other.join(MAX_WAIT.toMillis());
-        assertThat(other.isAlive()).isFalse();
-        assertThat(login).isCompletedExceptionally();
+        for (Future<Account> each : List.of(login, waiting)) {
+            assertThat(each)
+                    .failsWithin(MAX_WAIT)
+                    .withThrowableOfType(ExecutionException.class)
+                    .withMessageContaining("a comparison that fails");
+        }
     }
 
     @Test
