@@ -12,6 +12,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 
 /**
  * A client for one namespace of a registry.
@@ -34,6 +36,12 @@ import java.util.concurrent.CompletableFuture;
  * <p><b>Threading</b>: thread-safe. Calls block until the server responds or the request times out; reads from the
  * cache do not block. An interrupted call fails at once with {@code UNREACHABLE} and keeps the interrupt flag. The
  * server may still apply it.
+ *
+ * <p><b>Asynchronous calls</b>: a method whose name ends in {@code Async} neither blocks nor throws. Its stage fails
+ * with the exception that the blocking method would throw, after the same timeout. Calls from one thread take effect in
+ * order. The stage never completes on the client's event loop or on the shared listener thread, so a callback may call
+ * this client. Cancelling a stage does not withdraw the call. The default implementations, for implementers that have
+ * only blocking methods, run those on another thread and keep no order.
  */
 public interface NamingService extends AutoCloseable {
 
@@ -68,6 +76,23 @@ public interface NamingService extends AutoCloseable {
                 Instance.builder(ip, port).cluster(clusterName).build());
     }
 
+    /** Registers an instance without blocking. */
+    default CompletionStage<Void> registerInstanceAsync(String serviceName, String groupName, Instance instance) {
+        return BlockingCalls.run(() -> registerInstance(serviceName, groupName, instance));
+    }
+
+    /**
+     * Registers an instance without blocking, and fails with {@code UNREACHABLE} unless a server responds in time. An
+     * ephemeral instance is then registered in the background. If the server rejects it later, it is retried and listed
+     * in {@link ClientStatus#refused()}.
+     *
+     * @param timeout how long to wait for the response; at most 60 s
+     */
+    default CompletionStage<Void> registerInstanceAsync(
+            String serviceName, String groupName, Instance instance, Duration timeout) {
+        return BlockingCalls.within(timeout, registerInstanceAsync(serviceName, groupName, instance));
+    }
+
     /** Replaces all ephemeral instances that this object registered for a service. */
     void batchRegisterInstance(String serviceName, String groupName, List<Instance> instances);
 
@@ -76,6 +101,11 @@ public interface NamingService extends AutoCloseable {
 
     /** Deregisters an instance by its address and cluster; no effect if it is not registered. */
     void deregisterInstance(String serviceName, String groupName, Instance instance);
+
+    /** Deregisters an instance without blocking. */
+    default CompletionStage<Void> deregisterInstanceAsync(String serviceName, String groupName, Instance instance) {
+        return BlockingCalls.run(() -> deregisterInstance(serviceName, groupName, instance));
+    }
 
     /**
      * Deregisters an instance and waits until all connected subscribers have acknowledged a list without it, so that
@@ -160,6 +190,22 @@ public interface NamingService extends AutoCloseable {
     /** Returns the enabled instances in clusters of a service of the default group. */
     default List<Instance> getAllInstances(String serviceName, List<String> clusters, boolean subscribe) {
         return getAllInstances(serviceName, ServiceKey.DEFAULT_GROUP, clusters, subscribe);
+    }
+
+    /**
+     * Returns the enabled instances of a service without blocking, and subscribes.
+     *
+     * <p>If the list is cached, the stage is already complete. It holds the same unmodifiable {@code List} object until
+     * the service changes, so a caller can keep what it derives from the list. Concurrent first lookups share one
+     * request. Once that has timed out, further lookups fail at once until the list arrives.
+     */
+    default CompletionStage<List<Instance>> getAllInstancesAsync(String serviceName, String groupName) {
+        return BlockingCalls.supply(() -> getAllInstances(serviceName, groupName));
+    }
+
+    /** Returns the enabled instances of a service of the default group without blocking, and subscribes. */
+    default CompletionStage<List<Instance>> getAllInstancesAsync(String serviceName) {
+        return getAllInstancesAsync(serviceName, ServiceKey.DEFAULT_GROUP);
     }
 
     /**
@@ -250,6 +296,16 @@ public interface NamingService extends AutoCloseable {
         return selectOneHealthyInstance(serviceName, ServiceKey.DEFAULT_GROUP, clusters, subscribe);
     }
 
+    /** Chooses a usable instance from the list of {@link #getAllInstancesAsync(String, String)}. */
+    default CompletionStage<Instance> selectOneHealthyInstanceAsync(String serviceName, String groupName) {
+        return BlockingCalls.supply(() -> selectOneHealthyInstance(serviceName, groupName));
+    }
+
+    /** Chooses a usable instance of a service of the default group without blocking, and subscribes. */
+    default CompletionStage<Instance> selectOneHealthyInstanceAsync(String serviceName) {
+        return selectOneHealthyInstanceAsync(serviceName, ServiceKey.DEFAULT_GROUP);
+    }
+
     /**
      * Subscribes a listener to the instances that match a selector. Subscribing the same listener with an equal
      * selector again has no effect.
@@ -276,8 +332,23 @@ public interface NamingService extends AutoCloseable {
         subscribe(serviceName, groupName, InstanceSelector.clusters(clusters), listener);
     }
 
-    /** Removes a listener, if present. Removing the last listener unsubscribes from the service. */
+    /** Subscribes a listener without blocking. Unless the server rejects it, it stays subscribed if the stage fails. */
+    default CompletionStage<Void> subscribeAsync(
+            String serviceName, String groupName, InstanceSelector selector, ServiceListener listener) {
+        return BlockingCalls.run(() -> subscribe(serviceName, groupName, selector, listener));
+    }
+
+    /**
+     * Removes a listener, if present. Removing the last listener unsubscribes from the service, unless lookups read its
+     * cached list.
+     */
     void unsubscribe(String serviceName, String groupName, InstanceSelector selector, ServiceListener listener);
+
+    /** Removes a listener without blocking. */
+    default CompletionStage<Void> unsubscribeAsync(
+            String serviceName, String groupName, InstanceSelector selector, ServiceListener listener) {
+        return BlockingCalls.run(() -> unsubscribe(serviceName, groupName, selector, listener));
+    }
 
     /** Ends a subscription to a service of the default group. */
     default void unsubscribe(String serviceName, ServiceListener listener) {
@@ -333,13 +404,29 @@ public interface NamingService extends AutoCloseable {
         return getServicesOfServer(pageNo, pageSize, ServiceKey.DEFAULT_GROUP);
     }
 
+    /** Returns a page of the services of a group without blocking. */
+    default CompletionStage<ServicePage> getServicesOfServerAsync(int pageNo, int pageSize, String groupName) {
+        return BlockingCalls.supply(() -> getServicesOfServer(pageNo, pageSize, groupName));
+    }
+
     /** Returns the cached state of the services that this object's listeners subscribe to. */
     List<ServiceInfo> getSubscribeServices();
+
+    /**
+     * Returns the services whose instances can be looked up without a server: those with at least one instance in
+     * memory, in the loaded disk cache or in an active failover file. Does not block.
+     */
+    default Set<ServiceKey> getCachedServices() {
+        return getSubscribeServices().stream()
+                .filter(info -> !info.instances().isEmpty())
+                .map(ServiceInfo::service)
+                .collect(Collectors.toUnmodifiableSet());
+    }
 
     /** Returns {@code UP} if a server answers, else {@code DOWN}. */
     String getServerStatus();
 
-    /** Returns this client's status without contacting the server. */
+    /** Returns this client's status. Does not block, and works after {@link #close}. */
     ClientStatus status();
 
     /** Returns this client's metrics. Does not block, and works after {@link #close}. */

@@ -18,6 +18,17 @@ public final class RegistryException extends RuntimeException {
         return code;
     }
 
+    /**
+     * Returns whether the failure is transient, so that the same call may succeed later. The client then retries
+     * ephemeral registrations, subscriptions and watches by itself. Otherwise the call was rejected.
+     */
+    public boolean isRetryable() {
+        return switch (code) {
+            case UNREACHABLE, OVERLOADED, NOT_READY, UNREGISTERED, NO_LEADER, STORAGE, INTERNAL -> true;
+            default -> false;
+        };
+    }
+
     /** Returns the message, never null. */
     @Override
     public String getMessage() {

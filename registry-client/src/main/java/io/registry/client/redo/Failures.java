@@ -4,7 +4,6 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.proto.codec.MalformedBodyException;
 import io.registry.proto.payload.Ack;
-import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -13,16 +12,6 @@ public final class Failures {
 
     /** Rejections, which an immediate retry would not fix. */
     private static final Set<Integer> REJECTIONS = Set.of(302, 400, 403, 404, 50_310, 50_311);
-
-    /** Transient failures. The client keeps the requested change and retries it. */
-    private static final Set<ErrorCode> TRANSIENT = EnumSet.of(
-            ErrorCode.UNREACHABLE,
-            ErrorCode.OVERLOADED,
-            ErrorCode.NOT_READY,
-            ErrorCode.UNREGISTERED,
-            ErrorCode.NO_LEADER,
-            ErrorCode.STORAGE,
-            ErrorCode.INTERNAL);
 
     private Failures() {}
 
@@ -37,7 +26,7 @@ public final class Failures {
 
     /** Whether the server rejected the request. All other failures are transient. */
     public static boolean isRefusal(@Nullable Throwable failure) {
-        return failure instanceof RegistryException known && !TRANSIENT.contains(known.code());
+        return failure instanceof RegistryException known && !known.isRetryable();
     }
 
     public static boolean isDenied(Ack ack) {
