@@ -197,7 +197,7 @@ public interface NamingService extends AutoCloseable {
      *
      * <p>If the list is cached, the stage is already complete. It holds the same unmodifiable {@code List} object until
      * the service changes, so a caller can keep what it derives from the list. Concurrent first lookups share one
-     * request. Once that has timed out, further lookups fail at once until the list arrives.
+     * request, and their callbacks run one after another. Once that request has timed out, further lookups fail at once until the list arrives.
      */
     default CompletionStage<List<Instance>> getAllInstancesAsync(String serviceName, String groupName) {
         return BlockingCalls.supply(() -> getAllInstances(serviceName, groupName));

@@ -14,25 +14,22 @@ import io.registry.api.model.ServiceInfo;
 import io.registry.api.model.ServiceKey;
 import io.registry.api.model.ServicePage;
 import io.registry.api.select.InstanceSelector;
-import io.registry.api.select.WeightedChoice;
 import io.registry.client.cache.ServiceView;
 import io.registry.client.redo.Failures;
 import io.registry.client.runtime.Outcome;
 import io.registry.proto.payload.AwaitSubscribersRequest;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
 /**
- * Validates each call, runs it on the loop and waits for the result. Reads of subscribed services come from the cache,
- * on the calling thread.
+ * Validates each call and turns it into a task for the loop. A blocking method and its asynchronous twin start the same
+ * call, and differ only in how {@link Calls} returns the result.
  *
  * <p><b>Threading</b>: any thread.
  */
@@ -41,67 +38,107 @@ final class DefaultNamingService implements NamingService {
     /** How long a close waits for its deregistrations. */
     private static final Duration LEAVE_MAX = Duration.ofMillis(500);
 
+    private static final Duration TIMEOUT_MAX = Duration.ofMillis(AwaitSubscribersRequest.TIMEOUT_MILLIS_MAX);
+
     private final ClientOptions options;
     private final SharedCores cores;
     private final NamingCore core;
-    private final AtomicBoolean closed = new AtomicBoolean();
-
-    /** The subscribed services. Concurrent because application threads read it. */
-    private final Set<ServiceKey> followed = ConcurrentHashMap.newKeySet();
+    private final Calls calls;
+    private final Lookups lookups;
 
     DefaultNamingService(ClientOptions options, SharedCores cores) {
         this.options = options;
         this.cores = cores;
         this.core = cores.acquire(options);
+        this.calls = new Calls(core);
+        this.lookups = new Lookups(core, calls);
     }
 
     @Override
     public void registerInstance(String serviceName, String groupName, Instance instance) {
-        ServiceKey service = service(serviceName, groupName);
+        calls.await(register(service(serviceName, groupName), instance, core.callMax()));
+    }
+
+    @Override
+    public CompletionStage<Void> registerInstanceAsync(String serviceName, String groupName, Instance instance) {
+        return calls.stage(() -> register(service(serviceName, groupName), instance, core.callMax()));
+    }
+
+    @Override
+    public CompletionStage<Void> registerInstanceAsync(
+            String serviceName, String groupName, Instance instance, Duration timeout) {
+        return calls.stage(() -> {
+            RequestValidator.timeout("timeout", timeout, TIMEOUT_MAX);
+            return register(service(serviceName, groupName), instance, timeout);
+        });
+    }
+
+    private CompletableFuture<Void> register(ServiceKey service, Instance instance, Duration max) {
         Instance checked = RequestValidator.registrable(instance);
-        await(() -> checked.ephemeral()
-                ? core.proxy().register(this, service, checked)
-                : core.proxy().registerPersistent(service, checked));
+        return calls.start(
+                () -> checked.ephemeral()
+                        ? core.proxy().register(this, service, checked)
+                        : core.proxy().registerPersistent(service, checked),
+                max);
     }
 
     @Override
     public void batchRegisterInstance(String serviceName, String groupName, List<Instance> instances) {
         ServiceKey service = service(serviceName, groupName);
         List<Instance> checked = RequestValidator.batch(instances);
-        await(() -> core.proxy().registerBatch(this, service, checked));
+        calls.await(calls.start(() -> core.proxy().registerBatch(this, service, checked)));
     }
 
     @Override
     public void batchDeregisterInstance(String serviceName, String groupName, List<Instance> instances) {
-        ServiceKey service = service(serviceName, groupName);
-        List<InstanceKey> keys = instances.stream().map(Instance::key).toList();
-        await(() -> core.proxy().deregister(this, service, keys));
+        calls.await(deregisterEphemeral(service(serviceName, groupName), instances));
     }
 
     @Override
     public void deregisterInstance(String serviceName, String groupName, Instance instance) {
-        ServiceKey service = service(serviceName, groupName);
+        calls.await(deregister(service(serviceName, groupName), instance));
+    }
+
+    @Override
+    public CompletionStage<Void> deregisterInstanceAsync(String serviceName, String groupName, Instance instance) {
+        return calls.stage(() -> deregister(service(serviceName, groupName), instance));
+    }
+
+    private CompletableFuture<Void> deregister(ServiceKey service, Instance instance) {
         if (instance.ephemeral()) {
-            await(() -> core.proxy().deregister(this, service, List.of(instance.key())));
-        } else {
-            Instance checked = RequestValidator.instance(instance);
-            await(() -> core.proxy().deregisterPersistent(service, checked));
+            return deregisterEphemeral(service, List.of(instance));
         }
+        Instance checked = RequestValidator.instance(instance);
+        return calls.start(() -> core.proxy().deregisterPersistent(service, checked));
+    }
+
+    private CompletableFuture<Void> deregisterEphemeral(ServiceKey service, List<Instance> instances) {
+        List<InstanceKey> keys = instances.stream().map(RequestValidator::key).toList();
+        return calls.start(() -> core.proxy().deregister(this, service, keys));
     }
 
     @Override
     public Departure deregisterAndAwait(String serviceName, String groupName, Instance instance, Duration timeout) {
         ServiceKey service = service(serviceName, groupName);
-        RequestValidator.timeout("timeout", timeout, Duration.ofMillis(AwaitSubscribersRequest.TIMEOUT_MILLIS_MAX));
-        deregisterInstance(serviceName, groupName, instance);
-        return await(() -> core.proxy().awaitSubscribers(service, timeout), timeout.plus(core.callMax()));
+        RequestValidator.timeout("timeout", timeout, TIMEOUT_MAX);
+        calls.await(deregister(service, instance));
+        Duration max = timeout.plus(core.callMax());
+        return calls.await(calls.start(() -> core.proxy().awaitSubscribers(service, timeout), max), max);
     }
 
     @Override
     public List<Instance> getAllInstances(
             String serviceName, String groupName, List<String> clusters, boolean subscribe) {
-        List<Instance> all = instances(service(serviceName, groupName), subscribe);
-        return clusters.isEmpty() ? all : InstanceSelector.clusters(clusters).select(all);
+        return instances(service(serviceName, groupName), clusters, subscribe);
+    }
+
+    @Override
+    public CompletionStage<List<Instance>> getAllInstancesAsync(String serviceName, String groupName) {
+        try {
+            return lookups.stage(service(serviceName, groupName));
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     @Override
@@ -116,8 +153,17 @@ final class DefaultNamingService implements NamingService {
     public Instance selectOneHealthyInstance(
             String serviceName, String groupName, List<String> clusters, boolean subscribe) {
         ServiceKey service = service(serviceName, groupName);
-        Instance chosen =
-                choice(service, clusters, subscribe).choose(core.loop().random());
+        return choose(service, clusters, instances(service, clusters, subscribe));
+    }
+
+    @Override
+    public CompletionStage<Instance> selectOneHealthyInstanceAsync(String serviceName, String groupName) {
+        return getAllInstancesAsync(serviceName, groupName)
+                .thenApply(instances -> choose(service(serviceName, groupName), List.of(), instances));
+    }
+
+    private Instance choose(ServiceKey service, List<String> clusters, List<Instance> instances) {
+        Instance chosen = lookups.choice(service, instances).choose(core.loop().random());
         if (chosen == null) {
             throw new RegistryException(
                     ErrorCode.INSTANCE_NOT_FOUND,
@@ -126,144 +172,143 @@ final class DefaultNamingService implements NamingService {
         return chosen;
     }
 
-    private WeightedChoice choice(ServiceKey service, List<String> clusters, boolean subscribe) {
-        if (clusters.isEmpty() && subscribe && followed.contains(service)) {
-            ServiceView view = core.cache().view(service);
-            if (view != null && core.failover().instances(service) == null) {
-                return view.choice();
-            }
-        }
-        List<Instance> all = instances(service, subscribe);
-        return WeightedChoice.among(
-                clusters.isEmpty() ? all : InstanceSelector.clusters(clusters).select(all));
+    private List<Instance> instances(ServiceKey service, List<String> clusters, boolean subscribe) {
+        List<Instance> all = subscribe ? lookups.await(service) : query(service);
+        return clusters.isEmpty() ? all : InstanceSelector.clusters(clusters).select(all);
     }
 
-    private List<Instance> instances(ServiceKey service, boolean subscribe) {
+    private List<Instance> query(ServiceKey service) {
         List<Instance> override = core.failover().instances(service);
-        if (override != null) {
-            return override;
-        }
-        if (!subscribe) {
-            return await(() -> core.proxy().query(service)).hosts().instances();
-        }
-        if (followed.contains(service)) {
-            ServiceView view = core.cache().view(service);
-            if (view != null) {
-                return view.instances();
-            }
-        }
-        try {
-            await(() -> follow(service));
-        } catch (RegistryException e) {
-            ServiceView known = core.cache().view(service);
-            if (e.code() == ErrorCode.UNREACHABLE && known != null) {
-                return known.instances();
-            }
-            throw e;
-        }
-        ServiceView view = core.cache().view(service);
-        return view == null ? List.of() : view.instances();
-    }
-
-    private CompletableFuture<Void> follow(ServiceKey service) {
-        boolean begins = followed.add(service);
-        CompletableFuture<Void> done = core.follow(this, service);
-        Outcome.of(done, (nothing, failure) -> {
-            // Keep an earlier subscription: other callers depend on it.
-            if (begins && Failures.isRefusal(failure)) {
-                unfollow(service);
-            }
-        });
-        return done;
-    }
-
-    private void unfollow(ServiceKey service) {
-        followed.remove(service);
-        Outcome.of(core.unfollow(this, service), (nothing, failure) -> {
-            // A failure is retried, or the subscription ends with the connection.
-        });
+        return override != null
+                ? override
+                : calls.await(calls.start(() -> core.proxy().query(service)))
+                        .hosts()
+                        .instances();
     }
 
     @Override
     public void subscribe(String serviceName, String groupName, InstanceSelector selector, ServiceListener listener) {
-        ServiceKey service = service(serviceName, groupName);
-        await(() -> {
-            ServiceView known = core.cache().view(service);
-            boolean added =
-                    core.notifier().add(this, service, selector, listener, known == null ? null : known.instances());
-            CompletableFuture<Void> done = follow(service);
-            Outcome.of(done, (nothing, failure) -> {
+        calls.await(addListener(service(serviceName, groupName), selector, listener));
+    }
+
+    @Override
+    public CompletionStage<Void> subscribeAsync(
+            String serviceName, String groupName, InstanceSelector selector, ServiceListener listener) {
+        return calls.stage(() -> addListener(service(serviceName, groupName), selector, listener));
+    }
+
+    private CompletableFuture<Void> addListener(
+            ServiceKey service, InstanceSelector selector, ServiceListener listener) {
+        Executor executor = listener.executor();
+        return calls.start(() -> {
+            ServiceView view = core.cache().view(service);
+            List<Instance> known = view == null ? null : view.instances();
+            boolean added = core.notifier().add(this, service, selector, listener, executor, known);
+            return Outcome.after(core.follow(this, service), (nothing, failure) -> {
+                // Keep an earlier subscription of this listener: its caller was not told of a rejection.
                 if (added && Failures.isRefusal(failure)) {
-                    core.notifier().remove(this, service, selector, listener);
+                    dropListener(service, selector, listener);
                 }
             });
-            return done;
         });
     }
 
     @Override
     public void unsubscribe(String serviceName, String groupName, InstanceSelector selector, ServiceListener listener) {
-        ServiceKey service = service(serviceName, groupName);
-        await(() -> {
-            if (core.notifier().remove(this, service, selector, listener)) {
-                unfollow(service);
-            }
+        calls.await(removeListener(service(serviceName, groupName), selector, listener));
+    }
+
+    @Override
+    public CompletionStage<Void> unsubscribeAsync(
+            String serviceName, String groupName, InstanceSelector selector, ServiceListener listener) {
+        return calls.stage(() -> removeListener(service(serviceName, groupName), selector, listener));
+    }
+
+    private CompletableFuture<Void> removeListener(
+            ServiceKey service, InstanceSelector selector, ServiceListener listener) {
+        return calls.start(() -> {
+            dropListener(service, selector, listener);
             return CompletableFuture.completedFuture(null);
         });
+    }
+
+    private void dropListener(ServiceKey service, InstanceSelector selector, ServiceListener listener) {
+        if (core.notifier().remove(this, service, selector, listener)) {
+            core.unfollow(this, service);
+        }
     }
 
     @Override
     public CompletableFuture<Set<ServiceKey>> fuzzyWatch(
             String servicePattern, String groupPattern, FuzzyWatcher watcher) {
-        checkOpen();
+        calls.checkOpen();
         RequestValidator.pattern("servicePattern", servicePattern);
         RequestValidator.pattern("groupPattern", groupPattern);
         if (!core.overGrpc()) {
             return CompletableFuture.failedFuture(
                     new RegistryException(ErrorCode.UNSUPPORTED, "fuzzy watches need the transport grpc"));
         }
-        // Application callbacks must not run on the loop, nor on the listener thread, which may wait for this result.
-        return core.loop()
-                .call(() -> core.watches().watch(this, servicePattern, groupPattern, watcher))
-                .thenApplyAsync(Function.identity(), core.apart());
-    }
-
-    @Override
-    public void cancelFuzzyWatch(String servicePattern, String groupPattern, FuzzyWatcher watcher) {
-        await(() -> {
-            core.watches().cancel(this, servicePattern, groupPattern, watcher);
-            return CompletableFuture.completedFuture(null);
+        return calls.stage(() -> {
+            Executor executor = watcher.executor();
+            return calls.startUntimed(
+                    () -> core.watches().watch(this, servicePattern, groupPattern, watcher, executor));
         });
     }
 
     @Override
+    public void cancelFuzzyWatch(String servicePattern, String groupPattern, FuzzyWatcher watcher) {
+        calls.await(calls.start(() -> {
+            core.watches().cancel(this, servicePattern, groupPattern, watcher);
+            return CompletableFuture.completedFuture(null);
+        }));
+    }
+
+    @Override
     public ServicePage getServicesOfServer(int pageNo, int pageSize, String groupName) {
+        return calls.await(services(pageNo, pageSize, groupName));
+    }
+
+    @Override
+    public CompletionStage<ServicePage> getServicesOfServerAsync(int pageNo, int pageSize, String groupName) {
+        return calls.stage(() -> services(pageNo, pageSize, groupName));
+    }
+
+    private CompletableFuture<ServicePage> services(int pageNo, int pageSize, String groupName) {
         RequestValidator.page(pageNo, pageSize);
         String group = RequestValidator.group(groupName);
-        return await(() -> core.proxy().services(pageNo, pageSize, group));
+        return calls.start(() -> core.proxy().services(pageNo, pageSize, group));
     }
 
     @Override
     public List<ServiceInfo> getSubscribeServices() {
-        return await(() -> CompletableFuture.completedFuture(core.notifier().services(this).stream()
+        return calls.await(calls.start(() -> CompletableFuture.completedFuture(core.notifier().services(this).stream()
                 .map(service -> {
                     ServiceView view = core.cache().view(service);
                     return view == null ? ServiceInfo.unknown(service) : view.info();
                 })
-                .toList()));
+                .toList())));
+    }
+
+    @Override
+    public Set<ServiceKey> getCachedServices() {
+        calls.checkOpen();
+        Map<ServiceKey, List<Instance>> lists = new HashMap<>();
+        core.cache().views().forEach(view -> lists.put(view.info().service(), view.instances()));
+        lists.putAll(core.failover().all());
+        lists.values().removeIf(List::isEmpty);
+        return Set.copyOf(lists.keySet());
     }
 
     @Override
     public String getServerStatus() {
-        return await(() -> core.proxy().up()) ? "UP" : "DOWN";
+        return calls.await(calls.start(() -> core.proxy().up())) ? "UP" : "DOWN";
     }
 
     @Override
     public ClientStatus status() {
-        if (closed.get()) {
-            return new ClientStatus(ClientStatus.State.CLOSED, "", 0, 0, 0, 0, java.util.Map.of());
-        }
-        return await(() -> CompletableFuture.completedFuture(core.status(this)));
+        return calls.isClosed()
+                ? new ClientStatus(ClientStatus.State.CLOSED, "", 0, 0, 0, 0, Map.of())
+                : core.status(this);
     }
 
     @Override
@@ -273,64 +318,21 @@ final class DefaultNamingService implements NamingService {
 
     @Override
     public void close() {
-        if (!closed.compareAndSet(false, true)) {
-            return;
+        if (calls.close(this::leave, LEAVE_MAX)) {
+            cores.release(options);
         }
-        CompletableFuture<Void> left = core.loop().call(() -> {
-            core.notifier().removeAll(this);
-            core.watches().cancelAll(this);
-            CompletableFuture<Void> withdrawn = core.proxy().withdraw(this);
-            core.unfollowAll(this);
-            return withdrawn;
-        });
-        try {
-            core.loop().await(left, LEAVE_MAX);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            // The server removes the registrations when the connection closes.
-        }
-        followed.clear();
-        cores.release(options);
+    }
+
+    private CompletableFuture<Void> leave() {
+        core.notifier().removeAll(this);
+        core.watches().cancelAll(this);
+        CompletableFuture<Void> withdrawn = core.proxy().withdraw(this);
+        core.unfollowAll(this);
+        core.unfollowAll(lookups);
+        return withdrawn;
     }
 
     private ServiceKey service(String serviceName, String groupName) {
         return RequestValidator.service(options.namespace(), serviceName, groupName);
-    }
-
-    private void checkOpen() {
-        if (closed.get()) {
-            throw new RegistryException(ErrorCode.ILLEGAL_STATE, "this naming service was closed");
-        }
-    }
-
-    private <T> T await(Supplier<CompletableFuture<T>> task) {
-        return await(task, core.callMax());
-    }
-
-    private <T> T await(Supplier<CompletableFuture<T>> task, Duration max) {
-        checkOpen();
-        if (core.loop().inLoop()) {
-            throw new RegistryException(ErrorCode.ILLEGAL_STATE, "blocking call on the client's event loop");
-        }
-        CompletableFuture<T> result = core.loop().call(task);
-        try {
-            return core.loop().await(result, max);
-        } catch (TimeoutException e) {
-            result.cancel(false);
-            throw new RegistryException(
-                    ErrorCode.UNREACHABLE,
-                    "no server has answered within " + max.toMillis() + " ms, servers: " + options.servers()
-                            + core.trouble());
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof RegistryException known) {
-                // Rethrow with the caller's stack trace: the original was created on the loop and may be shared.
-                throw new RegistryException(known.code(), known.getMessage());
-            }
-            throw new RegistryException(ErrorCode.INTERNAL, String.valueOf(e.getCause()));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new RegistryException(ErrorCode.UNREACHABLE, "interrupted while waiting for a server");
-        }
     }
 }

@@ -2,6 +2,7 @@ package io.registry.client;
 
 import io.registry.api.ClientFigures;
 import io.registry.api.ClientStatus;
+import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.client.access.TokenSource;
 import io.registry.client.cache.AskedLists;
@@ -18,10 +19,12 @@ import io.registry.client.http.EndpointList;
 import io.registry.client.http.HttpCaller;
 import io.registry.client.listen.ChangeNotifier;
 import io.registry.client.listen.FuzzyWatches;
+import io.registry.client.listen.ListenerThreads;
 import io.registry.client.proxy.NamingClientProxy;
 import io.registry.client.proxy.NamingClientProxyDelegate;
 import io.registry.client.proxy.NamingGrpcClientProxy;
 import io.registry.client.proxy.NamingHttpClientProxy;
+import io.registry.client.redo.Failures;
 import io.registry.client.redo.RedoService;
 import io.registry.client.runtime.ClientCounters;
 import io.registry.client.runtime.ClientLoop;
@@ -87,6 +90,7 @@ final class NamingCore {
     private final NamingClientProxy proxy;
     private final @Nullable EndpointList endpoint;
     private final Map<ServiceKey, Set<Object>> followers = new LinkedHashMap<>();
+    private final Outage outage = new Outage();
     private boolean closed;
 
     NamingCore(ClientRuntime runtime, ClientOptions options) {
@@ -98,10 +102,12 @@ final class NamingCore {
         Path directory = options.cacheDirectory().resolve(options.namespace());
         this.disk = new DiskCache(runtime, directory, options.endpoint(), options.servers());
         this.failover = new Failover(runtime, directory.resolve("failover"), options.namespace());
-        this.notifier = new ChangeNotifier(
+        ListenerThreads listeners = new ListenerThreads(
                 runtime.listeners(),
-                (delay, task) -> loop.after(delay, task),
+                runtime.callbacks(),
+                loop::after,
                 loop.timeouts().executor());
+        this.notifier = new ChangeNotifier(listeners);
         TlsContexts tls = options.tls() == null ? null : new TlsContexts(options.tls());
         HttpCaller http = new HttpCaller(
                 runtime, servers, options.requestTimeout(), options.singleServerAttempts(), counters, tls);
@@ -109,7 +115,7 @@ final class NamingCore {
                 loop, http, options.contextPath(), options.username(), options.password(), options.appName());
         this.grpc = new GrpcClient(runtime, config(options, tls), servers, cache, new Connections(), counters);
         this.redo = new RedoService(loop, grpc, tokens, options.redoInterval(), counters);
-        this.watches = new FuzzyWatches(loop, redo, options.namespace(), runtime.listeners());
+        this.watches = new FuzzyWatches(loop, redo, options.namespace(), listeners);
         AskedLists queryCache = new AskedLists(loop, options.namespace());
         this.grpcProxy = new NamingGrpcClientProxy(loop, grpc, redo, tokens, cache, queryCache, options.namespace());
         this.httpProxy = new NamingHttpClientProxy(
@@ -139,8 +145,12 @@ final class NamingCore {
     }
 
     /** Returns an executor on which application code may block. */
-    Executor apart() {
-        return runtime.calls();
+    Executor callbacks() {
+        return runtime.callbacks();
+    }
+
+    Outage outage() {
+        return outage;
     }
 
     ServiceCache cache() {
@@ -170,10 +180,11 @@ final class NamingCore {
         return overGrpc() ? single : single.plusSeconds(1).multipliedBy(attempts);
     }
 
-    /** Returns the last connection error as a message suffix, or an empty string. */
-    String trouble() {
+    /** Returns the failure of a call that has timed out. Thread-safe. */
+    RegistryException timeout(Duration max) {
         String cause = grpc.trouble();
-        return cause.isEmpty() ? "" : ", last attempt to connect: " + cause;
+        return Failures.unreachable("no server has answered within " + max.toMillis() + " ms, servers: " + servers.all()
+                + (cause.isEmpty() ? "" : ", last attempt to connect: " + cause));
     }
 
     /** Loads the disk cache if configured, and starts connecting. */
@@ -229,25 +240,22 @@ final class NamingCore {
     }
 
     /** Removes an owner's subscription. The last owner to leave unsubscribes from the server. */
-    CompletableFuture<Void> unfollow(Object owner, ServiceKey service) {
+    void unfollow(Object owner, ServiceKey service) {
         Set<Object> of = followers.get(service);
         if (of == null || !of.remove(owner) || !of.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
+            return;
         }
         followers.remove(service);
         cache.remove(service);
         streamViews.forget(service.group(), service.name());
-        return proxy.unsubscribe(service);
+        Outcome.ignore(proxy.unsubscribe(service));
     }
 
     void unfollowAll(Object owner) {
-        for (ServiceKey service : List.copyOf(followers.keySet())) {
-            Outcome.of(unfollow(owner, service), (nothing, failure) -> {
-                // A failure is retried, or the subscription ends with the connection.
-            });
-        }
+        List.copyOf(followers.keySet()).forEach(service -> unfollow(owner, service));
     }
 
+    /** Returns an owner's status. Thread-safe. */
     ClientStatus status(Object owner) {
         NamingClientProxy.Standing standing = proxy.standing(owner);
         ServerAddress server = grpc.server();
@@ -302,6 +310,7 @@ final class NamingCore {
     }
 
     private void changed(ServiceView view) {
+        outage.end();
         notifier.changed(view.info().service(), view.instances());
         disk.save(view);
     }
@@ -327,9 +336,15 @@ final class NamingCore {
 
         @Override
         public void connected(GrpcConnection connection) {
+            outage.end();
             streamViews.begin();
             connection.source().onStart(() -> scheduleProbationCheck(connection));
             grpcProxy.connected();
+        }
+
+        @Override
+        public void unreachable() {
+            outage.begin();
         }
 
         @Override

@@ -46,6 +46,15 @@ final class RequestValidator {
         refuse(Names.formatCluster(instance.cluster()));
         refuse(Names.formatTexts(instance.metadata()));
         Names.checkInstance(instance.weight(), instance.cluster(), instance.metadata());
+        return normalized(instance);
+    }
+
+    /** Returns the key under which an instance is registered. */
+    static InstanceKey key(Instance instance) {
+        return normalized(instance).key();
+    }
+
+    private static Instance normalized(Instance instance) {
         return instance.cluster().isBlank() ? instance.withCluster(Instance.DEFAULT_CLUSTER) : instance;
     }
 

@@ -6,6 +6,7 @@ import io.registry.api.NamingService;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
+import io.registry.client.stub.Await;
 import io.registry.client.stub.StubServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -68,6 +70,38 @@ class CacheFilesTest {
             for (String service : services) {
                 assertThat(naming.getAllInstances(service)).hasSize(1);
             }
+        }
+    }
+
+    @Test
+    void aRestoredListAnswersOnceTheServersHaveProvedUnreachable() {
+        follow(one, "10.0.0.1", "orders", "stock");
+        one.close();
+
+        // No call may wait for this timeout.
+        try (NamingService naming = client(atOne, Duration.ofHours(1))) {
+            assertThat(naming.getCachedServices()).extracting(ServiceKey::name).containsOnly("orders", "stock");
+            assertThat(CompletableFuture.supplyAsync(
+                            () -> naming.getAllInstances("orders").size()))
+                    .succeedsWithin(Duration.ofSeconds(20))
+                    .isEqualTo(1);
+            assertThat(naming.getAllInstancesAsync("stock")).isCompletedWithValueMatching(list -> list.size() == 1);
+            Await.until("both are wanted", () -> naming.status().subscriptions() == 2);
+        }
+    }
+
+    @Test
+    void aRestoredListIsNotUsedIfAServerAnswers() {
+        follow(one, "10.0.0.1", "orders");
+        ServiceKey orders = new ServiceKey("public", "DEFAULT_GROUP", "orders");
+        one.answer(request -> request.type().equals("SubscribeServiceRequest")
+                ? StubServer.subscribed(orders, 200, Instance.of("10.0.0.2", 80))
+                : null);
+
+        try (NamingService naming = client(atOne, Duration.ofSeconds(20))) {
+            assertThat(naming.selectOneHealthyInstanceAsync("orders").thenApply(Instance::ip))
+                    .succeedsWithin(Duration.ofSeconds(20))
+                    .isEqualTo("10.0.0.2");
         }
     }
 

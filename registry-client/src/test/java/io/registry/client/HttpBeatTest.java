@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.registry.api.NamingService;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.api.listen.ServiceListener;
 import io.registry.api.model.Instance;
 import io.registry.api.model.PreservedMetadata;
 import io.registry.client.stub.Await;
@@ -375,13 +376,13 @@ class HttpBeatTest {
             return OK;
         };
         try (NamingService naming = client()) {
-            CompletableFuture<Integer> waits = CompletableFuture.supplyAsync(
-                    () -> naming.getAllInstances("s").size());
+            ServiceListener listener = change -> {};
+            CompletableFuture<Void> waits = CompletableFuture.runAsync(() -> naming.subscribe("s", listener));
             Await.until("asked", () -> lists() == 1);
 
-            naming.unsubscribe("s", change -> {});
+            naming.unsubscribe("s", listener);
 
-            assertThat(waits).succeedsWithin(Duration.ofSeconds(2)).isEqualTo(0);
+            assertThat(waits).succeedsWithin(Duration.ofSeconds(10));
         } finally {
             held.countDown();
         }

@@ -7,6 +7,7 @@ import io.registry.api.ClientStatus.State;
 import io.registry.api.NamingService;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.api.listen.ServiceListener;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.client.stub.Await;
@@ -83,14 +84,15 @@ class ScriptedServerTest extends WithStubServer {
             }
             return StubServer.subscribed(new ServiceKey("public", "DEFAULT_GROUP", "s"), 1, ONE);
         });
-        CompletableFuture<List<Instance>> asks = CompletableFuture.supplyAsync(() -> naming.getAllInstances("s"));
+        ServiceListener listener = change -> {};
+        CompletableFuture<Void> asks = CompletableFuture.runAsync(() -> naming.subscribe("s", listener));
         Await.until("asked", () -> server.requests("SubscribeServiceRequest").size() == 1);
-        naming.unsubscribe("s", change -> {});
+        naming.unsubscribe("s", listener);
         held.countDown();
 
         Await.until("ended", () -> server.requests("SubscribeServiceRequest").size() == 2);
         assertThat(naming.figures().services()).isZero();
-        assertThat(asks).succeedsWithin(Duration.ofSeconds(5)).isEqualTo(List.of());
+        assertThat(asks).succeedsWithin(Duration.ofSeconds(5));
     }
 
     @Test

@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Receives events for the services that match a pattern. Keep a reference: cancelling requires the same object.
  *
- * <p><b>Threading</b>: as {@link ServiceListener}.
+ * <p><b>Threading</b>: as {@link ServiceListener}. Events arrive in order. A watcher that is more than 10,000 events
+ * behind skips those that cancel out.
  */
 @FunctionalInterface
 public interface FuzzyWatcher {

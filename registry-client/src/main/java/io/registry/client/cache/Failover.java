@@ -63,6 +63,11 @@ public final class Failover {
         return on ? services.get(service) : null;
     }
 
+    /** Returns all overrides. */
+    public Map<ServiceKey, List<Instance>> all() {
+        return on ? services : Map.of();
+    }
+
     private void reload() {
         boolean now = isOn();
         if (now) {

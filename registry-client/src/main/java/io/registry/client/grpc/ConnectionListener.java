@@ -8,6 +8,9 @@ public interface ConnectionListener {
     /** Called for each new connection. The server has no state for it yet. */
     void connected(GrpcConnection connection);
 
+    /** Called after each failed attempt, once every server has been tried and there is no connection. */
+    void unreachable();
+
     /** Receives a full instance list. */
     void service(GrpcConnection connection, ServerPush.NotifySubscriber push);
 

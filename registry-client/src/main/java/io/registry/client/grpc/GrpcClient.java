@@ -344,6 +344,9 @@ public final class GrpcClient {
         }
         walk.next();
         connectLater(null);
+        if (current == null && failures >= servers.all().size()) {
+            listener.unreachable();
+        }
     }
 
     private void connectLater(@Nullable ServerAddress preferred) {

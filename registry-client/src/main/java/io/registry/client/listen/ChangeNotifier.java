@@ -4,14 +4,12 @@ import io.registry.api.listen.ServiceListener;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.api.select.InstanceSelector;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,27 +19,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChangeNotifier {
 
-    private final Executor shared;
-    private final BiConsumer<Duration, Runnable> later;
-    private final Duration afterFailure;
+    private final ListenerThreads threads;
     private final Map<ServiceKey, List<Subscription>> subscriptions = new LinkedHashMap<>();
 
-    /**
-     * Creates a notifier.
-     *
-     * @param shared runs listeners that have no executor
-     * @param later schedules a delayed task
-     * @param afterFailure the retry delay after an executor fails
-     */
-    public ChangeNotifier(Executor shared, BiConsumer<Duration, Runnable> later, Duration afterFailure) {
-        this.shared = shared;
-        this.later = later;
-        this.afterFailure = afterFailure;
+    public ChangeNotifier(ListenerThreads threads) {
+        this.threads = threads;
     }
 
     /**
      * Adds a listener; returns false if it was already registered.
      *
+     * @param executor the listener's executor; null for the shared thread
      * @param known the initial list to deliver, or null if there is none yet
      */
     public boolean add(
@@ -49,6 +37,7 @@ public final class ChangeNotifier {
             ServiceKey service,
             InstanceSelector selector,
             ServiceListener listener,
+            @Nullable Executor executor,
             @Nullable List<Instance> known) {
         List<Subscription> of = subscriptions.computeIfAbsent(service, key -> new ArrayList<>());
         for (Subscription each : of) {
@@ -56,9 +45,7 @@ public final class ChangeNotifier {
                 return false;
             }
         }
-        Executor own = listener.executor();
-        Subscription subscription =
-                new Subscription(owner, service, selector, listener, own == null ? shared : own, later, afterFailure);
+        Subscription subscription = new Subscription(owner, service, selector, listener, executor, threads);
         of.add(subscription);
         if (known != null) {
             subscription.offer(known);

@@ -23,8 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the watchers of each pattern and the matching services.
@@ -33,15 +31,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class FuzzyWatches {
 
-    private static final Logger log = LoggerFactory.getLogger(FuzzyWatches.class);
-
     /** A watch is resent at this interval to recover lost events. */
     private static final Duration REPEAT = Duration.ofMinutes(3);
 
     private record WatchKey(String pattern) {}
 
     private record Watching(
-            Object owner, FuzzyWatcher watcher, Executor executor, CompletableFuture<Set<ServiceKey>> first) {}
+            Object owner, FuzzyWatcher watcher, WatcherQueue events, CompletableFuture<Set<ServiceKey>> first) {}
 
     private static final class Watch {
         private final NamePattern group;
@@ -67,22 +63,30 @@ public final class FuzzyWatches {
     private final ClientLoop loop;
     private final RedoService redo;
     private final String namespace;
-    private final Executor shared;
+    private final ListenerThreads threads;
     private final Map<String, Watch> watches = new LinkedHashMap<>();
 
-    public FuzzyWatches(ClientLoop loop, RedoService redo, String namespace, Executor shared) {
+    public FuzzyWatches(ClientLoop loop, RedoService redo, String namespace, ListenerThreads threads) {
         this.loop = loop;
         this.redo = redo;
         this.namespace = namespace;
-        this.shared = shared;
+        this.threads = threads;
     }
 
-    /** Adds a watcher. The result completes with the matching services after the initial sync. */
+    /**
+     * Adds a watcher. The result completes with the matching services after the initial sync.
+     *
+     * @param executor the watcher's executor; null for the shared thread
+     */
     public CompletableFuture<Set<ServiceKey>> watch(
-            Object owner, String servicePattern, String groupPattern, FuzzyWatcher watcher) {
+            Object owner,
+            String servicePattern,
+            String groupPattern,
+            FuzzyWatcher watcher,
+            @Nullable Executor executor) {
         String pattern = pattern(servicePattern, groupPattern);
-        Executor own = watcher.executor();
-        Watching watching = new Watching(owner, watcher, own == null ? shared : own, new CompletableFuture<>());
+        WatcherQueue events = new WatcherQueue(pattern, watcher, executor, threads);
+        Watching watching = new Watching(owner, watcher, events, new CompletableFuture<>());
         Watch there = watches.get(pattern);
         if (there != null) {
             there.watchers.add(watching);
@@ -182,9 +186,7 @@ public final class FuzzyWatches {
     private void repeatLater(String pattern, Watch watch) {
         loop.after(REPEAT, () -> {
             if (watches.get(pattern) == watch) {
-                Outcome.of(redo.changed(watch.entry), (nothing, failure) -> {
-                    // The watch is resent regardless of the outcome.
-                });
+                Outcome.ignore(redo.changed(watch.entry));
                 repeatLater(pattern, watch);
             }
         });
@@ -194,6 +196,7 @@ public final class FuzzyWatches {
         for (Watching each : List.copyOf(watch.watchers)) {
             if (which.test(each)) {
                 watch.watchers.remove(each);
+                each.events.end();
                 // Release a caller that still waits for the initial list.
                 each.first.complete(services(watch));
             }
@@ -203,9 +206,7 @@ public final class FuzzyWatches {
     private void endIfUnwatched(Watch watch) {
         if (watch.watchers.isEmpty() && watches.values().remove(watch)) {
             watch.entry.end();
-            Outcome.of(redo.changed(watch.entry), (nothing, failure) -> {
-                // A failure is retried, or the watch ends with the connection.
-            });
+            Outcome.ignore(redo.changed(watch.entry));
         }
     }
 
@@ -224,18 +225,7 @@ public final class FuzzyWatches {
     }
 
     private static void deliver(Watching watching, String key, boolean present, boolean initial) {
-        FuzzyWatchEvent event = new FuzzyWatchEvent(parse(key), present, initial);
-        try {
-            watching.executor.execute(() -> {
-                try {
-                    watching.watcher.onEvent(event);
-                } catch (Throwable e) { // a failing watcher must not affect the others
-                    log.warn("watcher failed: event={}", event, e);
-                }
-            });
-        } catch (Throwable e) { // the executor failed or could not start a thread
-            log.warn("watcher's executor rejected the event: event={}", event, e);
-        }
+        watching.events.offer(new FuzzyWatchEvent(parse(key), present, initial));
     }
 
     private static Set<ServiceKey> services(Watch watch) {

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Registers one ephemeral instance over HTTP and sends its heartbeats. If the server lacks the instance or the
  * registration failed, the next heartbeat registers it again.
  *
- * <p><b>Threading</b>: for the client loop.
+ * <p><b>Threading</b>: for the client loop. Any thread may read what the status needs.
  */
 final class BeatingInstance {
 
@@ -31,10 +31,10 @@ final class BeatingInstance {
     private final HttpNaming http;
     private final ServiceKey service;
     private final ClientCounters counters;
-    private Instance instance;
+    private volatile Instance instance;
 
     /** The last acknowledged registration, or null. */
-    private @Nullable Instance acknowledged;
+    private volatile @Nullable Instance acknowledged;
 
     private boolean wanted;
     private boolean light;
@@ -45,10 +45,10 @@ final class BeatingInstance {
 
     private long leaveUntilMillis;
     private long intervalMillis;
-    private @Nullable String refusal;
+    private volatile @Nullable String refusal;
 
     /** Why the server rejects heartbeats, or null. */
-    private @Nullable String beatRefusal;
+    private volatile @Nullable String beatRefusal;
 
     private int refusals;
     private long againMillis;
@@ -79,7 +79,8 @@ final class BeatingInstance {
 
     @Nullable
     String refusal() {
-        return refusal == null ? beatRefusal : refusal;
+        String ofRegistration = refusal;
+        return ofRegistration == null ? beatRefusal : ofRegistration;
     }
 
     String subject() {
@@ -167,9 +168,7 @@ final class BeatingInstance {
                 loop.after(again, () -> {
                     if (leaving) {
                         counters.repeated();
-                        Outcome.of(leave(refused + 1), (done, problem) -> {
-                            // leave() handles failures.
-                        });
+                        Outcome.ignore(leave(refused + 1));
                     }
                 });
             }
@@ -258,9 +257,7 @@ final class BeatingInstance {
             beatLater(number);
             return;
         }
-        Outcome.of(repeat(), (nothing, failure) -> {
-            // send() handles failures.
-        });
+        Outcome.ignore(repeat());
     }
 
     private void refused(Throwable failure, @Nullable Instance before) {

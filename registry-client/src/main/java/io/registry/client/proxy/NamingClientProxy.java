@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The naming operations, independent of transport. An owner is one of the naming services that share the proxy; the
@@ -60,6 +59,6 @@ public interface NamingClientProxy {
     /** Checks whether a server is reachable. */
     CompletableFuture<Boolean> up();
 
-    /** Returns the counts for one owner's registrations, or for all if the owner is null. */
-    Standing standing(@Nullable Object owner);
+    /** Returns the counts of one owner's registrations, and of all subscriptions. Thread-safe. */
+    Standing standing(Object owner);
 }

@@ -9,7 +9,6 @@ import io.registry.proto.payload.WireService;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** Routes calls to gRPC, except for persistent instances if the server accepts them only over HTTP. */
 public final class NamingClientProxyDelegate implements NamingClientProxy {
@@ -87,7 +86,7 @@ public final class NamingClientProxyDelegate implements NamingClientProxy {
     }
 
     @Override
-    public Standing standing(@Nullable Object owner) {
+    public Standing standing(Object owner) {
         return grpc.standing(owner);
     }
 }

@@ -42,7 +42,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -294,9 +293,8 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
     @Override
     public CompletableFuture<Void> withdraw(Object owner) {
         List<CompletableFuture<Void>> all = new ArrayList<>();
-        for (RedoEntry entry : List.copyOf(redo.entries())) {
-            if (entry instanceof PublicationEntry publication
-                    && !publication.of(owner).isEmpty()) {
+        for (RedoEntry entry : redo.entries()) {
+            if (entry instanceof PublicationEntry publication && publication.isWantedBy(owner)) {
                 publication.withdraw(owner);
                 all.add(redo.changed(publication));
             }
@@ -310,7 +308,7 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
     }
 
     @Override
-    public Standing standing(@Nullable Object owner) {
+    public Standing standing(Object owner) {
         GrpcConnection connection = client.connection();
         int registrations = 0;
         int registered = 0;
@@ -318,14 +316,11 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
         int subscribed = 0;
         Map<String, String> refused = new LinkedHashMap<>();
         for (RedoEntry entry : redo.entries()) {
-            if (!entry.isWanted()) {
+            if (!entry.isWantedBy(owner)) {
                 continue;
             }
             boolean satisfied = entry.satisfied(connection);
-            if (entry instanceof PublicationEntry publication) {
-                if (owner != null && publication.of(owner).isEmpty()) {
-                    continue;
-                }
+            if (entry instanceof PublicationEntry) {
                 registrations++;
                 registered += satisfied ? 1 : 0;
             } else if (entry instanceof SubscriptionEntry) {

@@ -20,6 +20,7 @@ import io.registry.client.server.ListSource;
 import io.registry.proto.payload.WireService;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,10 +57,10 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
     private static final class Poll {
         private boolean over;
         private CompletableFuture<?> asked = CompletableFuture.completedFuture(null);
-        private boolean answered;
+        private volatile boolean answered;
 
         /** Why the server rejects the poll, or null. */
-        private @Nullable String refusal;
+        private volatile @Nullable String refusal;
 
         private int refusals;
 
@@ -80,7 +81,7 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
     private final ServiceCache cache;
     private final AskedLists queryCache;
     private final ClientCounters counters;
-    private final Map<InstanceOf, BeatingInstance> beating = new LinkedHashMap<>();
+    private final Map<InstanceOf, BeatingInstance> beating = Collections.synchronizedMap(new LinkedHashMap<>());
 
     /** The number of owners that registered each instance. */
     private final Map<Place, Integer> places = new HashMap<>();
@@ -88,7 +89,7 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
     /** Instances whose deregistration may still be pending. */
     private final Map<Place, BeatingInstance> leaving = new LinkedHashMap<>();
 
-    private final Map<ServiceKey, Poll> polls = new LinkedHashMap<>();
+    private final Map<ServiceKey, Poll> polls = Collections.synchronizedMap(new LinkedHashMap<>());
     private boolean closed;
 
     public NamingHttpClientProxy(
@@ -133,8 +134,7 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
         if (beating.put(key, beats) == null) {
             places.merge(key.place(), 1, Integer::sum);
         }
-        CompletableFuture<Void> call = beats.register(instance);
-        Outcome.of(call, (nothing, failure) -> {
+        return Outcome.after(beats.register(instance), (nothing, failure) -> {
             if (!beats.isWanted()) {
                 // The first registration was rejected; its caller receives the error.
                 if (beating.get(key) == beats) {
@@ -144,13 +144,10 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
                     beats.forget();
                 } else {
                     // Resume the deregistration that this registration superseded.
-                    Outcome.of(leave(key, beats), (left, problem) -> {
-                        // The instance retries by itself.
-                    });
+                    Outcome.ignore(leave(key, beats));
                 }
             }
         });
-        return call;
     }
 
     @Override
@@ -162,10 +159,13 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
                 gone.add(each.instance);
             }
         }
-        List<CompletableFuture<Void>> all = new ArrayList<>();
-        all.add(deregister(owner, service, gone));
-        instances.forEach(instance -> all.add(register(owner, service, instance)));
-        return allOf(all);
+        CompletableFuture<Void> removed = deregister(owner, service, gone);
+        List<CompletableFuture<Void>> added = new ArrayList<>();
+        instances.forEach(instance -> added.add(register(owner, service, instance)));
+        CompletableFuture<Void> result = CompletableFuture.allOf(removed, allOf(added));
+        // After a timeout, a rejection must not revert a registration.
+        added.forEach(each -> Outcome.givesUp(result, each));
+        return result;
     }
 
     @Override
@@ -349,12 +349,12 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
     }
 
     @Override
-    public Standing standing(@Nullable Object owner) {
+    public Standing standing(Object owner) {
         int registrations = 0;
         int registered = 0;
         Map<String, String> refused = new LinkedHashMap<>();
-        for (Map.Entry<InstanceOf, BeatingInstance> each : beating.entrySet()) {
-            if (owner != null && each.getKey().owner != owner) {
+        for (Map.Entry<InstanceOf, BeatingInstance> each : List.copyOf(beating.entrySet())) {
+            if (each.getKey().owner != owner) {
                 continue;
             }
             registrations++;
@@ -364,14 +364,16 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
                 refused.put(each.getValue().subject(), refusal);
             }
         }
-        polls.forEach((service, poll) -> {
-            if (poll.refusal != null) {
-                refused.put(subject(service), poll.refusal);
+        List<Map.Entry<ServiceKey, Poll>> polled = List.copyOf(polls.entrySet());
+        int answered = 0;
+        for (Map.Entry<ServiceKey, Poll> each : polled) {
+            answered += each.getValue().answered ? 1 : 0;
+            String refusal = each.getValue().refusal;
+            if (refusal != null) {
+                refused.put(subject(each.getKey()), refusal);
             }
-        });
-        int answered =
-                (int) polls.values().stream().filter(poll -> poll.answered).count();
-        return new Standing(registrations, registered, polls.size(), answered, refused);
+        }
+        return new Standing(registrations, registered, polled.size(), answered, refused);
     }
 
     private static CompletableFuture<Void> allOf(List<CompletableFuture<Void>> all) {

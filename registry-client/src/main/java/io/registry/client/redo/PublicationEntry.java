@@ -40,6 +40,9 @@ public final class PublicationEntry extends RedoEntry {
     /** The desired instances by owner. The inner maps are never modified. */
     private Map<Object, Map<InstanceKey, Instance>> owners = new LinkedHashMap<>();
 
+    /** A copy of the keys of {@link #owners} for other threads. */
+    private volatile Set<Object> wantedBy = Set.of();
+
     /** The content of the last request. */
     private Map<Object, Map<InstanceKey, Instance>> sent = Map.of();
 
@@ -105,11 +108,6 @@ public final class PublicationEntry extends RedoEntry {
         before.remove(owner);
     }
 
-    /** Returns an unmodifiable copy of an owner's desired instances. */
-    public Collection<Instance> of(Object owner) {
-        return List.copyOf(owners.getOrDefault(owner, Map.of()).values());
-    }
-
     @Override
     public String subject() {
         return "registration " + service.groupedName();
@@ -118,6 +116,17 @@ public final class PublicationEntry extends RedoEntry {
     @Override
     int order() {
         return 0;
+    }
+
+    @Override
+    void changed() {
+        super.changed();
+        wantedBy = Set.copyOf(owners.keySet());
+    }
+
+    @Override
+    public boolean isWantedBy(Object owner) {
+        return wantedBy.contains(owner);
     }
 
     @Override

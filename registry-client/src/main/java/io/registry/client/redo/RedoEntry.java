@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each change creates a new version. An acknowledgement is valid only for the connection on which it arrived.
  *
- * <p><b>Threading</b>: for the client loop.
+ * <p><b>Threading</b>: for the client loop. Any thread may read what the status needs: {@link #subject}, {@link
+ * #isWantedBy}, {@link #satisfied} and {@link #refusal}.
  */
 public abstract class RedoEntry {
 
@@ -26,14 +27,13 @@ public abstract class RedoEntry {
     @Nullable
     Object key;
 
-    long wanted;
-    long acknowledged = -1;
+    volatile long wanted;
+    volatile long acknowledged = -1;
     long sentVersion = -1;
     boolean inFlight;
 
     /** The connection of {@link #acknowledged}; null before the first acknowledgement. */
-    @Nullable
-    GrpcConnection acknowledgedOn;
+    volatile @Nullable GrpcConnection acknowledgedOn;
 
     /** The connection of the last request, for which the server may hold state. */
     @Nullable
@@ -61,7 +61,7 @@ public abstract class RedoEntry {
     /** Fires at {@link #againMillis}. */
     ClientLoop.Timer retry = () -> {};
 
-    private @Nullable String refusal;
+    private volatile @Nullable String refusal;
 
     /** Describes the entry for logs and the status. */
     public abstract String subject();
@@ -116,9 +116,13 @@ public abstract class RedoEntry {
     }
 
     /** Starts a new version of the desired state. */
-    final void changed() {
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the loop writes
+    void changed() {
         wanted++;
     }
+
+    /** Whether the entry counts in the status of one of the naming services that share it. */
+    public abstract boolean isWantedBy(Object owner);
 
     /** Whether the desired state is non-empty. An empty entry may still have a removal to send. */
     public final boolean isWanted() {

@@ -13,7 +13,7 @@ import io.registry.proto.envelope.Envelope;
 import io.registry.proto.payload.Ack;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -50,7 +50,7 @@ public final class RedoService {
     private final TokenSource tokens;
     private final Duration interval;
     private final ClientCounters counters;
-    private final Map<Object, RedoEntry> entries = new LinkedHashMap<>();
+    private final Map<Object, RedoEntry> entries = Collections.synchronizedMap(new LinkedHashMap<>());
     private final Set<RedoEntry> queue = new LinkedHashSet<>();
     private int inFlight;
     private boolean closed;
@@ -75,8 +75,9 @@ public final class RedoService {
         queue.clear();
     }
 
-    public Collection<RedoEntry> entries() {
-        return entries.values();
+    /** Returns a copy of the entries. Thread-safe. */
+    public List<RedoEntry> entries() {
+        return List.copyOf(entries.values());
     }
 
     public @Nullable RedoEntry entry(Object key) {

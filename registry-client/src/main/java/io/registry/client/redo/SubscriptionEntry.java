@@ -16,7 +16,7 @@ public final class SubscriptionEntry extends RedoEntry {
 
     private final ServiceKey service;
     private final BiConsumer<GrpcConnection, Envelope> answers;
-    private boolean following = true;
+    private volatile boolean following = true;
     private boolean sent;
 
     /**
@@ -44,6 +44,11 @@ public final class SubscriptionEntry extends RedoEntry {
     @Override
     int order() {
         return 1;
+    }
+
+    @Override
+    public boolean isWantedBy(Object owner) {
+        return following;
     }
 
     @Override

@@ -17,7 +17,7 @@ public final class WatchEntry extends RedoEntry {
     private final String namespace;
     private final String pattern;
     private final Set<String> known = new TreeSet<>();
-    private boolean watching;
+    private volatile boolean watching;
     private boolean initialized;
 
     /**
@@ -63,6 +63,11 @@ public final class WatchEntry extends RedoEntry {
     @Override
     int order() {
         return 2;
+    }
+
+    @Override
+    public boolean isWantedBy(Object owner) {
+        return watching;
     }
 
     @Override

@@ -84,13 +84,7 @@ public abstract class ClientLoop {
             try {
                 CompletableFuture<T> asked = task.get();
                 Outcome.givesUp(result, asked);
-                Outcome.of(asked, (value, failure) -> {
-                    if (failure == null) {
-                        result.complete(value);
-                    } else {
-                        result.completeExceptionally(failure);
-                    }
-                });
+                Outcome.of(asked, (value, failure) -> Outcome.complete(result, value, failure));
             } catch (RuntimeException | Error e) {
                 result.completeExceptionally(e);
             }

@@ -18,6 +18,12 @@ public interface ClientRuntime {
     /** Returns the thread for listeners that have no executor. */
     Executor listeners();
 
+    /**
+     * Returns a thread-per-task executor for application code that must delay nothing else: the callbacks of
+     * asynchronous calls, and the executors of listeners.
+     */
+    Executor callbacks();
+
     /** Returns the thread for file I/O. */
     Executor files();
 

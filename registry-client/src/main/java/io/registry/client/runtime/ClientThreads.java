@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The production runtime: the loop, a listener thread, a file thread, and one thread per blocking network call, so that
- * a hanging server affects only its own callers. Idle threads exit, except the loop. All are daemons named {@code
+ * The production runtime: the loop, a listener thread, a file thread, and one thread per blocking network call or
+ * callback, so that a hanging server or callback affects only its own callers. Idle threads exit, except the loop. All are daemons named {@code
  * registry-client-…}.
  */
 public final class ClientThreads implements ClientRuntime {
@@ -27,6 +27,8 @@ public final class ClientThreads implements ClientRuntime {
     private final ThreadPoolExecutor files = threads("registry-client-io", 1, new LinkedBlockingQueue<>());
     private final ThreadPoolExecutor calls =
             threads("registry-client-call", Integer.MAX_VALUE, new SynchronousQueue<>());
+    private final ThreadPoolExecutor callbacks =
+            threads("registry-client-callback", Integer.MAX_VALUE, new SynchronousQueue<>());
 
     /** Starts the loop; the others start when they are needed. */
     public ClientThreads() {}
@@ -47,6 +49,11 @@ public final class ClientThreads implements ClientRuntime {
     }
 
     @Override
+    public Executor callbacks() {
+        return callbacks;
+    }
+
+    @Override
     public Executor files() {
         return files;
     }
@@ -60,6 +67,8 @@ public final class ClientThreads implements ClientRuntime {
     @Override
     public void close() {
         listeners.shutdownNow();
+        // Not awaited: this may be one of them.
+        callbacks.shutdown();
         // Let pending file writes and HTTP calls finish within the timeout.
         files.shutdown();
         calls.shutdown();

@@ -23,11 +23,51 @@ public final class Outcome {
     public static <T> void of(CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> handler) {
         future.whenComplete((value, failure) -> {
             try {
-                handler.accept(value, failure instanceof CompletionException wrapped ? wrapped.getCause() : failure);
+                handler.accept(value, unwrap(failure));
             } catch (RuntimeException | Error e) {
                 log.error("client bug: completion handler failed", e);
             }
         });
+    }
+
+    /**
+     * Returns a future with the same outcome that completes after a handler has run. Cancelling it cancels the source.
+     */
+    public static <T> CompletableFuture<T> after(
+            CompletableFuture<T> source, BiConsumer<T, @Nullable Throwable> handler) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        givesUp(result, source);
+        of(source, (value, failure) -> {
+            try {
+                handler.accept(value, failure);
+            } finally {
+                complete(result, value, failure);
+            }
+        });
+        return result;
+    }
+
+    /** Marks a future that nobody waits for, because the work behind it retries or reports its own failures. */
+    public static void ignore(CompletableFuture<?> future) {
+        of(future, (value, failure) -> {
+            if (failure != null) {
+                log.debug("background request failed: cause={}", failure.toString());
+            }
+        });
+    }
+
+    /** Completes a future with the failure if there is one, else with the value. */
+    public static <T> void complete(CompletableFuture<T> future, T value, @Nullable Throwable failure) {
+        if (failure == null) {
+            future.complete(value);
+        } else {
+            future.completeExceptionally(failure);
+        }
+    }
+
+    /** Returns the failure that a dependent stage has wrapped. */
+    public static @Nullable Throwable unwrap(@Nullable Throwable failure) {
+        return failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
     }
 
     /** Cancels {@code source} when {@code result} is cancelled. */

@@ -20,7 +20,8 @@ class ChangeNotifierTest {
     private final List<Integer> told = new ArrayList<>();
     private final List<Runnable> later = new ArrayList<>();
     private String executor = "works";
-    private final ChangeNotifier notifier = new ChangeNotifier(this::execute, this::afterwards, Duration.ofSeconds(1));
+    private final ChangeNotifier notifier = new ChangeNotifier(
+            new ListenerThreads(this::execute, Runnable::run, this::afterwards, Duration.ofSeconds(1)));
 
     private void execute(Runnable task) {
         switch (executor) {
@@ -43,6 +44,7 @@ class ChangeNotifierTest {
                 ORDERS,
                 InstanceSelector.all(),
                 change -> told.add(change.instances().size()),
+                null,
                 List.of());
         notifier.changed(ORDERS, List.of(Instance.of("10.0.0.1", 80)));
 
@@ -63,6 +65,7 @@ class ChangeNotifierTest {
                 ORDERS,
                 InstanceSelector.all(),
                 change -> told.add(change.instances().size()),
+                null,
                 List.of());
         executor = "is full";
 

@@ -77,6 +77,7 @@ final class Lookups {
 
     private final Set<Lookup> found = new TreeSet<>();
     private String output = "";
+    private String errors = "";
 
     private Lookups() {}
 
@@ -91,7 +92,8 @@ final class Lookups {
         try {
             Thread reader =
                     new Thread(() -> lookups.output = read(machine.process().getInputStream()));
-            Thread errors = new Thread(() -> read(machine.process().getErrorStream()));
+            Thread errors =
+                    new Thread(() -> lookups.errors = read(machine.process().getErrorStream()));
             reader.start();
             errors.start();
             lookups.watch(machine);
@@ -110,7 +112,7 @@ final class Lookups {
 
     /** Returns what the program printed. */
     String output() {
-        return output;
+        return output + errors;
     }
 
     private static Connector.Argument argument(Map<String, Connector.Argument> settings, String name) {

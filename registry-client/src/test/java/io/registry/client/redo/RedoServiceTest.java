@@ -54,6 +54,11 @@ class RedoServiceTest {
         private boolean failed;
 
         @Override
+        public boolean isWantedBy(Object owner) {
+            return true;
+        }
+
+        @Override
         boolean unwanted() {
             if (!failed) {
                 failed = true;

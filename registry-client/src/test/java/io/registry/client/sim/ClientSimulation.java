@@ -298,7 +298,7 @@ public final class ClientSimulation {
         }
     }
 
-    /** Returns in what the registry or a listener differs from what is wanted; null for nothing. */
+    /** Returns in what the registry, a listener or a lookup differs from what is wanted; null for nothing. */
     private @Nullable String difference() {
         String unregistered = unregistered();
         if (unregistered != null) {
@@ -312,6 +312,14 @@ public final class ClientSimulation {
                 Map<String, Double> received = weights(each.getValue().instances());
                 if (!received.equals(wanted)) {
                     return application + " was told of " + each.getKey().name() + " " + received + ", wanted " + wanted;
+                }
+            }
+            for (Map.Entry<ServiceKey, List<Instance>> each :
+                    application.lookups().entrySet()) {
+                Map<String, Double> wanted = truth.getOrDefault(each.getKey(), Map.of());
+                Map<String, Double> found = weights(each.getValue());
+                if (!found.equals(wanted)) {
+                    return application + " looks up " + each.getKey().name() + " " + found + ", wanted " + wanted;
                 }
             }
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.MethodDescriptor.MethodType;
 import io.registry.api.NamingService;
 import io.registry.api.error.ErrorCode;
+import io.registry.api.listen.ServiceListener;
 import io.registry.client.Transport;
 import io.registry.client.runtime.ClientTimeouts;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,21 @@ class OutageReadTest {
         sim.server.start();
         sim.client(transport).registerInstance("s", "10.1.0.1", 80);
         sim.time.pass(15_000);
+        assertThat(naming.getAllInstances("s")).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void lookupsKeepTheirListWhenTheLastListenerLeaves(Transport transport) {
+        sim.client(Transport.GRPC).registerInstance("s", "10.1.0.1", 80);
+        NamingService naming = sim.client(transport);
+        ServiceListener listener = change -> {};
+        naming.subscribe("s", listener);
+        assertThat(naming.getAllInstances("s")).hasSize(1);
+        sim.crash();
+
+        naming.unsubscribe("s", listener);
+
         assertThat(naming.getAllInstances("s")).hasSize(1);
     }
 

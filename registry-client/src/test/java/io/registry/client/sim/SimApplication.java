@@ -7,6 +7,7 @@ import io.registry.api.listen.ServiceChange;
 import io.registry.api.listen.ServiceListener;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
+import io.registry.api.select.InstanceSelector;
 import io.registry.client.RegistryClient;
 import io.registry.client.SimulatedServices;
 import io.registry.client.Transport;
@@ -19,13 +20,18 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +55,11 @@ final class SimApplication {
     private final String ip;
     private final List<ServiceKey> services;
     private final NamingService naming;
+    private final SimReader reader;
+
+    /** Decides between a blocking call and its asynchronous twin. */
+    private final Chance style;
+
     private final Map<ServiceKey, Instance> wanted = new TreeMap<>();
     /** When it began to be registered, or ceased to be. */
     private final Map<ServiceKey, Long> changed = new TreeMap<>();
@@ -147,6 +158,9 @@ final class SimApplication {
                     return made;
                 })
                 .build(builder);
+        this.reader =
+                new SimReader(time, naming, Objects.requireNonNull(runtime).loop()::inLoop);
+        this.style = chance.of("style");
     }
 
     private void note(String what, ServiceKey service, Object how) {
@@ -184,13 +198,20 @@ final class SimApplication {
 
     /** Does something now and then, from now on, until the time is over. */
     void live(long untilMillis) {
+        if (style.odds(0.5)) {
+            reader.live(chance.of("reader"), services, untilMillis);
+        }
+        actLater(untilMillis);
+    }
+
+    private void actLater(long untilMillis) {
         process.after(chance.upTo(THINK_MILLIS_MAX), () -> {
             if (time.nowMillis() < untilMillis) {
                 busy = true;
                 calledMillis = time.nowMillis();
                 act();
                 busy = false;
-                live(untilMillis);
+                actLater(untilMillis);
             }
         });
     }
@@ -209,6 +230,26 @@ final class SimApplication {
         }
     }
 
+    /** Makes a call in either style; both must have the same outcome. */
+    private void call(Runnable blocking, Supplier<CompletionStage<Void>> asynchronous) {
+        if (style.odds(0.5)) {
+            blocking.run();
+            return;
+        }
+        CompletableFuture<Void> stage = reader.checked(asynchronous.get().toCompletableFuture());
+        time.passUntil(stage::isDone, SimReader.STAGE_MILLIS_MAX);
+        try {
+            stage.getNow(null);
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RegistryException failure ? failure : e;
+        }
+    }
+
+    /** Returns the lists that its non-blocking lookups give. */
+    Map<ServiceKey, List<Instance>> lookups() {
+        return reader.lists();
+    }
+
     /** An expired token never reaches the application: the client renews it. */
     private void failed(RegistryException e) {
         if (e.code() == ErrorCode.FORBIDDEN && isWellSince.test(calledMillis)) {
@@ -219,14 +260,16 @@ final class SimApplication {
     /** Returns what the application has to complain of; null for nothing. */
     @Nullable
     String complaint() {
-        return complaint;
+        return complaint == null && reader.complaint() != null ? ip + " " + reader.complaint() : complaint;
     }
 
     private void register(ServiceKey service) {
         Instance instance =
                 Instance.builder(ip, 80).weight(chance.between(1, 9)).build();
         try {
-            naming.registerInstance(service.name(), service.group(), instance);
+            call(
+                    () -> naming.registerInstance(service.name(), service.group(), instance),
+                    () -> naming.registerInstanceAsync(service.name(), service.group(), instance));
             want(service, instance);
             note("has registered", service, instance.weight());
         } catch (RegistryException e) {
@@ -249,7 +292,9 @@ final class SimApplication {
         Instance instance = wanted.remove(service);
         if (instance != null) {
             try {
-                naming.deregisterInstance(service.name(), service.group(), instance);
+                call(
+                        () -> naming.deregisterInstance(service.name(), service.group(), instance),
+                        () -> naming.deregisterInstanceAsync(service.name(), service.group(), instance));
                 note("has left", service, "");
             } catch (RegistryException e) {
                 failed(e);
@@ -264,13 +309,17 @@ final class SimApplication {
         if (listener != null && chance.odds(0.2)) {
             listeners.remove(service);
             note("follows no longer", service, "");
-            naming.unsubscribe(service.name(), service.group(), listener);
+            call(
+                    () -> naming.unsubscribe(service.name(), service.group(), listener),
+                    () -> naming.unsubscribeAsync(service.name(), service.group(), InstanceSelector.all(), listener));
             return;
         }
         RecordingListener another =
                 listener == null ? new RecordingListener(service, chance.odds(0.3) ? this::failing : null) : listener;
         try {
-            naming.subscribe(service.name(), service.group(), another);
+            call(
+                    () -> naming.subscribe(service.name(), service.group(), another),
+                    () -> naming.subscribeAsync(service.name(), service.group(), InstanceSelector.all(), another));
             listeners.put(service, another);
             note("follows", service, "");
         } catch (RegistryException e) {

@@ -93,6 +93,11 @@ public final class SimRuntime implements ClientRuntime {
     }
 
     @Override
+    public Executor callbacks() {
+        return calls();
+    }
+
+    @Override
     public Executor files() {
         return task -> {};
     }

@@ -1,0 +1,215 @@
+package io.registry.client;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.client.runtime.ClientLoop;
+import io.registry.client.runtime.Outcome;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs one naming service's calls on the loop, and hands their results to the application: to a waiting thread, or to
+ * a stage that completes off the loop.
+ *
+ * <p>Calls time out on the loop. A rejection therefore either reaches the caller and is reverted, or comes too late and
+ * is retried; it cannot fall between the two.
+ *
+ * <p><b>Threading</b>: any thread.
+ */
+final class Calls {
+
+    private static final Logger log = LoggerFactory.getLogger(Calls.class);
+
+    /** How much longer than its timeout a thread waits for a call, in case the loop is stalled. */
+    private static final Duration STALL_MAX = Duration.ofSeconds(1);
+
+    private final NamingCore core;
+    private final ClientLoop loop;
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    /** The unfinished calls and stages, each with the action that ends it at the close. */
+    private final Map<CompletableFuture<?>, Runnable> unfinished = new ConcurrentHashMap<>();
+
+    private volatile boolean aborted;
+
+    /** Set on the loop, so that calls made before the close still run, and later ones leave nothing behind. */
+    private boolean refusing;
+
+    /** Set on the loop while the close withdraws requests. A request that ends then has had no response. */
+    private boolean withdrawing;
+
+    Calls(NamingCore core) {
+        this.core = core;
+        this.loop = core.loop();
+    }
+
+    boolean isClosed() {
+        return closed.get();
+    }
+
+    void checkOpen() {
+        if (closed.get()) {
+            throw closedFailure();
+        }
+    }
+
+    /** Starts a call with the default timeout. Its result completes on the loop, and is not for the application. */
+    <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> task) {
+        return start(task, core.callMax());
+    }
+
+    /** Starts a call. When it times out, the task's future is cancelled. */
+    <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> task, Duration max) {
+        return startUntimed(() -> timed(task.get(), max));
+    }
+
+    /** Starts a call that waits until a server responds or the service closes. */
+    <T> CompletableFuture<T> startUntimed(Supplier<CompletableFuture<T>> task) {
+        checkOpen();
+        CompletableFuture<T> call =
+                loop.call(() -> refusing ? CompletableFuture.failedFuture(closedFailure()) : task.get());
+        track(call, () -> call.completeExceptionally(closedFailure()));
+        return call;
+    }
+
+    private <T> CompletableFuture<T> timed(CompletableFuture<T> request, Duration max) {
+        if (request.isDone()) {
+            return request;
+        }
+        CompletableFuture<T> result = new CompletableFuture<>();
+        ClientLoop.Timer timer = loop.after(max, () -> request.cancel(false));
+        Outcome.of(request, (value, failure) -> {
+            timer.cancel();
+            if (withdrawing) {
+                result.completeExceptionally(closedFailure());
+            } else {
+                Outcome.complete(result, value, request.isCancelled() ? core.timeout(max) : failure);
+            }
+        });
+        return result;
+    }
+
+    /** Waits for a call that has the default timeout. */
+    <T> T await(CompletableFuture<T> call) {
+        return await(call, core.callMax());
+    }
+
+    /** Waits for a call that has the given timeout. */
+    <T> T await(CompletableFuture<T> call, Duration max) {
+        if (loop.inLoop()) {
+            throw new RegistryException(ErrorCode.ILLEGAL_STATE, "blocking call on the client's event loop");
+        }
+        try {
+            return loop.await(call, max.plus(STALL_MAX));
+        } catch (TimeoutException e) {
+            throw core.timeout(max);
+        } catch (ExecutionException e) {
+            throw forCaller(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new RegistryException(ErrorCode.UNREACHABLE, "interrupted while waiting for a server");
+        }
+    }
+
+    /** Starts a call and returns a stage for the application. A call that cannot start gives a failed stage. */
+    <T> CompletableFuture<T> stage(Supplier<CompletableFuture<T>> starter) {
+        try {
+            return offLoop(starter.get());
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Returns a future on whose callbacks application code may block. */
+    <T> CompletableFuture<T> offLoop(CompletableFuture<T> call) {
+        CompletableFuture<T> stage = new CompletableFuture<>();
+        Runnable finish = () -> Outcome.of(
+                call, (value, failure) -> Outcome.complete(stage, value, failure == null ? null : forCaller(failure)));
+        Outcome.of(call, (value, failure) -> {
+            if (loop.inLoop()) {
+                handOver(finish);
+            } else {
+                finish.run();
+            }
+        });
+        track(stage, () -> {
+            call.completeExceptionally(closedFailure());
+            finish.run();
+        });
+        return stage;
+    }
+
+    private void handOver(Runnable finish) {
+        try {
+            core.callbacks().execute(finish);
+        } catch (RuntimeException | Error e) {
+            log.warn("cannot start a thread to complete a call, retrying", e);
+            loop.after(loop.timeouts().executor(), () -> handOver(finish));
+        }
+    }
+
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
+    private void track(CompletableFuture<?> future, Runnable abort) {
+        if (future.isDone()) {
+            return;
+        }
+        unfinished.put(future, abort);
+        Outcome.of(future, (value, failure) -> unfinished.remove(future));
+        if (aborted) {
+            abort.run();
+        }
+    }
+
+    /**
+     * Refuses further calls, runs a last task on the loop, and waits for it and for the running calls. Calls that are
+     * unfinished after that fail.
+     *
+     * @return false if the service was already closed
+     */
+    boolean close(Supplier<CompletableFuture<Void>> last, Duration max) {
+        if (!closed.compareAndSet(false, true)) {
+            return false;
+        }
+        CompletableFuture<Void> left = loop.call(() -> {
+            refusing = true;
+            withdrawing = true;
+            try {
+                return last.get();
+            } finally {
+                withdrawing = false;
+            }
+        });
+        CompletableFuture<Void> running =
+                CompletableFuture.allOf(unfinished.keySet().toArray(new CompletableFuture<?>[0]));
+        try {
+            loop.await(CompletableFuture.allOf(left, running), max);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            log.debug("closing without a response; the server removes the registrations of a closed connection", e);
+        }
+        aborted = true;
+        unfinished.values().forEach(Runnable::run);
+        return true;
+    }
+
+    /** Returns an exception with the caller's stack trace: the original was created on the loop and may be shared. */
+    private static RegistryException forCaller(@Nullable Throwable failure) {
+        return failure instanceof RegistryException known
+                ? new RegistryException(known.code(), known.getMessage())
+                : new RegistryException(ErrorCode.INTERNAL, String.valueOf(failure));
+    }
+
+    private static RegistryException closedFailure() {
+        return new RegistryException(ErrorCode.ILLEGAL_STATE, "this naming service was closed");
+    }
+}
