@@ -55,6 +55,7 @@
     <spring-boot.version>4.1.2</spring-boot.version>
     <spring-cloud-commons.version>5.0.3</spring-cloud-commons.version>
     <spring-cloud-gateway.version>5.0.3</spring-cloud-gateway.version>
+    <spring-cloud-openfeign.version>5.0.3</spring-cloud-openfeign.version>
     <spring-boot-admin.version>4.1.2</spring-boot-admin.version>
     <grpc.version>1.85.1</grpc.version>
     <ratis.version>3.3.0</ratis.version>
@@ -144,6 +145,11 @@
         <groupId>org.springframework.cloud</groupId>
         <artifactId>spring-cloud-starter-gateway-server-webflux</artifactId>
         <version>${spring-cloud-gateway.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.cloud</groupId>
+        <artifactId>spring-cloud-starter-openfeign</artifactId>
+        <version>${spring-cloud-openfeign.version}</version>
       </dependency>
       <dependency>
         <groupId>de.codecentric</groupId>

@@ -1,0 +1,88 @@
+package io.registry.spring.outage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.registry.junit.Registry;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** An application starts without its registry, and serves what it knows through an outage and a restart. */
+class OutageIT {
+
+    /** More than the calls of one request timeout, so that some come after it. */
+    private static final int UNCACHED_CALLS = 50;
+
+    private static final Registry REGISTRY = Registry.started();
+
+    @BeforeEach
+    void mend() {
+        REGISTRY.mend();
+    }
+
+    @AfterAll
+    static void stop() {
+        REGISTRY.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void cachedRoutesOutlastTheRegistry(Kind kind, @TempDir Path cache) throws Exception {
+        try (Provider provider = new Provider(REGISTRY.serverAddr(), cache.resolve("provider"))) {
+            provider.register("stock");
+            REGISTRY.cut();
+
+            try (Consumer consumer = new Consumer(kind, REGISTRY.serverAddr(), cache)) {
+                assertHealthy(consumer);
+                REGISTRY.mend();
+                until("stock is routed", () -> consumer.get("/stock/").statusCode() == 200 && consumer.isConnected());
+
+                REGISTRY.cut();
+                assertServesDuringUncachedCalls(consumer);
+                assertHealthy(consumer);
+            }
+
+            try (Consumer restarted = new Consumer(kind, REGISTRY.serverAddr(), cache)) {
+                assertThat(restarted.get("/stock/").statusCode())
+                        .as("from the disk cache")
+                        .isEqualTo(200);
+
+                REGISTRY.mend();
+                provider.register("unused");
+                until("unused is routed", () -> restarted.get("/unused/").statusCode() == 200);
+            }
+        }
+    }
+
+    private static void assertServesDuringUncachedCalls(Consumer consumer) {
+        try (UncachedCalls uncached = new UncachedCalls(consumer)) {
+            until("the uncached calls are made", () -> {
+                assertThat(consumer.get("/stock/").statusCode()).isEqualTo(200);
+                return uncached.count() >= UNCACHED_CALLS;
+            });
+            assertThat(uncached.statuses())
+                    .allSatisfy(status -> assertThat(status).isIn(500, 503));
+        }
+    }
+
+    private static void assertHealthy(Consumer consumer) {
+        HttpResponse<String> health = consumer.get("/actuator/health");
+        assertThat(health.statusCode()).as(health.body()).isEqualTo(200);
+        assertThat(health.body()).contains("\"registry\":{").doesNotContain("\"registry\":{\"status\":\"UP\"");
+    }
+
+    private static void until(String what, Callable<Boolean> condition) {
+        await(what)
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(50))
+                .atMost(Duration.ofMinutes(2))
+                .until(condition);
+    }
+}
