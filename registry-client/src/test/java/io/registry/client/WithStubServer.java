@@ -1,6 +1,7 @@
 package io.registry.client;
 
 import io.registry.api.NamingService;
+import io.registry.client.stub.Await;
 import io.registry.client.stub.StubServer;
 import io.registry.proto.envelope.Envelope;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ abstract class WithStubServer {
     @BeforeEach
     void start() {
         server = StubServer.start();
-        naming = client(server.address()).build();
+        naming = Await.connected(client(server.address()).build());
     }
 
     @AfterEach

@@ -1,5 +1,7 @@
 package io.registry.client.stub;
 
+import io.registry.api.ClientStatus;
+import io.registry.api.NamingService;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -12,9 +14,15 @@ public final class Await {
 
     private Await() {}
 
-    /** Returns when the condition holds; fails when it does not within ten seconds. */
+    /** Returns a client once it is connected. In a cold JVM that can take longer than a request timeout. */
+    public static NamingService connected(NamingService naming) {
+        until("connected", () -> naming.status().state() == ClientStatus.State.CONNECTED);
+        return naming;
+    }
+
+    /** Returns when the condition holds; fails when it does not within 30 seconds. */
     public static void until(String what, BooleanSupplier condition) {
-        Duration max = Duration.ofSeconds(10);
+        Duration max = Duration.ofSeconds(30);
         long deadline = System.nanoTime() + max.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadline > 0) {
