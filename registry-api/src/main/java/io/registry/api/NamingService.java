@@ -38,8 +38,9 @@ import java.util.stream.Collectors;
  * server may still apply it.
  *
  * <p><b>Asynchronous calls</b>: a method whose name ends in {@code Async} neither blocks nor throws. Its stage fails
- * with the exception that the blocking method would throw, after the same timeout. Calls from one thread take effect in
- * order. The stage never completes on the client's event loop or on the shared listener thread, so a callback may call
+ * with the exception that the blocking method would throw, after the same timeout; handlers may receive it inside a
+ * {@code CompletionException}. Calls from one thread take effect in
+ * order, except that those for persistent instances may overtake each other. The stage never completes on the client's event loop or on the shared listener thread, so a callback may call
  * this client. Cancelling a stage does not withdraw the call. The default implementations, for implementers that have
  * only blocking methods, run those on another thread and keep no order.
  */
@@ -197,7 +198,7 @@ public interface NamingService extends AutoCloseable {
      *
      * <p>If the list is cached, the stage is already complete. It holds the same unmodifiable {@code List} object until
      * the service changes, so a caller can keep what it derives from the list. Concurrent first lookups share one
-     * request, and their callbacks run one after another. Once that request has timed out, further lookups fail at once until the list arrives.
+     * request. Once that request has timed out, further lookups fail at once until the list arrives.
      */
     default CompletionStage<List<Instance>> getAllInstancesAsync(String serviceName, String groupName) {
         return BlockingCalls.supply(() -> getAllInstances(serviceName, groupName));

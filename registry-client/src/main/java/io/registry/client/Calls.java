@@ -5,7 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.client.runtime.ClientLoop;
 import io.registry.client.runtime.Outcome;
 import java.time.Duration;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -36,8 +36,7 @@ final class Calls {
     private final ClientLoop loop;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** The unfinished calls and stages, each with the action that ends it at the close. */
-    private final Map<CompletableFuture<?>, Runnable> unfinished = new ConcurrentHashMap<>();
+    private final Set<CompletableFuture<?>> unfinished = ConcurrentHashMap.newKeySet();
 
     private volatile boolean aborted;
 
@@ -69,33 +68,37 @@ final class Calls {
 
     /** Starts a call. When it times out, the task's future is cancelled. */
     <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> task, Duration max) {
-        return startUntimed(() -> timed(task.get(), max));
+        long calledNanos = loop.nowNanos();
+        return startUntimed(() -> timed(task.get(), calledNanos, max));
     }
 
     /** Starts a call that waits until a server responds or the service closes. */
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
     <T> CompletableFuture<T> startUntimed(Supplier<CompletableFuture<T>> task) {
         checkOpen();
         CompletableFuture<T> call =
                 loop.call(() -> refusing ? CompletableFuture.failedFuture(closedFailure()) : task.get());
-        track(call, () -> call.completeExceptionally(closedFailure()));
+        unfinished.add(call);
+        Outcome.of(call, (value, failure) -> unfinished.remove(call));
+        if (aborted) {
+            call.completeExceptionally(closedFailure());
+        }
         return call;
     }
 
-    private <T> CompletableFuture<T> timed(CompletableFuture<T> request, Duration max) {
+    private <T> CompletableFuture<T> timed(CompletableFuture<T> request, long calledNanos, Duration max) {
         if (request.isDone()) {
             return request;
         }
-        CompletableFuture<T> result = new CompletableFuture<>();
-        ClientLoop.Timer timer = loop.after(max, () -> request.cancel(false));
-        Outcome.of(request, (value, failure) -> {
+        Duration left = max.minusNanos(loop.nowNanos() - calledNanos);
+        ClientLoop.Timer timer = loop.after(left, () -> request.cancel(false));
+        return Outcome.mapFailure(request, failure -> {
             timer.cancel();
             if (withdrawing) {
-                result.completeExceptionally(closedFailure());
-            } else {
-                Outcome.complete(result, value, request.isCancelled() ? core.timeout(max) : failure);
+                return closedFailure();
             }
+            return request.isCancelled() ? core.timeout(max) : failure;
         });
-        return result;
     }
 
     /** Waits for a call that has the default timeout. */
@@ -111,13 +114,20 @@ final class Calls {
         try {
             return loop.await(call, max.plus(STALL_MAX));
         } catch (TimeoutException e) {
+            giveUp(call);
             throw core.timeout(max);
         } catch (ExecutionException e) {
             throw forCaller(e.getCause());
         } catch (InterruptedException e) {
+            giveUp(call);
             Thread.currentThread().interrupt();
             throw new RegistryException(ErrorCode.UNREACHABLE, "interrupted while waiting for a server");
         }
+    }
+
+    /** Ends the wait for a call as its timeout would, so that a later rejection reverts nothing. */
+    private void giveUp(CompletableFuture<?> call) {
+        loop.execute(() -> call.cancel(false));
     }
 
     /** Starts a call and returns a stage for the application. A call that cannot start gives a failed stage. */
@@ -129,22 +139,13 @@ final class Calls {
         }
     }
 
-    /** Returns a future on whose callbacks application code may block. */
+    /** Returns a future that completes on a thread of its own, so that its callbacks may block. */
     <T> CompletableFuture<T> offLoop(CompletableFuture<T> call) {
         CompletableFuture<T> stage = new CompletableFuture<>();
-        Runnable finish = () -> Outcome.of(
-                call, (value, failure) -> Outcome.complete(stage, value, failure == null ? null : forCaller(failure)));
-        Outcome.of(call, (value, failure) -> {
-            if (loop.inLoop()) {
-                handOver(finish);
-            } else {
-                finish.run();
-            }
-        });
-        track(stage, () -> {
-            call.completeExceptionally(closedFailure());
-            finish.run();
-        });
+        Outcome.of(
+                call,
+                (value, failure) ->
+                        handOver(() -> Outcome.complete(stage, value, failure == null ? null : forCaller(failure))));
         return stage;
     }
 
@@ -154,18 +155,6 @@ final class Calls {
         } catch (RuntimeException | Error e) {
             log.warn("cannot start a thread to complete a call, retrying", e);
             loop.after(loop.timeouts().executor(), () -> handOver(finish));
-        }
-    }
-
-    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
-    private void track(CompletableFuture<?> future, Runnable abort) {
-        if (future.isDone()) {
-            return;
-        }
-        unfinished.put(future, abort);
-        Outcome.of(future, (value, failure) -> unfinished.remove(future));
-        if (aborted) {
-            abort.run();
         }
     }
 
@@ -188,8 +177,7 @@ final class Calls {
                 withdrawing = false;
             }
         });
-        CompletableFuture<Void> running =
-                CompletableFuture.allOf(unfinished.keySet().toArray(new CompletableFuture<?>[0]));
+        CompletableFuture<Void> running = CompletableFuture.allOf(unfinished.toArray(new CompletableFuture<?>[0]));
         try {
             loop.await(CompletableFuture.allOf(left, running), max);
         } catch (InterruptedException e) {
@@ -198,7 +186,7 @@ final class Calls {
             log.debug("closing without a response; the server removes the registrations of a closed connection", e);
         }
         aborted = true;
-        unfinished.values().forEach(Runnable::run);
+        unfinished.forEach(call -> call.completeExceptionally(closedFailure()));
         return true;
     }
 

@@ -67,9 +67,7 @@ final class Lookups {
         if (unreachable != null) {
             return CompletableFuture.failedFuture(new RegistryException(unreachable.code(), unreachable.getMessage()));
         }
-        CompletableFuture<List<Instance>> own = new CompletableFuture<>();
-        Outcome.of(shared, (instances, failure) -> Outcome.complete(own, instances, failure));
-        return own;
+        return calls.offLoop(shared);
     }
 
     /** Returns the choice among instances that a lookup has returned. */
@@ -112,6 +110,7 @@ final class Lookups {
         if (running != null) {
             return running;
         }
+        // Off the loop, which must not start a thread for each of many callers.
         Outcome.of(calls.stage(() -> attempt(service, lookup)), (instances, failure) -> {
             lookup.shared.set(null);
             Outcome.complete(mine, instances, failure);

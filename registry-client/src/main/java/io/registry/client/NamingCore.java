@@ -90,7 +90,7 @@ final class NamingCore {
     private final NamingClientProxy proxy;
     private final @Nullable EndpointList endpoint;
     private final Map<ServiceKey, Set<Object>> followers = new LinkedHashMap<>();
-    private final Outage outage = new Outage();
+    private final Outage outage = new Outage(() -> counters.figures(0).answered());
     private boolean closed;
 
     NamingCore(ClientRuntime runtime, ClientOptions options) {
@@ -310,7 +310,6 @@ final class NamingCore {
     }
 
     private void changed(ServiceView view) {
-        outage.end();
         notifier.changed(view.info().service(), view.instances());
         disk.save(view);
     }
@@ -336,7 +335,6 @@ final class NamingCore {
 
         @Override
         public void connected(GrpcConnection connection) {
-            outage.end();
             streamViews.begin();
             connection.source().onStart(() -> scheduleProbationCheck(connection));
             grpcProxy.connected();

@@ -2,36 +2,44 @@ package io.registry.client;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
- * Whether the servers have proved unreachable, so that waiting for them is pointless if a list from disk can answer.
+ * Whether the servers have proved unreachable and none has responded since. A list from disk then answers at once.
  *
  * <p><b>Threading</b>: for the client loop, but for {@link #isOn()}.
  */
 final class Outage {
 
     private final List<Runnable> waiting = new ArrayList<>();
-    private volatile boolean on;
+    private final LongSupplier responses;
+
+    /** The count of responses when the servers last proved unreachable; negative before that. */
+    private volatile long responsesAtBegin = -1;
+
+    /**
+     * Creates the state before any outage.
+     *
+     * @param responses counts the servers' responses; thread-safe
+     */
+    Outage(LongSupplier responses) {
+        this.responses = responses;
+    }
 
     boolean isOn() {
-        return on;
+        return responsesAtBegin == responses.getAsLong();
     }
 
     void begin() {
-        on = true;
+        responsesAtBegin = responses.getAsLong();
         List<Runnable> due = List.copyOf(waiting);
         waiting.clear();
         due.forEach(Runnable::run);
     }
 
-    /** Notes that a server has responded. */
-    void end() {
-        on = false;
-    }
-
     /** Runs a task now if there is an outage, else when the next one begins. */
     void whenOn(Runnable task) {
-        if (on) {
+        if (isOn()) {
             task.run();
         } else {
             waiting.add(task);

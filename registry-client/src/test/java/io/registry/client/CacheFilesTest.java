@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.api.NamingService;
 import io.registry.api.error.RegistryException;
+import io.registry.api.listen.ServiceListener;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
+import io.registry.api.select.InstanceSelector;
 import io.registry.client.stub.Await;
 import io.registry.client.stub.StubServer;
 import java.io.IOException;
@@ -85,6 +87,9 @@ class CacheFilesTest {
                             () -> naming.getAllInstances("orders").size()))
                     .succeedsWithin(Duration.ofSeconds(20))
                     .isEqualTo(1);
+            ServiceListener passing = change -> {};
+            var unused = naming.subscribeAsync("stock", ServiceKey.DEFAULT_GROUP, InstanceSelector.all(), passing);
+            naming.unsubscribe("stock", passing);
             assertThat(naming.getAllInstancesAsync("stock")).isCompletedWithValueMatching(list -> list.size() == 1);
             Await.until("both are wanted", () -> naming.status().subscriptions() == 2);
         }

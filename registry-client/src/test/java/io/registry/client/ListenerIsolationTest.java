@@ -86,9 +86,13 @@ class ListenerIsolationTest extends WithStubServer {
                     ? StubServer.subscribed(SERVICE, 100, Instance.of("10.0.0.1", 80))
                     : null;
         });
+        var earlier = naming.getAllInstancesAsync("s");
         var unused = naming.getAllInstancesAsync("s").whenComplete((list, failure) -> block());
+        var later = naming.getAllInstancesAsync("s");
         attached.complete(true);
 
+        assertThat(earlier).succeedsWithin(MAX_WAIT);
+        assertThat(later).succeedsWithin(MAX_WAIT);
         assertOthersAreServed();
     }
 

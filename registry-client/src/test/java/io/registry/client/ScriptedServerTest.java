@@ -96,6 +96,23 @@ class ScriptedServerTest extends WithStubServer {
     }
 
     @Test
+    void aBadInstanceDoesNotSpoilARegistrationThatFollowsAtOnce() {
+        naming.registerInstance("warm", ONE);
+        CompletableFuture<Boolean> followed = new CompletableFuture<>();
+        server.answer(request -> StubServer.body(request).contains(TWO.ip()) && followed.join()
+                ? Answers.refusal("InstanceResponse", PayloadError.INVALID_PARAMETER, "bad weather")
+                : null);
+
+        var bad = naming.registerInstanceAsync("s", "G", TWO);
+        var good = naming.registerInstanceAsync("s", "G", ONE);
+        naming.getServerStatus();
+        followed.complete(true);
+
+        assertThat(bad).failsWithin(Duration.ofSeconds(20)).withThrowableThat().withMessageContaining("bad weather");
+        assertThat(good).succeedsWithin(Duration.ofSeconds(20));
+    }
+
+    @Test
     void oneBadInstanceDoesNotSpoilTheOthersOfItsService() {
         server.answer(request -> isFor(request, "BatchInstanceRequest", "10.0.0.2")
                 ? Answers.refusal("BatchInstanceResponse", PayloadError.INVALID_PARAMETER, "bad weather")

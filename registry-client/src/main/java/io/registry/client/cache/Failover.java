@@ -111,6 +111,8 @@ public final class Failover {
             log.warn("failover directory cannot be read: directory={} cause={}", directory, e.toString());
             return services;
         }
+        // Callers recognize an unchanged list by its identity.
+        services.forEach((service, known) -> read.replace(service, known, known));
         return read;
     }
 }

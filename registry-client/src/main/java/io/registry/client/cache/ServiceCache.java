@@ -78,9 +78,10 @@ public final class ServiceCache implements KnownHosts {
         return views.values();
     }
 
+    /** Removes what servers have said of a service. A view from disk stays: nothing would load it again. */
     public void remove(ServiceKey service) {
         deferredRemovals.remove(service);
-        views.remove(service);
+        views.computeIfPresent(service, (key, view) -> view.fromServer() ? null : view);
     }
 
     /** Adds a view loaded from disk, unless the service already has one. */

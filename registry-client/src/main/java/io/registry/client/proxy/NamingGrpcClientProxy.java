@@ -41,7 +41,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -121,19 +120,12 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
 
     @Override
     public CompletableFuture<Void> register(Object owner, ServiceKey service, Instance instance) {
-        return edit(owner, service, all -> {
-            all.put(instance.key(), instance);
-            return all;
-        });
+        return put(owner, service, List.of(instance), false);
     }
 
     @Override
     public CompletableFuture<Void> registerBatch(Object owner, ServiceKey service, List<Instance> instances) {
-        return edit(owner, service, all -> {
-            all.clear();
-            instances.forEach(instance -> all.put(instance.key(), instance));
-            return all;
-        });
+        return put(owner, service, instances, true);
     }
 
     @Override
@@ -145,14 +137,20 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
         return redo.changed(publication);
     }
 
-    private CompletableFuture<Void> edit(
-            Object owner, ServiceKey service, UnaryOperator<Map<InstanceKey, Instance>> change) {
+    private CompletableFuture<Void> put(Object owner, ServiceKey service, List<Instance> instances, boolean replace) {
         PublicationKey key = new PublicationKey(service);
         PublicationEntry entry =
                 redo.entry(key) instanceof PublicationEntry there ? there : new PublicationEntry(service);
-        entry.edit(owner, change);
+        entry.put(owner, instances, replace);
         redo.add(key, entry);
-        return redo.changed(entry);
+        CompletableFuture<Void> done = redo.changed(entry);
+        Runnable keep = entry.keeper(owner, instances);
+        Outcome.of(done, (nothing, failure) -> {
+            if (done.isCancelled()) {
+                keep.run();
+            }
+        });
+        return done;
     }
 
     @Override

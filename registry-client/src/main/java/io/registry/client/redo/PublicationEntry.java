@@ -15,9 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +47,12 @@ public final class PublicationEntry extends RedoEntry {
     /** The content of the last request, minus later deregistrations. */
     private Map<Object, Map<InstanceKey, Instance>> sentAndWanted = new LinkedHashMap<>();
 
+    /** Which instances of which owners were registered since the last request. Its rejection leaves them alone. */
+    private final Set<Map.Entry<Object, InstanceKey>> newer = new HashSet<>();
+
+    /** The owners that have replaced all their instances since the last request. */
+    private final Set<Object> replaced = new HashSet<>();
+
     /** The last acknowledged content. */
     private Map<Object, Map<InstanceKey, Instance>> lastAcknowledged = Map.of();
 
@@ -73,22 +77,52 @@ public final class PublicationEntry extends RedoEntry {
         this.service = service;
     }
 
-    /** Changes an owner's desired instances. The function receives a mutable copy and returns the new state. */
-    public void edit(Object owner, UnaryOperator<Map<InstanceKey, Instance>> change) {
+    /**
+     * Adds instances to an owner's desired ones.
+     *
+     * @param replace whether they replace the owner's other instances
+     */
+    public void put(Object owner, List<Instance> instances, boolean replace) {
         if (!isAwaited()) {
             // A registration whose caller timed out must still be retried.
             before = new LinkedHashMap<>(owners);
         }
-        Map<InstanceKey, Instance> next = change.apply(new LinkedHashMap<>(owners.getOrDefault(owner, Map.of())));
-        if (next.isEmpty()) {
+        if (replace) {
             owners.remove(owner);
+            replaced.add(owner);
         } else {
-            owners.put(owner, next);
+            instances.forEach(instance -> newer.add(Map.entry(owner, instance.key())));
+        }
+        add(owners, owner, instances);
+    }
+
+    /** Returns the action that protects the last {@link #put} from a revert, for when its caller stops waiting. */
+    public Runnable keeper(Object owner, List<Instance> instances) {
+        long version = wanted;
+        return () -> {
+            Map<InstanceKey, Instance> now = owners.getOrDefault(owner, Map.of());
+            List<Instance> stillWanted = instances.stream()
+                    .filter(instance -> now.containsKey(instance.key()))
+                    .toList();
+            add(before, owner, stillWanted);
+            if (sentVersion < version) {
+                // The response to an older request makes this the state to revert to.
+                add(sentAndWanted, owner, stillWanted);
+            }
+        };
+    }
+
+    private static void add(Map<Object, Map<InstanceKey, Instance>> state, Object owner, List<Instance> instances) {
+        Map<InstanceKey, Instance> next = new LinkedHashMap<>(state.getOrDefault(owner, Map.of()));
+        instances.forEach(instance -> next.put(instance.key(), instance));
+        if (!next.isEmpty()) {
+            state.put(owner, next);
         }
     }
 
     /** Removes some of an owner's instances. A rejection never restores them. */
     public void withdraw(Object owner, Collection<InstanceKey> instances) {
+        instances.forEach(instance -> newer.remove(Map.entry(owner, instance)));
         for (Map<Object, Map<InstanceKey, Instance>> each : List.of(owners, sentAndWanted, before)) {
             each.computeIfPresent(owner, (key, all) -> {
                 if (all.size() == 1 && instances.containsAll(all.keySet())) {
@@ -138,6 +172,8 @@ public final class PublicationEntry extends RedoEntry {
     RequestPayload request() {
         sent = new LinkedHashMap<>(owners);
         sentAndWanted = new LinkedHashMap<>(owners);
+        newer.clear();
+        replaced.clear();
         Map<InstanceKey, Instance> all = all(owners);
         listedBefore = listed;
         leftOver = publishedOn == sentOn || listed.isEmpty() ? null : leftOver(all);
@@ -239,16 +275,20 @@ public final class PublicationEntry extends RedoEntry {
     boolean revert() {
         Set<Object> asked = new LinkedHashSet<>(before.keySet());
         asked.addAll(sentAndWanted.keySet());
+        asked.removeAll(replaced);
         Map<Object, Map<InstanceKey, Instance>> next = new LinkedHashMap<>(owners);
         for (Object owner : asked) {
-            // Keep a newer change, which the server has not answered yet.
-            if (Objects.equals(owners.get(owner), sentAndWanted.get(owner))) {
-                Map<InstanceKey, Instance> had = before.get(owner);
-                if (had == null) {
-                    next.remove(owner);
-                } else {
-                    next.put(owner, had);
+            Map<InstanceKey, Instance> kept = new LinkedHashMap<>(before.getOrDefault(owner, Map.of()));
+            owners.getOrDefault(owner, Map.of()).forEach((key, instance) -> {
+                // Keep a newer change, which the server has not answered yet.
+                if (newer.contains(Map.entry(owner, key))) {
+                    kept.put(key, instance);
                 }
+            });
+            if (kept.isEmpty()) {
+                next.remove(owner);
+            } else {
+                next.put(owner, kept);
             }
         }
         boolean reverted = !next.equals(owners);

@@ -31,7 +31,11 @@ public final class ClientThreads implements ClientRuntime {
             threads("registry-client-callback", Integer.MAX_VALUE, new SynchronousQueue<>());
 
     /** Starts the loop; the others start when they are needed. */
-    public ClientThreads() {}
+    public ClientThreads() {
+        // A call that the close has ended must still complete its stage.
+        callbacks.setRejectedExecutionHandler(
+                (task, pool) -> pool.getThreadFactory().newThread(task).start());
+    }
 
     @Override
     public ClientLoop loop() {

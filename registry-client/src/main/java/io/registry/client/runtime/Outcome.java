@@ -3,6 +3,7 @@ package io.registry.client.runtime;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +45,17 @@ public final class Outcome {
                 complete(result, value, failure);
             }
         });
+        return result;
+    }
+
+    /**
+     * Returns a future whose failure a function decides; null stands for success. Cancelling it cancels the source.
+     */
+    public static <T> CompletableFuture<T> mapFailure(
+            CompletableFuture<T> source, UnaryOperator<@Nullable Throwable> mapping) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        givesUp(result, source);
+        of(source, (value, failure) -> complete(result, value, mapping.apply(failure)));
         return result;
     }
 

@@ -134,6 +134,36 @@ class AsyncCallTest {
     }
 
     @Test
+    void theRejectionOfAnOverlappingRegistrationLeavesOneThatHasTimedOut() {
+        sim.access.grant(false);
+        sim.server.standStill(1_500);
+        NamingService naming = sim.client(Transport.GRPC);
+
+        CompletionStage<Void> hasty = naming.registerInstanceAsync("s", GROUP, FIRST, Duration.ofMillis(800));
+        CompletionStage<Void> patient = naming.registerInstanceAsync("s", GROUP, SECOND, Duration.ofSeconds(30));
+
+        assertThat(failure(hasty)).isEqualTo(ErrorCode.UNREACHABLE);
+        assertThat(failure(patient)).isEqualTo(ErrorCode.FORBIDDEN);
+        sim.access.grant(true);
+        sim.time.pass(60_000);
+        assertThat(sim.registered("s")).containsExactly(FIRST.ip());
+    }
+
+    @Test
+    void aRepeatedRegistrationIsRejectedAsTheFirstOneIs() {
+        NamingService naming = sim.client(Transport.GRPC);
+        naming.registerInstance("warm", FIRST);
+        sim.access.grant(false);
+
+        CompletionStage<Void> first = naming.registerInstanceAsync("s", GROUP, FIRST);
+        CompletionStage<Void> second = naming.registerInstanceAsync("s", GROUP, FIRST);
+        CompletionStage<Void> third = naming.registerInstanceAsync("s", GROUP, FIRST);
+
+        assertThat(List.of(first, second, third)).extracting(this::failure).containsOnly(ErrorCode.FORBIDDEN);
+        assertThat(naming.status().registrations()).isEqualTo(1);
+    }
+
+    @Test
     void callsOfOneThreadTakeEffectInOrder() {
         NamingService naming = sim.client(Transport.GRPC);
         List<Integer> sizes = new ArrayList<>();
@@ -187,7 +217,6 @@ class AsyncCallTest {
         naming.close();
 
         assertThat(waiting).allSatisfy(each -> {
-            assertThat(each).isDone();
             assertThat(failure(each)).isEqualTo(ErrorCode.ILLEGAL_STATE);
         });
         assertThat(failure(naming.getAllInstancesAsync("s"))).isEqualTo(ErrorCode.ILLEGAL_STATE);
