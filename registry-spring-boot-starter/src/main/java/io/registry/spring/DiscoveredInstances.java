@@ -2,18 +2,19 @@ package io.registry.spring;
 
 import io.registry.api.NamingService;
 import io.registry.api.model.Instance;
-import io.registry.api.model.ServicePage;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * Adapts the registry to Spring Cloud's types. The first lookup of a service subscribes to it, so later lookups read
- * the cache.
+ * Looks up instances as Spring Cloud's types. The first lookup of a service subscribes to it; later lookups read the
+ * client's cache, whose lists are converted once per change.
  *
- * <p><b>Threading</b>: any thread. The first lookup of a service blocks, as does every listing of services.
+ * <p><b>Threading</b>: any thread; never blocks.
  */
 final class DiscoveredInstances {
 
@@ -24,14 +25,17 @@ final class DiscoveredInstances {
 
     static final String CLUSTER = "registry.cluster";
 
-    private static final int PAGE = 500;
-
     /** Scales all weights of a service if any is fractional. */
     private static final int FRACTIONS = 100;
+
+    private record Conversion(List<Instance> source, List<ServiceInstance> result) {}
 
     private final NamingService naming;
     private final String group;
     private final Heartbeat heartbeat;
+
+    /** One entry for each list in the client's cache that the application has looked up. */
+    private final Map<String, Conversion> conversions = new ConcurrentHashMap<>();
 
     DiscoveredInstances(NamingService naming, String group, Heartbeat heartbeat) {
         this.naming = naming;
@@ -39,32 +43,38 @@ final class DiscoveredInstances {
         this.heartbeat = heartbeat;
     }
 
-    List<ServiceInstance> instances(String service) {
-        List<Instance> usable = naming.selectInstances(service, group, true);
-        heartbeat.follow(service);
-        boolean whole = usable.stream().allMatch(instance -> instance.weight() == Math.rint(instance.weight()));
-        List<ServiceInstance> found = new ArrayList<>();
-        for (Instance instance : usable) {
-            found.add(shown(service, instance, whole ? 1 : FRACTIONS));
+    /** Returns the usable instances as an unmodifiable list. The future is already complete if they are cached. */
+    CompletableFuture<List<ServiceInstance>> of(String service) {
+        return naming.getAllInstancesAsync(service, group)
+                .whenComplete((all, failure) -> {
+                    // After a timeout, too: the event tells the application that the list has arrived.
+                    if (!Stages.isRejection(failure)) {
+                        heartbeat.follow(service);
+                    }
+                })
+                .thenApply(all -> converted(service, all))
+                .toCompletableFuture();
+    }
+
+    /** Threads that race may store an outdated conversion, which the next lookup replaces. */
+    @SuppressWarnings("ReferenceEquality") // the client returns the same object until the service changes
+    private List<ServiceInstance> converted(String service, List<Instance> all) {
+        Conversion known = conversions.get(service);
+        if (known == null || known.source() != all) {
+            known = new Conversion(all, convert(service, all));
+            conversions.put(service, known);
         }
-        return found;
+        return known.result();
     }
 
-    List<String> services() {
-        heartbeat.followAll();
-        List<String> found = new ArrayList<>();
-        ServicePage page;
-        int number = 1;
-        do {
-            page = naming.getServicesOfServer(number++, PAGE, group);
-            found.addAll(page.names());
-        } while (page.names().size() == PAGE);
-        return found;
-    }
-
-    /** Fails if no server is reached. */
-    void probe() {
-        naming.getServicesOfServer(1, 1, group);
+    private static List<ServiceInstance> convert(String service, List<Instance> all) {
+        List<Instance> usable = all.stream()
+                .filter(instance -> instance.healthy() && instance.enabled() && instance.weight() > 0)
+                .toList();
+        boolean whole = usable.stream().allMatch(instance -> instance.weight() == Math.rint(instance.weight()));
+        return usable.stream()
+                .map(instance -> shown(service, instance, whole ? 1 : FRACTIONS))
+                .toList();
     }
 
     private static ServiceInstance shown(String service, Instance instance, int scale) {
@@ -77,6 +87,7 @@ final class DiscoveredInstances {
                 service,
                 instance.ip(),
                 instance.port(),
-                metadata);
+                // All callers share it, and some load balancers write to it.
+                Collections.synchronizedMap(metadata));
     }
 }

@@ -1,6 +1,7 @@
 package io.registry.spring;
 
 import io.registry.api.NamingService;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -9,9 +10,11 @@ import org.springframework.cloud.client.ConditionalOnBlockingDiscoveryEnabled;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.cloud.client.ConditionalOnReactiveDiscoveryEnabled;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Fallback;
 
 /** The clients of Spring Cloud Commons, if that is on the class path. */
 @AutoConfiguration(
@@ -19,6 +22,7 @@ import org.springframework.context.annotation.Configuration;
         beforeName = {
             "org.springframework.cloud.client.CommonsClientAutoConfiguration",
             "org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClientAutoConfiguration",
+            "org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration",
             "org.springframework.cloud.client.ReactiveCommonsClientAutoConfiguration",
             "org.springframework.cloud.client.discovery.simple.reactive.SimpleReactiveDiscoveryClientAutoConfiguration"
         })
@@ -34,16 +38,31 @@ public class DiscoveryAutoConfiguration {
     }
 
     @Bean
-    DiscoveredInstances discoveredInstances(
+    DiscoveredInstances registryDiscoveredInstances(
             NamingService naming, RegistryClientProperties settings, Heartbeat heartbeat) {
         return new DiscoveredInstances(naming, settings.group(), heartbeat);
     }
 
     @Bean
+    ServiceNames registryServiceNames(NamingService naming, RegistryClientProperties settings, Heartbeat heartbeat) {
+        return new ServiceNames(naming, settings.group(), heartbeat);
+    }
+
+    /** Like the next bean, it yields to that of another registry's starter, even if that is defined later. */
+    @Bean
+    @Fallback
     @ConditionalOnBean(Registration.class)
     @ConditionalOnMissingBean(org.springframework.cloud.client.serviceregistry.Registration.class)
-    OwnInstance ownInstance(Registration registration) {
+    OwnInstance registryOwnInstance(Registration registration) {
         return new OwnInstance(registration);
+    }
+
+    @Bean
+    @Fallback
+    @ConditionalOnMissingBean(ServiceRegistry.class)
+    RegistryServiceRegistry registryServiceRegistry(
+            NamingService naming, RegistryClientProperties settings, ObjectProvider<Registration> own) {
+        return new RegistryServiceRegistry(naming, settings.group(), own.getIfAvailable());
     }
 
     /** For applications whose threads block. */
@@ -53,8 +72,8 @@ public class DiscoveryAutoConfiguration {
 
         @Bean
         @ConditionalOnMissingBean
-        RegistryDiscoveryClient registryDiscoveryClient(DiscoveredInstances registry) {
-            return new RegistryDiscoveryClient(registry);
+        RegistryDiscoveryClient registryDiscoveryClient(DiscoveredInstances instances, ServiceNames services) {
+            return new RegistryDiscoveryClient(instances, services);
         }
     }
 
@@ -66,8 +85,9 @@ public class DiscoveryAutoConfiguration {
 
         @Bean
         @ConditionalOnMissingBean
-        RegistryReactiveDiscoveryClient registryReactiveDiscoveryClient(DiscoveredInstances registry) {
-            return new RegistryReactiveDiscoveryClient(registry);
+        RegistryReactiveDiscoveryClient registryReactiveDiscoveryClient(
+                DiscoveredInstances instances, ServiceNames services) {
+            return new RegistryReactiveDiscoveryClient(instances, services);
         }
     }
 }

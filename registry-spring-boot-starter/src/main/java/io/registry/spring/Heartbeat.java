@@ -1,15 +1,17 @@
 package io.registry.spring;
 
 import io.registry.api.NamingService;
+import io.registry.api.listen.FuzzyWatchEvent;
 import io.registry.api.listen.FuzzyWatcher;
+import io.registry.api.listen.ServiceChange;
 import io.registry.api.listen.ServiceListener;
-import io.registry.client.redo.Failures;
-import io.registry.client.runtime.Outcome;
+import io.registry.api.select.InstanceSelector;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,7 +26,8 @@ import org.springframework.context.SmartLifecycle;
  * Publishes a {@link HeartbeatEvent} when a service that the application looked up changes, or when the set of services
  * changes after the application listed it.
  *
- * <p><b>Threading</b>: any thread. Events have their own thread, because their listeners query the registry.
+ * <p><b>Threading</b>: any thread; never blocks. Changes and events have their own thread: the application's
+ * listeners may block the client's shared one, and those of the events query the registry.
  */
 final class Heartbeat implements SmartLifecycle, DisposableBean {
 
@@ -33,7 +36,7 @@ final class Heartbeat implements SmartLifecycle, DisposableBean {
     /** The batching window. Changes arrive in bursts, for example after a server restart. */
     private static final Duration GATHER = Duration.ofMillis(200);
 
-    /** The event interval if fuzzy watches are unavailable. */
+    /** The event interval if fuzzy watches are unavailable, and the pause after a rejected subscription. */
     private static final Duration FALLBACK_INTERVAL = Duration.ofSeconds(10);
 
     private final NamingService naming;
@@ -43,17 +46,8 @@ final class Heartbeat implements SmartLifecycle, DisposableBean {
     private final AtomicBoolean watching = new AtomicBoolean();
     private final AtomicBoolean due = new AtomicBoolean();
     private final AtomicLong changes = new AtomicLong();
-    private final ServiceListener ofInstances = change -> changed();
-    private final FuzzyWatcher ofServices = event -> changed();
-    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
-            1,
-            task -> {
-                Thread made = new Thread(task, "registry-heartbeat");
-                made.setDaemon(true);
-                return made;
-            },
-            // Drop changes after shutdown.
-            new ThreadPoolExecutor.DiscardPolicy());
+    private final Listener listener = new Listener();
+    private final ScheduledExecutorService thread = Timers.named("registry-heartbeat");
     private volatile boolean running;
 
     Heartbeat(NamingService naming, String group, ApplicationEventPublisher events) {
@@ -62,30 +56,67 @@ final class Heartbeat implements SmartLifecycle, DisposableBean {
         this.events = events;
     }
 
-    /** Starts publishing events for a service's instances. */
-    void follow(String service) {
-        if (followed.add(service)) {
-            naming.subscribe(service, group, ofInstances);
+    private final class Listener implements ServiceListener, FuzzyWatcher {
+
+        @Override
+        public void onChange(ServiceChange change) {
+            changed();
         }
+
+        @Override
+        public void onEvent(FuzzyWatchEvent event) {
+            changed();
+        }
+
+        @Override
+        public Executor executor() {
+            return thread;
+        }
+    }
+
+    /** Starts publishing events for a service's instances. */
+    @SuppressWarnings("FutureReturnValueIgnored") // it never fails
+    void follow(String service) {
+        // Every lookup comes here, and add() alone would take a lock.
+        if (followed.contains(service) || !followed.add(service)) {
+            return;
+        }
+        Stages.onCompletion(
+                naming.subscribeAsync(service, group, InstanceSelector.all(), listener), (done, failure) -> {
+                    if (Stages.isRejection(failure)) {
+                        log.warn(
+                                "no HeartbeatEvent until a later lookup subscribes: service={} cause={}",
+                                service,
+                                String.valueOf(failure));
+                        thread.schedule(
+                                () -> followed.remove(service), FALLBACK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                    }
+                });
     }
 
     /** Starts publishing events for the set of services. */
     @SuppressWarnings("FutureReturnValueIgnored") // it never fails
     void followAll() {
-        if (watching.compareAndSet(false, true)) {
-            Outcome.of(naming.fuzzyWatch("*", group, ofServices), (services, failure) -> {
-                if (Failures.isRefusal(failure)) {
-                    thread.scheduleWithFixedDelay(
-                            this::changed,
-                            FALLBACK_INTERVAL.toMillis(),
-                            FALLBACK_INTERVAL.toMillis(),
-                            TimeUnit.MILLISECONDS);
-                }
-            });
+        if (!watching.compareAndSet(false, true)) {
+            return;
         }
+        // Composed, because fuzzyWatch may also throw.
+        CompletableFuture<?> watch = CompletableFuture.completedFuture(group)
+                .thenCompose(pattern -> naming.fuzzyWatch("*", pattern, listener));
+        Stages.onCompletion(watch, (services, failure) -> {
+            if (failure != null) {
+                log.debug("cannot watch the services, publishing HeartbeatEvent at intervals", failure);
+                thread.scheduleWithFixedDelay(
+                        this::changed,
+                        FALLBACK_INTERVAL.toMillis(),
+                        FALLBACK_INTERVAL.toMillis(),
+                        TimeUnit.MILLISECONDS);
+            }
+        });
     }
 
-    private void changed() {
+    /** Publishes an event soon. */
+    void changed() {
         if (due.compareAndSet(false, true) && running) {
             publishSoon();
         }

@@ -17,7 +17,7 @@ public class MetricsAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    NamingServiceMetrics namingServiceMetrics(NamingService naming) {
+    NamingServiceMetrics registryNamingServiceMetrics(NamingService naming) {
         return new NamingServiceMetrics(naming);
     }
 }

@@ -1,17 +1,14 @@
 package io.registry.spring;
 
 import io.registry.api.NamingService;
+import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Departure;
 import io.registry.api.model.Instance;
-import io.registry.client.LocalAddress;
-import io.registry.client.redo.Failures;
-import io.registry.client.runtime.Outcome;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,38 +20,40 @@ import org.springframework.context.SmartLifecycle;
  *
  * <p>It uses the default {@link SmartLifecycle} phase: last to start, first to stop.
  *
- * <p><b>Threading</b>: Spring starts and stops it on one thread at a time.
+ * <p><b>Threading</b>: any thread. Starts, stops and status changes run one at a time.
  */
 public final class Registration implements SmartLifecycle {
 
     private static final Logger log = LoggerFactory.getLogger(Registration.class);
 
-    /** How long a start waits for a connection. */
-    private static final Duration CONNECT_MAX = Duration.ofMillis(800);
-
     private final NamingService naming;
     private final RegistrationProperties settings;
     private final WebServers webServers;
+    private final Consumer<Map<String, String>> customizer;
     private final String service;
     private final String group;
     private final String servers;
+    private final ReentrantLock lock = new ReentrantLock();
     private volatile @Nullable Instance registered;
 
     /**
      * Creates the registration.
      *
+     * @param customizer edits the metadata at each start
      * @param servers the configured registry addresses, used until a server is connected
      */
     Registration(
             NamingService naming,
             RegistrationProperties settings,
             WebServers webServers,
+            Consumer<Map<String, String>> customizer,
             String service,
             String group,
             String servers) {
         this.naming = naming;
         this.settings = settings;
         this.webServers = webServers;
+        this.customizer = customizer;
         this.service = service;
         this.group = group;
         this.servers = servers;
@@ -64,13 +63,21 @@ public final class Registration implements SmartLifecycle {
         return service;
     }
 
-    /** Returns the registered instance, or null. */
+    /** Returns the instance that is registered, or that the client still tries to register; else null. */
     public @Nullable Instance instance() {
         return registered;
     }
 
     @Override
     public void start() {
+        exclusively(() -> {
+            if (registered == null) {
+                join();
+            }
+        });
+    }
+
+    private void join() {
         int port = settings.port() > 0 ? settings.port() : webServers.port();
         if (port <= 0) {
             log.info("not registered: there is no web server, and registry.registration.port is not set");
@@ -80,75 +87,87 @@ public final class Registration implements SmartLifecycle {
             throw new IllegalStateException(
                     "the application cannot be registered: set spring.application.name or registry.registration.service");
         }
-        Instance instance = Instance.builder(settings.ip().isBlank() ? ownAddress() : settings.ip(), port)
+        Map<String, String> metadata = webServers.describe(settings.metadata());
+        customizer.accept(metadata);
+        Instance instance = Instance.builder(settings.ip().isBlank() ? ownAddress(port) : settings.ip(), port)
                 .cluster(settings.cluster())
                 .weight(settings.weight())
-                .metadata(webServers.describe(settings.metadata()))
+                .metadata(metadata)
                 .build();
-        register(instance);
-    }
-
-    /** An unreachable or overloaded registry must not fail the application's start or delay it for long. */
-    private void register(Instance instance) {
-        CompletableFuture<Void> done = CompletableFuture.runAsync(
-                () -> naming.registerInstance(service, group, instance), Registration::startApart);
-        registered = instance;
         try {
-            await(done);
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof RegistryException failure && !Failures.isRefusal(failure)) {
-                log.warn("registration failed, retrying in the background: cause={}", failure.getMessage());
-                return;
+            register(instance);
+            log.info("registered: service={} group={} address={}", service, group, instance.address());
+        } catch (RegistryException e) {
+            if (!e.isRetryable()) {
+                throw e;
             }
-            registered = null;
-            throw e.getCause() instanceof RuntimeException refusal ? refusal : new IllegalStateException(e.getCause());
-        } catch (TimeoutException e) {
-            log.warn("not registered yet, and will be when a server is reached: servers={}", servers);
-            Outcome.of(done, (nothing, failure) -> {
-                if (Failures.isRefusal(failure)) {
-                    registered = null;
-                    log.error("not registered: the registry refuses it", failure);
-                }
-            });
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            log.warn(
+                    "not registered yet, retrying in the background: service={} group={} address={} cause={}",
+                    service,
+                    group,
+                    instance.address(),
+                    e.getMessage());
         }
-    }
-
-    private static void startApart(Runnable task) {
-        Thread thread = new Thread(task, "registry-registration");
-        thread.setDaemon(true);
-        thread.start();
+        registered = instance;
     }
 
     /** Waits for the response, but only briefly if no server is connected. */
-    private void await(CompletableFuture<Void> done) throws ExecutionException, TimeoutException, InterruptedException {
+    private void register(Instance instance) {
         try {
-            done.get(CONNECT_MAX.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
-            if (naming.status().server().isEmpty()) {
+            Stages.await(naming.registerInstanceAsync(service, group, instance, Connection.WAIT_MAX));
+        } catch (RegistryException e) {
+            if (e.code() != ErrorCode.UNREACHABLE) {
                 throw e;
             }
-            done.get();
+            // The client now keeps the registration whatever the response is. Repeating it tells the response.
+            CompletionStage<Void> response = naming.registerInstanceAsync(service, group, instance);
+            if (Connection.server(naming).isEmpty()) {
+                Stages.logRejection("registration", service, response);
+                throw e;
+            }
+            awaitOrWithdraw(response, instance);
         }
     }
 
-    private String ownAddress() {
-        String inUse = naming.status().server();
-        String towards = inUse.isEmpty() ? servers : inUse;
-        String found = LocalAddress.towards(towards);
-        if (found == null) {
-            throw new IllegalStateException(
-                    "registry.registration.ip: nothing (expected: the address at which others reach"
-                            + " this application; this machine has only that of its loopback, and the registry is at "
-                            + towards
-                            + ")");
+    private void awaitOrWithdraw(CompletionStage<Void> response, Instance instance) {
+        try {
+            Stages.await(response);
+        } catch (RegistryException e) {
+            if (!e.isRetryable()) {
+                // The start fails, but an application's own client may outlive it.
+                Stages.logRejection(
+                        "deregistration", service, naming.deregisterInstanceAsync(service, group, instance));
+            }
+            throw e;
         }
-        return found;
+    }
+
+    /** The web server's address says nothing about another port. */
+    private String ownAddress(int port) {
+        String connected = Connection.server(naming);
+        return OwnAddress.choose(
+                port == webServers.port() ? webServers.address() : null, connected.isEmpty() ? servers : connected);
+    }
+
+    /** Shows the instance to consumers or hides it, until the next start. In an outage it takes effect later. */
+    void setEnabled(boolean enabled) {
+        exclusively(() -> {
+            Instance before = registered;
+            if (before == null) {
+                throw new IllegalStateException("the application is not registered");
+            }
+            Instance after = before.with(before.weight(), enabled, before.metadata());
+            Stages.awaitUnlessRetried("status change", naming.registerInstanceAsync(service, group, after));
+            registered = after;
+        });
     }
 
     @Override
     public void stop() {
+        exclusively(this::leave);
+    }
+
+    private void leave() {
         Instance leaving = registered;
         registered = null;
         if (leaving == null) {
@@ -177,6 +196,15 @@ public final class Registration implements SmartLifecycle {
             Thread.sleep(settings.linger().toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private void exclusively(Runnable change) {
+        lock.lock();
+        try {
+            change.run();
+        } finally {
+            lock.unlock();
         }
     }
 

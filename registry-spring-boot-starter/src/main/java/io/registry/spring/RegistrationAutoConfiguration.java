@@ -1,6 +1,7 @@
 package io.registry.spring;
 
 import io.registry.api.NamingService;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -22,19 +23,22 @@ import org.springframework.core.env.Environment;
 public class RegistrationAutoConfiguration {
 
     @Bean
-    Registration registration(
+    Registration registryRegistration(
             NamingService naming,
             RegistrationProperties settings,
             RegistryClientProperties client,
+            ClientSettings clientSettings,
+            ObjectProvider<InstanceMetadataCustomizer> customizers,
             Environment environment) {
         return new Registration(
                 naming,
                 settings,
                 new WebServers(environment),
+                metadata -> customizers.orderedStream().forEach(each -> each.customize(metadata)),
                 settings.service().isBlank()
                         ? environment.getProperty("spring.application.name", "")
                         : settings.service(),
                 settings.group().isBlank() ? client.group() : settings.group(),
-                client.properties().getOrDefault("serverAddr", client.serverAddr()));
+                clientSettings.servers());
     }
 }

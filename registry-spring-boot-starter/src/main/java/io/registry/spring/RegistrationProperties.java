@@ -1,5 +1,6 @@
 package io.registry.spring;
 
+import io.registry.api.model.Instance;
 import java.time.Duration;
 import java.util.Map;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -8,16 +9,16 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * Settings of the application's own registration.
  *
- * @param enabled whether to register the application
- * @param service the service name; the application name if empty
- * @param group the group; the client's group if empty
- * @param cluster the cluster name
- * @param ip the address; detected if empty
- * @param port the port; the web server's port if 0
- * @param weight the weight, 0 to 10,000
- * @param metadata metadata for consumers
- * @param leaveTimeout how long shutdown waits for consumers to acknowledge the deregistration; capped at 60 s
- * @param linger how long the port then stays open for consumers that had already selected this instance
+ * @param enabled Whether to register the application.
+ * @param service Service name. If empty, the application name.
+ * @param group Group. If empty, the client's group.
+ * @param cluster Cluster name. If empty, DEFAULT.
+ * @param ip Address to register. If empty, a specific server.address, else the address that reaches the registry.
+ * @param port Port to register. If 0, the web server's port.
+ * @param weight Weight, 0 to 10,000.
+ * @param metadata Metadata for consumers.
+ * @param leaveTimeout How long shutdown waits for consumers to acknowledge the deregistration, capped at 60 s.
+ * @param linger How long the port then stays open for consumers that had already selected this instance.
  */
 @ConfigurationProperties("registry.registration")
 public record RegistrationProperties(
@@ -35,11 +36,12 @@ public record RegistrationProperties(
     /** The longest that a server waits for consumers. */
     private static final Duration LEAVE_TIMEOUT_MAX = Duration.ofSeconds(60);
 
-    /** Copies the metadata and rejects negative durations. */
+    /** Copies the metadata, fills in the cluster and rejects negative durations. */
     public RegistrationProperties {
         refuseNegative("leave-timeout", leaveTimeout);
         refuseNegative("linger", linger);
         leaveTimeout = leaveTimeout.compareTo(LEAVE_TIMEOUT_MAX) > 0 ? LEAVE_TIMEOUT_MAX : leaveTimeout;
+        cluster = cluster.isBlank() ? Instance.DEFAULT_CLUSTER : cluster;
         metadata = Map.copyOf(metadata);
     }
 

@@ -8,13 +8,13 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * Settings of the registry client.
  *
- * @param enabled whether to create a client
- * @param serverAddr comma-separated {@code host:port} addresses
- * @param namespace the namespace id
- * @param group the group for discovery, and the default group for registration
- * @param username the user name; empty to skip login
- * @param password the user's password
- * @param properties additional client properties, by their own names
+ * @param enabled Whether to create a client.
+ * @param serverAddr Comma-separated host:port addresses of the servers. The default applies only without an endpoint.
+ * @param namespace Namespace id.
+ * @param group Group for discovery, and default group for registration.
+ * @param username User name. If empty, the client does not log in.
+ * @param password Password of the user.
+ * @param properties Further client properties, by their own names.
  */
 @ConfigurationProperties("registry.client")
 public record RegistryClientProperties(

@@ -4,13 +4,19 @@ import java.util.List;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
-/** Spring Cloud's view of the registry: healthy, enabled instances of the client's group. */
+/**
+ * Spring Cloud's view of the registry: healthy, enabled instances of the client's group. Callers may modify the lists
+ * that they get, but share the instances in them. In an outage, only {@link #probe} and the lookup of a service that is
+ * not cached throw.
+ */
 public final class RegistryDiscoveryClient implements DiscoveryClient {
 
-    private final DiscoveredInstances registry;
+    private final DiscoveredInstances instances;
+    private final ServiceNames services;
 
-    RegistryDiscoveryClient(DiscoveredInstances registry) {
-        this.registry = registry;
+    RegistryDiscoveryClient(DiscoveredInstances instances, ServiceNames services) {
+        this.instances = instances;
+        this.services = services;
     }
 
     @Override
@@ -20,16 +26,16 @@ public final class RegistryDiscoveryClient implements DiscoveryClient {
 
     @Override
     public List<ServiceInstance> getInstances(String serviceId) {
-        return registry.instances(serviceId);
+        return new CopyOnWriteView<>(Stages.await(instances.of(serviceId)));
     }
 
     @Override
     public List<String> getServices() {
-        return registry.services();
+        return new CopyOnWriteView<>(Stages.await(services.list()));
     }
 
     @Override
     public void probe() {
-        registry.probe();
+        Stages.await(services.probe());
     }
 }

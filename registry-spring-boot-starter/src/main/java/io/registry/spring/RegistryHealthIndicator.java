@@ -1,30 +1,24 @@
 package io.registry.spring;
 
-import io.registry.api.ClientStatus;
-import io.registry.api.NamingService;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
-/** Reports UP if a server is connected and has acknowledged all registrations and subscriptions. */
+/**
+ * Reports UP if a server is connected, has acknowledged all registrations and subscriptions, and did not reject the
+ * last listing of services. Otherwise it reports {@code registry.health.failure-status}.
+ */
 public final class RegistryHealthIndicator extends AbstractHealthIndicator {
 
-    private final NamingService naming;
+    private final HealthCheck check;
 
-    RegistryHealthIndicator(NamingService naming) {
+    RegistryHealthIndicator(HealthCheck check) {
         super("the state of the registry client is not known");
-        this.naming = naming;
+        this.check = check;
     }
 
     @Override
     protected void doHealthCheck(Health.Builder builder) {
-        ClientStatus status = naming.status();
-        builder.status(status.healthy() ? "UP" : "DOWN")
-                .withDetail("state", status.state())
-                .withDetail("server", status.server())
-                .withDetail("registered", status.registered() + " of " + status.registrations())
-                .withDetail("subscribed", status.subscribed() + " of " + status.subscriptions());
-        if (!status.refused().isEmpty()) {
-            builder.withDetail("refused", status.refused());
-        }
+        HealthCheck.Result result = check.run();
+        builder.status(result.status()).withDetails(result.details());
     }
 }

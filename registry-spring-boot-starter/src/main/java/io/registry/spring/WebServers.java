@@ -1,7 +1,9 @@
 package io.registry.spring;
 
+import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
@@ -28,6 +30,15 @@ final class WebServers {
     /** Returns the main port, or a non-positive number if there is no web server. */
     int port() {
         return environment.getProperty("local.server.port", Integer.class, 0);
+    }
+
+    /** Returns the only address on which the main server listens, or null if it listens on all. */
+    @Nullable
+    InetAddress address() {
+        InetAddress bound = Binder.get(environment)
+                .bind("server.address", InetAddress.class)
+                .orElse(null);
+        return bound == null || bound.isAnyLocalAddress() ? null : bound;
     }
 
     /** Adds Spring Cloud's metadata for TLS and non-default management endpoints. Existing entries take precedence. */

@@ -17,8 +17,12 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
+import org.springframework.http.HttpStatusCode;
+import org.springframework.http.MediaType;
+import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.client.RestClient;
 
 /** The real applications of a test, all of one registry. */
 final class Applications {
@@ -87,6 +91,27 @@ final class Applications {
 
     static String port(ConfigurableApplicationContext context) {
         return Objects.requireNonNull(context.getEnvironment().getProperty("local.server.port"));
+    }
+
+    /** Returns the status and the body of a response, separated by a space. */
+    static String get(String port, String path) {
+        return send(RestClient.create().get().uri("http://127.0.0.1:" + port + path));
+    }
+
+    /** Posts JSON, and returns the same as {@link #get}. */
+    static String post(String port, String path, String json) {
+        return send(RestClient.create()
+                .post()
+                .uri("http://127.0.0.1:" + port + path)
+                .contentType(MediaType.APPLICATION_JSON)
+                .body(json));
+    }
+
+    private static String send(RestClient.RequestHeadersSpec<?> request) {
+        ResponseEntity<String> response = request.retrieve()
+                .onStatus(HttpStatusCode::isError, (sent, received) -> {})
+                .toEntity(String.class);
+        return response.getStatusCode().value() + " " + Objects.requireNonNullElse(response.getBody(), "");
     }
 
     static void await(String what, BooleanSupplier condition) {

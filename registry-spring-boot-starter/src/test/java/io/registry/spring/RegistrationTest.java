@@ -3,104 +3,128 @@ package io.registry.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.registry.api.ClientStatus;
 import io.registry.api.NamingService;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Departure;
+import io.registry.api.model.Instance;
 import java.io.IOException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.SpringApplication;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.annotation.Order;
 
 /** Applications with a client of their own, which fails in each way that there is. */
+@SuppressWarnings("FutureReturnValueIgnored") // the stub hands futures to the starter
 class RegistrationTest {
 
-    @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration
-    static class Application {}
+    @RegisterExtension
+    final Contexts contexts = new Contexts();
 
-    /** Starts an application whose registration ends with a code. */
-    private static ConfigurableApplicationContext start(ErrorCode code) {
-        return start((self, method, arguments) -> switch (method.getName()) {
-            case "registerInstance", "deregisterAndAwait" -> throw new RegistryException(code, "as scripted");
-            case "hashCode" -> 1;
-            default -> null;
-        });
+    @RegisterExtension
+    final Logs logs = new Logs();
+
+    private final StubClient client = new StubClient();
+
+    @Configuration(proxyBeanMethods = false)
+    static class Customizers {
+
+        @Bean
+        @Order(2)
+        InstanceMetadataCustomizer second() {
+            return metadata -> metadata.merge("zone", "c", String::concat);
+        }
+
+        @Bean
+        @Order(1)
+        InstanceMetadataCustomizer first() {
+            return metadata -> metadata.merge("zone", "b", String::concat);
+        }
     }
 
-    private static ConfigurableApplicationContext start(InvocationHandler client, String... settings) {
-        NamingService naming = (NamingService) Proxy.newProxyInstance(
-                NamingService.class.getClassLoader(), new Class<?>[] {NamingService.class}, client);
-        SpringApplication application = new SpringApplication(Application.class);
-        application.setWebApplicationType(WebApplicationType.NONE);
-        application.addInitializers(context ->
-                ((GenericApplicationContext) context).registerBean("naming", NamingService.class, () -> naming));
-        List<String> arguments = new ArrayList<>(List.of(
-                "--spring.application.name=orders",
-                "--spring.main.banner-mode=off",
-                "--registry.registration.ip=127.0.0.1",
-                "--registry.registration.port=8080"));
-        arguments.addAll(List.of(settings));
-        return application.run(arguments.toArray(String[]::new));
+    private static String[] withAddress(String... settings) {
+        return Stream.concat(
+                        Stream.of("registry.registration.ip=127.0.0.1", "registry.registration.port=8080"),
+                        Stream.of(settings))
+                .toArray(String[]::new);
+    }
+
+    private ConfigurableApplicationContext start(String... settings) {
+        return contexts.start(client, withAddress(settings));
+    }
+
+    private static Instance instance(ConfigurableApplicationContext context) {
+        return Objects.requireNonNull(context.getBean(Registration.class).instance());
     }
 
     @ParameterizedTest
     @EnumSource(names = {"INVALID_PARAMETER", "WEIGHT", "FORBIDDEN", "UNSUPPORTED", "NOT_FOUND", "OVER_LIMIT"})
     void whatIsRefusedStopsTheStart(ErrorCode refusal) {
-        assertThatThrownBy(() -> start(refusal)).hasStackTraceContaining("as scripted");
+        client.failing("registerInstance", refusal);
+
+        assertThatThrownBy(this::start).hasStackTraceContaining("as scripted");
     }
 
     @ParameterizedTest
     @EnumSource(names = {"UNREACHABLE", "OVERLOADED", "NOT_READY", "INTERNAL", "UNREGISTERED"})
     void whatTheClientMakesGoodLaterDoesNot(ErrorCode failure) {
-        try (ConfigurableApplicationContext context = start(failure)) {
-            assertThat(Objects.requireNonNull(
-                                    context.getBean(Registration.class).instance())
-                            .port())
-                    .isEqualTo(8080);
-        }
+        client.failing("registerInstance", failure).failing("deregisterAndAwait", failure);
+
+        assertThat(instance(start()).port()).isEqualTo(8080);
+        assertThat(logs.with("not registered yet")).singleElement().asString().contains("address=127.0.0.1:8080");
+    }
+
+    @Test
+    void aSlowRejectionByAConnectedServerStopsTheStart() {
+        CompletableFuture<Object> withdrawn = new CompletableFuture<>();
+        client.on("deregisterInstanceAsync", arguments -> {
+                    withdrawn.complete(arguments[0]);
+                    return CompletableFuture.completedFuture(null);
+                })
+                .on(
+                        "registerInstanceAsync",
+                        arguments -> CompletableFuture.failedFuture(new RegistryException(
+                                arguments.length == 4 ? ErrorCode.UNREACHABLE : ErrorCode.FORBIDDEN, "as scripted")));
+
+        assertThatThrownBy(this::start).hasStackTraceContaining("as scripted");
+        assertThat(withdrawn).isCompletedWithValue("orders");
     }
 
     @Test
     void anApplicationIsThereBeforeItsRegistryIs() {
         CompletableFuture<Void> reached = new CompletableFuture<>();
-        InvocationHandler client = (self, method, arguments) -> switch (method.getName()) {
-            case "registerInstance" -> reached.join();
-            case "status" -> new ClientStatus(ClientStatus.State.STARTING, "", 1, 0, 0, 0, Map.of());
-            case "hashCode" -> 1;
-            default -> null;
-        };
+        client.on("registerInstance", arguments -> reached.join()).on("status", arguments -> StubClient.STARTING);
 
-        try (ConfigurableApplicationContext context = start(client)) {
-            assertThat(context.getBean(Registration.class).instance()).isNotNull();
+        assertThat(instance(start()).port()).isEqualTo(8080);
 
-            reached.completeExceptionally(new RegistryException(ErrorCode.FORBIDDEN, "as scripted"));
-            Applications.await(
-                    "refused", () -> context.getBean(Registration.class).instance() == null);
-        }
+        reached.completeExceptionally(new RegistryException(ErrorCode.FORBIDDEN, "as scripted"));
+        Applications.await(
+                "logged", () -> !logs.with("ERROR registration rejected").isEmpty());
+    }
+
+    @Test
+    void aStatusThatThrowsDoesNotStopTheStart() {
+        client.failing("status", ErrorCode.UNREACHABLE).failing("registerInstance", ErrorCode.UNREACHABLE);
+
+        assertThat(instance(contexts.start(client, "local.server.port=8080", "server.address=127.0.0.1"))
+                        .port())
+                .isEqualTo(8080);
     }
 
     /** With the real client. Waiting for either timeout of a minute would exceed the limit of the test. */
@@ -108,25 +132,19 @@ class RegistrationTest {
     @ValueSource(strings = {"{refusing}", "{silent}", "{refusing},{silent}"})
     @Timeout(50)
     void anUnreachableRegistryDelaysNeitherStartNorStop(String servers) throws IOException {
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        try (ServerSocket silent = new ServerSocket(0, 50, loopback);
-                Socket refusing = new Socket()) {
-            refusing.bind(new InetSocketAddress(loopback, 0));
-            Applications applications =
-                    new Applications(servers.replace("{silent}", "127.0.0.1:" + silent.getLocalPort())
-                            .replace("{refusing}", "127.0.0.1:" + refusing.getLocalPort()));
-
-            try (ConfigurableApplicationContext context = applications.start(
-                    Application.class,
-                    WebApplicationType.NONE,
-                    "--registry.client.properties.nacos.server.grpc.port.offset=0",
-                    "--registry.client.properties.nacos.remote.client.grpc.timeout=60000",
-                    "--registry.registration.leave-timeout=60s",
-                    "--registry.registration.port=8080")) {
-                assertThat(context.getBean(Registration.class).instance()).isNotNull();
-                assertThat(context.getBean(NamingService.class).status().server())
-                        .isEmpty();
-            }
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                RefusingPort refusing = new RefusingPort();
+                ConfigurableApplicationContext context = contexts.start(
+                        nothing -> {},
+                        withAddress(
+                                "registry.client.server-addr="
+                                        + servers.replace("{silent}", "127.0.0.1:" + silent.getLocalPort())
+                                                .replace("{refusing}", refusing.address()),
+                                "registry.client.properties.nacos.server.grpc.port.offset=0",
+                                "registry.client.properties.nacos.remote.client.grpc.timeout=60000",
+                                "registry.registration.leave-timeout=60s"))) {
+            assertThat(context.getBean(Registration.class).instance()).isNotNull();
+            assertThat(context.getBean(NamingService.class).status().server()).isEmpty();
         }
     }
 
@@ -134,19 +152,51 @@ class RegistrationTest {
     @Test
     void whoWouldWaitForLongerThanAServerDoesLeavesInOrder() {
         Queue<Object> waits = new ConcurrentLinkedQueue<>();
-        InvocationHandler client = (self, method, arguments) -> switch (method.getName()) {
-            case "deregisterAndAwait" -> {
-                waits.add(arguments[3]);
-                yield Departure.UNCERTAIN;
-            }
-            case "hashCode" -> 1;
-            default -> null;
-        };
+        client.on("deregisterAndAwait", arguments -> {
+            waits.add(arguments[3]);
+            return Departure.UNCERTAIN;
+        });
 
-        start(client, "--registry.registration.leave-timeout=2m").close();
+        start("registry.registration.leave-timeout=2m").close();
 
         assertThat(waits).containsExactly(Duration.ofSeconds(60));
-        assertThatThrownBy(() -> start(client, "--registry.registration.leave-timeout=-1s"))
+        assertThatThrownBy(() -> start("registry.registration.leave-timeout=-1s"))
                 .hasStackTraceContaining("registry.registration.leave-timeout: PT-1S (expected: 0 or more)");
+    }
+
+    @Test
+    void anEmptyClusterIsTheDefaultOne() {
+        assertThat(instance(start("registry.registration.cluster=")).cluster()).isEqualTo("DEFAULT");
+    }
+
+    @Test
+    void aSpecificServerAddressIsRegisteredAndLogged() {
+        ConfigurableApplicationContext context =
+                contexts.start(client, "local.server.port=8080", "server.address=127.0.0.7");
+
+        assertThat(instance(context).ip()).isEqualTo("127.0.0.7");
+        assertThat(logs.with("registered"))
+                .containsExactly("INFO registered: service=orders group=DEFAULT_GROUP address=127.0.0.7:8080");
+    }
+
+    /** Address literals are only parsed; nothing is sent. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            127.0.0.1 | http://127.0.0.1:8848, [::1]:8848 | true
+            127.0.0.1 | 203.0.113.1:8848 | false
+            203.0.113.7 | 203.0.113.1 | true
+            """)
+    void aLoopbackAddressSuitsOnlyARegistryOnThisMachine(String bound, String servers, boolean suits)
+            throws IOException {
+        assertThat(OwnAddress.suits(InetAddress.getByName(bound), servers)).isEqualTo(suits);
+    }
+
+    @Test
+    void customizersEditTheMetadataInTheirOrder() {
+        ConfigurableApplicationContext context = contexts.start(
+                Contexts.with(client).andThen(own -> own.register(Customizers.class)),
+                withAddress("registry.registration.metadata.zone=a"));
+
+        assertThat(instance(context).metadata()).isEqualTo(Map.of("zone", "abc"));
     }
 }

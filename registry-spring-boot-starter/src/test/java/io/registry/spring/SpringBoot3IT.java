@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.web.client.RestClient;
 
-/** An application of Spring Boot 3.5 is registered, finds others and leaves in order, as those of 4 do. */
+/** An application of Spring Boot 3.5 is registered, reports its health and leaves in order, as those of 4 do. */
 class SpringBoot3IT {
 
     /** What the starter brings; all of Spring is the application's. */
@@ -71,6 +71,8 @@ class SpringBoot3IT {
                 Main.class.getName(),
                 setting,
                 "--server.port=0",
+                "--management.endpoint.health.show-details=always",
+                "--management.endpoints.web.exposure.include=health,serviceregistry",
                 "--server.address=127.0.0.1",
                 "--spring.application.name=older",
                 "--registry.client.server-addr=" + SERVER.serverAddr(),
@@ -90,6 +92,15 @@ class SpringBoot3IT {
                             .retrieve()
                             .body(String.class))
                     .isEqualTo(Integer.toString(found.port()));
+            String actuator = found.metadata().getOrDefault("management.port", Integer.toString(found.port()));
+            Applications.await(
+                    "healthy",
+                    () -> Applications.get(actuator, "/actuator/health/registry")
+                            .matches("200 \\{\"status\":\"UP\".*\"registered\":\"1 of 1\".*"));
+            Applications.await(
+                    "up",
+                    () -> Applications.get(actuator, "/actuator/serviceregistry")
+                            .equals("200 UP"));
 
             application.destroy();
             application.waitFor();

@@ -202,6 +202,9 @@ class SpringCloudIT {
         assertThat(own.getMetadata()).containsEntry("zone", "z1");
         assertThat(own.getServiceId()).isEqualTo(applications.service);
         // It waits for the application to be registered, and does not look before.
+        Applications.await(
+                "listed",
+                () -> context.getBean(DiscoveryClient.class).getServices().contains(applications.service));
         assertThat(Objects.requireNonNull(context.getBean(DiscoveryClientHealthIndicator.class)
                                 .health())
                         .getDetails())

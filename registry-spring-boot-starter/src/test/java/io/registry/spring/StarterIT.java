@@ -3,22 +3,35 @@ package io.registry.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
+import com.sun.net.httpserver.HttpServer;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.registry.api.NamingService;
 import io.registry.api.model.Instance;
 import io.registry.client.RegistryClient;
 import io.registry.junit.RegistryExtension;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.health.contributor.Status;
+import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.client.RestClient;
@@ -31,6 +44,9 @@ class StarterIT {
     @RegisterExtension
     static final RegistryExtension SERVER = RegistryExtension.create();
 
+    @RegisterExtension
+    final Contexts contexts = new Contexts();
+
     private final Applications applications = new Applications(SERVER.serverAddr());
     private final String service = applications.service;
 
@@ -41,6 +57,22 @@ class StarterIT {
 
     private ConfigurableApplicationContext start(String... arguments) {
         return applications.start(arguments);
+    }
+
+    private static final class Further extends DefaultServiceInstance
+            implements org.springframework.cloud.client.serviceregistry.Registration {
+
+        Further(String service, int port) {
+            super(null, service, "127.0.0.2", port, true);
+        }
+    }
+
+    /** Starts a context without a web server. */
+    private ConfigurableApplicationContext light() {
+        return contexts.start(
+                nothing -> {},
+                "registry.client.server-addr=" + SERVER.serverAddr(),
+                "registry.client.request-timeout=60s");
     }
 
     private static List<String> ports(List<ServiceInstance> instances) {
@@ -143,12 +175,118 @@ class StarterIT {
     }
 
     @Test
-    void anApplicationStartsWithoutItsRegistryAndReportsIt() {
-        ConfigurableApplicationContext alone = start("--registry.client.server-addr=127.0.0.1:1");
+    void anApplicationStartsWithoutItsRegistryAndReportsIt() throws IOException {
+        try (RefusingPort registry = new RefusingPort();
+                ConfigurableApplicationContext alone = start(
+                        "--registry.client.server-addr=" + registry.address(),
+                        "--registry.client.properties.registry.grpc-port-offset=0",
+                        "--management.endpoint.health.show-details=always")) {
+            assertThat(Applications.get(Applications.port(alone), "/actuator/health"))
+                    .startsWith("200 ")
+                    .contains("discoveryComposite", "reactiveDiscoveryClients", "DEGRADED", "0 of 1")
+                    .doesNotContain("DOWN");
+        }
+    }
 
-        RegistryHealthIndicator health = alone.getBean(RegistryHealthIndicator.class);
-        assertThat(Objects.requireNonNull(health.health()).getStatus()).isEqualTo(Status.DOWN);
-        assertThat(Objects.requireNonNull(health.health(true)).getDetails()).containsEntry("registered", "0 of 1");
+    @ParameterizedTest
+    @ValueSource(strings = {"grpc", "http"})
+    void theActuatorTakesTheApplicationOutOfService(String transport) {
+        String port = Applications.port(start(
+                "--management.endpoints.web.exposure.include=serviceregistry",
+                "--registry.registration.leave-timeout=0s",
+                "--registry.registration.linger=0s",
+                "--registry.client.transport=" + transport));
+        DiscoveryClient consumer = light().getBean(DiscoveryClient.class);
+        String path = "/actuator/serviceregistry";
+        Applications.await("there", () -> consumer.getInstances(service).size() == 1);
+        assertThat(Applications.get(port, path)).isEqualTo("200 UP");
+
+        assertThat(Applications.post(port, path, "{\"status\":\"OUT_OF_SERVICE\"}"))
+                .startsWith("200");
+
+        assertThat(Applications.get(port, path)).isEqualTo("200 OUT_OF_SERVICE");
+        Applications.await("hidden", () -> consumer.getInstances(service).isEmpty());
+        assertThat(Applications.post(port, path, "{\"status\":\"ASLEEP\"}")).startsWith("400");
+        assertThat(Applications.post(port, path, "{\"status\":\"up\"}")).startsWith("200");
+        Applications.await("back", () -> consumer.getInstances(service).size() == 1);
+    }
+
+    @Test
+    @SuppressWarnings("unchecked")
+    void theServiceRegistryTakesFurtherRegistrations() {
+        ConfigurableApplicationContext context = light();
+        ServiceRegistry<Further> registry = context.getBean(ServiceRegistry.class);
+        DiscoveryClient consumer = context.getBean(DiscoveryClient.class);
+        Further first = new Further(service, 7001);
+        Further second = new Further(service, 7002);
+
+        registry.register(first);
+        registry.register(second);
+        Applications.await("both", () -> consumer.getInstances(service).size() == 2);
+        assertThat(consumer.getInstances(service)).allMatch(ServiceInstance::isSecure);
+
+        registry.setStatus(first, "DOWN");
+        registry.deregister(second);
+
+        Applications.await("none", () -> consumer.getInstances(service).isEmpty());
+        assertThat(registry.<String>getStatus(first)).isEqualTo("DOWN");
+        assertThat(registry.<String>getStatus(second)).isEqualTo("UNKNOWN");
+        assertThatThrownBy(() -> registry.setStatus(second, "UP")).hasMessageContaining("one that is registered");
+    }
+
+    @Test
+    void anEndpointSuppliesTheServers() throws IOException {
+        HttpServer endpoint = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        endpoint.createContext("/nacos/serverlist", exchange -> {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(SERVER.serverAddr().getBytes(StandardCharsets.UTF_8));
+            exchange.close();
+        });
+        endpoint.start();
+        try {
+            NamingService naming = contexts.start(
+                            nothing -> {},
+                            "registry.client.endpoint=127.0.0.1:"
+                                    + endpoint.getAddress().getPort())
+                    .getBean(NamingService.class);
+
+            Applications.await("connected", () -> naming.status().server().equals(SERVER.serverAddr()));
+        } finally {
+            endpoint.stop(0);
+        }
+    }
+
+    @Test
+    void aLookupOfAnUnchangedListAllocatesUnderOneKilobyte() {
+        ConfigurableApplicationContext context = light();
+        context.getBean(NamingService.class)
+                .batchRegisterInstance(
+                        service,
+                        "DEFAULT_GROUP",
+                        IntStream.rangeClosed(1, 1000)
+                                .mapToObj(port -> Instance.of("127.0.0.2", port))
+                                .toList());
+        DiscoveryClient blocking = context.getBean(DiscoveryClient.class);
+        ReactiveDiscoveryClient reactive = context.getBean(ReactiveDiscoveryClient.class);
+        Applications.await("all", () -> blocking.getInstances(service).size() == 1000);
+
+        assertThat(bytesPerCall(() -> blocking.getInstances(service))).isLessThan(1000);
+        assertThat(bytesPerCall(() -> reactive.getInstances(service).subscribe()))
+                .isLessThan(1000);
+        assertThat(reactive.getInstances(service).count().toFuture()).isCompletedWithValue(1000L);
+    }
+
+    /** The median leaves out class loading, and a list that the server happens to send again. */
+    private static long bytesPerCall(Runnable call) {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long[] bytes = new long[201];
+        for (int i = 0; i < bytes.length; i++) {
+            long before = threads.getCurrentThreadAllocatedBytes();
+            call.run();
+            bytes[i] = threads.getCurrentThreadAllocatedBytes() - before;
+        }
+        Arrays.sort(bytes);
+        return bytes[bytes.length / 2];
     }
 
     @Test

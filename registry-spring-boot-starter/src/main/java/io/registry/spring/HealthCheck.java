@@ -1,0 +1,47 @@
+package io.registry.spring;
+
+import io.registry.api.ClientStatus;
+import io.registry.api.NamingService;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.springframework.beans.factory.ObjectProvider;
+
+/**
+ * Computes the client's health without the types of either Spring Boot generation.
+ *
+ * <p><b>Threading</b>: any thread; does not contact the registry.
+ */
+final class HealthCheck {
+
+    record Result(String status, Map<String, Object> details) {}
+
+    private final NamingService naming;
+    private final HealthProperties settings;
+    private final ObjectProvider<ServiceNames> services;
+
+    HealthCheck(NamingService naming, HealthProperties settings, ObjectProvider<ServiceNames> services) {
+        this.naming = naming;
+        this.settings = settings;
+        this.services = services;
+    }
+
+    Result run() {
+        ClientStatus status = naming.status();
+        ServiceNames names = services.getIfAvailable();
+        String listing = names == null ? null : names.rejection();
+        Map<String, String> refused = new TreeMap<>(status.refused());
+        if (listing != null) {
+            refused.put("list of services", listing);
+        }
+        Map<String, Object> details = new LinkedHashMap<>();
+        details.put("state", status.state());
+        details.put("server", status.server());
+        details.put("registered", status.registered() + " of " + status.registrations());
+        details.put("subscribed", status.subscribed() + " of " + status.subscriptions());
+        if (!refused.isEmpty()) {
+            details.put("refused", refused);
+        }
+        return new Result(status.healthy() && listing == null ? "UP" : settings.failureStatus(), details);
+    }
+}

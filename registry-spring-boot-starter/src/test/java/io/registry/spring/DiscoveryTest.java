@@ -1,0 +1,302 @@
+package io.registry.spring;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.api.listen.FuzzyWatcher;
+import io.registry.api.listen.ServiceListener;
+import io.registry.api.model.Instance;
+import io.registry.api.model.ServiceKey;
+import io.registry.api.model.ServicePage;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** The discovery clients on top of a client whose answers are scripted. */
+@Timeout(120)
+@SuppressWarnings("FutureReturnValueIgnored") // the stub hands futures to the starter
+class DiscoveryTest {
+
+    private static final List<Instance> TWO = List.of(Instance.of("127.0.0.2", 1), Instance.of("127.0.0.2", 2));
+
+    @RegisterExtension
+    final Contexts contexts = new Contexts();
+
+    @RegisterExtension
+    final Logs logs = new Logs();
+
+    private final StubClient client =
+            new StubClient().on("getAllInstances", arguments -> TWO).on("selectInstances", arguments -> TWO);
+
+    private DiscoveryClient blocking() {
+        return contexts.start(client).getBean(DiscoveryClient.class);
+    }
+
+    private ReactiveDiscoveryClient reactive() {
+        return contexts.start(client).getBean(ReactiveDiscoveryClient.class);
+    }
+
+    private void lists(String... names) {
+        client.on(
+                "getServicesOfServerAsync",
+                arguments -> completedFuture(new ServicePage(names.length, List.of(names))));
+    }
+
+    @Test
+    void aCachedServiceIsEmittedOnTheCallingThreadWhileOtherLookupsWait() {
+        CompletableFuture<List<Instance>> uncached = new CompletableFuture<>();
+        client.on("getAllInstancesAsync", arguments -> arguments[0].equals("stock") ? completedFuture(TWO) : uncached);
+        ReactiveDiscoveryClient discovery = reactive();
+        List<CompletableFuture<?>> waiting = IntStream.range(0, 100)
+                .<CompletableFuture<?>>mapToObj(
+                        each -> discovery.getInstances("unused").count().toFuture())
+                .toList();
+
+        assertThat(discovery
+                        .getInstances("stock")
+                        .map(each -> Thread.currentThread())
+                        .collectList()
+                        .block())
+                .containsExactly(Thread.currentThread(), Thread.currentThread());
+
+        // One caller that gives up must not cancel the shared request.
+        waiting.get(0).cancel(true);
+        uncached.complete(TWO);
+        assertThat(waiting.get(1).join()).isEqualTo(2L);
+    }
+
+    @Test
+    void aLookupDoesNotWaitForItsSubscription() {
+        CompletableFuture<Void> reached = new CompletableFuture<>();
+        client.on("subscribe", arguments -> reached.join());
+
+        assertThat(blocking().getInstances("stock")).hasSize(2);
+
+        reached.complete(null);
+    }
+
+    @Test
+    void aFailedLookupThrowsTheExceptionOfTheClient() {
+        client.failing("getAllInstances", ErrorCode.UNREACHABLE);
+
+        assertThatThrownBy(() -> blocking().getInstances("stock"))
+                .isInstanceOfSatisfying(
+                        RegistryException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNREACHABLE));
+        assertThatThrownBy(() -> reactive().getInstances("stock").blockLast()).isInstanceOf(RegistryException.class);
+    }
+
+    @Test
+    void aServiceOverALimitDoesNotFailARouteRefresh() {
+        client.failing("getAllInstances", ErrorCode.OVER_LIMIT);
+        ReactiveDiscoveryClient discovery = reactive();
+
+        assertThat(discovery.getInstances("huge").collectList().block()).isEmpty();
+        assertThat(discovery.getInstances("huge").collectList().block()).isEmpty();
+
+        assertThat(logs.with("service=huge")).singleElement().asString().startsWith("ERROR");
+    }
+
+    @Test
+    void onlyUsableInstancesAreFoundAndAChangeShows() {
+        client.on("getAllInstancesAsync", arguments -> completedFuture(TWO));
+        DiscoveryClient discovery = blocking();
+        assertThat(discovery.getInstances("stock")).hasSize(2);
+
+        List<Instance> changed = List.of(
+                TWO.get(0).withHealthy(false),
+                Instance.builder("127.0.0.2", 2).weight(0).build(),
+                Instance.of("127.0.0.2", 3));
+        client.on("getAllInstancesAsync", arguments -> completedFuture(changed));
+
+        assertThat(discovery.getInstances("stock"))
+                .extracting(ServiceInstance::getPort)
+                .containsExactly(3);
+    }
+
+    @Test
+    void aCallerMayModifyItsListWithoutAffectingOthers() {
+        client.on("getAllInstancesAsync", arguments -> completedFuture(TWO));
+        DiscoveryClient discovery = blocking();
+        List<ServiceInstance> mine = discovery.getInstances("stock");
+
+        mine.sort(Comparator.comparing(ServiceInstance::getPort).reversed());
+        assertThat(mine).extracting(ServiceInstance::getPort).containsExactly(2, 1);
+        Collections.shuffle(mine);
+        mine.removeIf(instance -> instance.getPort() == 1);
+        mine.add(mine.get(0));
+
+        assertThat(mine).extracting(ServiceInstance::getPort).containsExactly(2, 2);
+        assertThat(discovery.getInstances("stock"))
+                .extracting(ServiceInstance::getPort)
+                .containsExactly(1, 2);
+    }
+
+    @Test
+    void listenersDoNotUseTheSharedThread() {
+        CompletableFuture<ServiceListener> listener = new CompletableFuture<>();
+        CompletableFuture<FuzzyWatcher> watcher = new CompletableFuture<>();
+        client.on("getServicesOfServer", arguments -> new ServicePage(0, List.of()))
+                .on("subscribe", arguments -> listener.complete((ServiceListener) arguments[arguments.length - 1]))
+                .on("fuzzyWatch", arguments -> {
+                    watcher.complete((FuzzyWatcher) arguments[2]);
+                    return new CompletableFuture<>();
+                });
+        DiscoveryClient discovery = blocking();
+
+        discovery.getInstances("stock");
+        discovery.getServices();
+
+        assertThat(listener.join().executor()).isNotNull();
+        assertThat(watcher.join().executor()).isNotNull();
+    }
+
+    @Test
+    void eachListingAsksAReachableRegistryForAllPages() {
+        List<String> names = IntStream.range(0, 1001).mapToObj(n -> "s" + n).toList();
+        DiscoveryClient discovery = blocking();
+        lists("stock");
+        assertThat(discovery.getServices()).containsExactly("stock");
+
+        client.on("getServicesOfServerAsync", arguments -> {
+            int size = (Integer) arguments[1];
+            int from = ((Integer) arguments[0] - 1) * size;
+            return completedFuture(new ServicePage(1001, names.subList(from, Math.min(from + size, 1001))));
+        });
+
+        assertThat(discovery.getServices()).isEqualTo(names);
+    }
+
+    @Test
+    void withoutARegistryTheCachedServicesAreListedUntilItArrives() throws InterruptedException {
+        CompletableFuture<ServicePage> answer = new CompletableFuture<>();
+        AtomicInteger queries = new AtomicInteger();
+        client.on("status", arguments -> StubClient.STARTING)
+                .failing("getServicesOfServer", ErrorCode.UNREACHABLE)
+                .on(
+                        "getCachedServices",
+                        arguments -> Set.of(
+                                new ServiceKey("public", "DEFAULT_GROUP", "stock"),
+                                new ServiceKey("public", "G", "other")))
+                .on("getServicesOfServerAsync", arguments -> {
+                    queries.incrementAndGet();
+                    return answer;
+                });
+        ConfigurableApplicationContext context = contexts.start(client);
+        CountDownLatch heartbeat = new CountDownLatch(1);
+        context.addApplicationListener(event -> {
+            if (event instanceof HeartbeatEvent) {
+                heartbeat.countDown();
+            }
+        });
+
+        for (int i = 0; i < 100; i++) {
+            assertThat(context.getBean(DiscoveryClient.class).getServices()).containsExactly("stock");
+        }
+        assertThat(context.getBean(ReactiveDiscoveryClient.class)
+                        .getServices()
+                        .collectList()
+                        .toFuture())
+                .isCompletedWithValue(List.of("stock"));
+        assertThat(queries).as("the first, and one in the background").hasValueLessThanOrEqualTo(2);
+
+        answer.complete(new ServicePage(2, List.of("new", "stock")));
+
+        heartbeat.await();
+        assertThat(context.getBean(DiscoveryClient.class).getServices()).containsExactly("new", "stock");
+    }
+
+    @Test
+    void aListingIsFreshAsSoonAsTheClientReconnects() {
+        DiscoveryClient discovery = blocking();
+        lists("stock");
+        discovery.getServices();
+        client.on("status", arguments -> StubClient.STARTING)
+                .on(
+                        "getServicesOfServerAsync",
+                        arguments -> failedFuture(new RegistryException(ErrorCode.UNREACHABLE, "as scripted")));
+        assertThat(discovery.getServices()).containsExactly("stock");
+
+        lists("stock", "new");
+        client.on("status", arguments -> StubClient.CONNECTED);
+
+        assertThat(discovery.getServices()).containsExactly("stock", "new");
+    }
+
+    @Test
+    void aSilentServerIsAskedAgainInTheBackground() {
+        DiscoveryClient discovery = blocking();
+        lists("stock");
+        discovery.getServices();
+        Queue<Thread> askers = new ConcurrentLinkedQueue<>();
+        client.on("getServicesOfServerAsync", arguments -> {
+            askers.add(Thread.currentThread());
+            return askers.size() == 1 ? new CompletableFuture<>() : completedFuture(new ServicePage(1, List.of("new")));
+        });
+
+        assertThat(discovery.getServices()).isNotEmpty();
+        Applications.await("asked again", () -> askers.size() > 1);
+
+        Applications.await("the new list", () -> discovery.getServices().equals(List.of("new")));
+    }
+
+    @Test
+    void aRejectedListingShowsInLogAndHealth() {
+        client.failing("getServicesOfServer", ErrorCode.FORBIDDEN);
+        ConfigurableApplicationContext context = contexts.start(client);
+        DiscoveryClient discovery = context.getBean(DiscoveryClient.class);
+
+        assertThat(discovery.getServices()).isEmpty();
+        assertThat(discovery.getServices()).isEmpty();
+
+        assertThat(logs.with("is rejected"))
+                .singleElement()
+                .asString()
+                .startsWith("ERROR")
+                .endsWith("as scripted");
+        assertThat(health(context).getStatus().getCode()).isEqualTo("DEGRADED");
+        assertThat(health(context).getDetails().get("refused")).hasToString("{list of services=as scripted}");
+        assertThatThrownBy(discovery::probe).hasMessage("as scripted");
+
+        lists("stock");
+        assertThat(discovery.getServices()).containsExactly("stock");
+        assertThat(health(context).getStatus().getCode()).isEqualTo("UP");
+    }
+
+    @Test
+    void theFailureStatusIsASetting() {
+        client.on("status", arguments -> StubClient.STARTING);
+
+        assertThat(health(contexts.start(client, "registry.health.failure-status=DOWN"))
+                        .getStatus()
+                        .getCode())
+                .isEqualTo("DOWN");
+        assertThatThrownBy(() -> contexts.start(client, "registry.health.failure-status=down"))
+                .hasStackTraceContaining("registry.health.failure-status: down (expected: ");
+    }
+
+    private static Health health(ConfigurableApplicationContext context) {
+        return Objects.requireNonNull(
+                context.getBean(RegistryHealthIndicator.class).health());
+    }
+}
