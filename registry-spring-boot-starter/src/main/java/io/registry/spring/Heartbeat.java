@@ -83,7 +83,7 @@ final class Heartbeat implements SmartLifecycle, DisposableBean {
         }
         Stages.onCompletion(
                 naming.subscribeAsync(service, group, InstanceSelector.all(), listener), (done, failure) -> {
-                    if (Stages.isRejection(failure)) {
+                    if (Stages.isRejection(failure) && !Stages.isClosed(failure)) {
                         log.warn(
                                 "no HeartbeatEvent until a later lookup subscribes: service={} cause={}",
                                 service,

@@ -135,7 +135,11 @@ final class ServiceNames implements DisposableBean {
         };
         Stages.onCompletion(pages(1, new ArrayList<>(), overdue), (names, failure) -> {
             try {
-                update(failure == null ? new State(number, Outcome.ANSWERED, "", names) : failed(number, failure));
+                if (failure == null) {
+                    update(new State(number, Outcome.ANSWERED, "", names));
+                } else if (!Stages.isClosed(failure)) {
+                    update(failed(number, failure));
+                }
             } finally {
                 onEnd.run();
             }

@@ -50,7 +50,7 @@ final class Stages {
     /** Logs it if a change that nobody waits for is rejected. */
     static void logRejection(String change, String service, CompletionStage<Void> stage) {
         onCompletion(stage, (done, failure) -> {
-            if (isRejection(failure)) {
+            if (isRejection(failure) && !isClosed(failure)) {
                 log.error("{} rejected: service={} cause={}", change, service, String.valueOf(failure));
             }
         });
@@ -71,6 +71,11 @@ final class Stages {
     /** Returns whether a call failed in a way that the client does not retry. */
     static boolean isRejection(@Nullable Throwable failure) {
         return failure != null && !(unwrap(failure) instanceof RegistryException known && known.isRetryable());
+    }
+
+    /** Returns whether a call ended because the client was closed, as is normal at shutdown. */
+    static boolean isClosed(@Nullable Throwable failure) {
+        return unwrap(failure) instanceof RegistryException known && known.code() == ErrorCode.ILLEGAL_STATE;
     }
 
     private static @Nullable Throwable unwrap(@Nullable Throwable failure) {

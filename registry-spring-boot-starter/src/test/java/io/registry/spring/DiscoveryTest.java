@@ -284,6 +284,15 @@ class DiscoveryTest {
     }
 
     @Test
+    void aListingThatEndsWithTheClientIsNoRejection() {
+        client.failing("getServicesOfServer", ErrorCode.ILLEGAL_STATE);
+
+        assertThat(blocking().getServices()).isEmpty();
+
+        assertThat(logs.with("is rejected")).isEmpty();
+    }
+
+    @Test
     void theFailureStatusIsASetting() {
         client.on("status", arguments -> StubClient.STARTING);
 
