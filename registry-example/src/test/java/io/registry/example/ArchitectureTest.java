@@ -59,9 +59,8 @@ class ArchitectureTest {
                         "io.registry.api..",
                         "io.registry.client",
                         "io.registry.client.metrics",
-                        // Of the same release: which failures the client makes good itself, and how outcomes arrive.
-                        "io.registry.client.redo",
-                        "io.registry.client.runtime",
+                        "io.registry.grpc",
+                        "io.grpc",
                         "io.micrometer.core.instrument.binder",
                         "org.springframework..",
                         "reactor..",
