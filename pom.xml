@@ -58,6 +58,7 @@
     <spring-cloud-openfeign.version>5.0.3</spring-cloud-openfeign.version>
     <spring-boot-admin.version>4.1.2</spring-boot-admin.version>
     <grpc.version>1.85.1</grpc.version>
+    <grpc.oldest-version>1.63.0</grpc.oldest-version>
     <ratis.version>3.3.0</ratis.version>
     <pcollections.version>5.0.0</pcollections.version>
     <jspecify.version>1.0.0</jspecify.version>

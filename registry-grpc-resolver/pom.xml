@@ -33,6 +33,39 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- Tests move hosts by rewriting this file. -->
+          <argLine>${test.jvm-options} ${test.jit} -Djdk.net.hosts.file=target/hosts -Djava.security.properties=src/test/resources/no-dns-cache.properties</argLine>
+          <systemPropertyVariables>
+            <tests.grpc.version>${grpc.version}</tests.grpc.version>
+          </systemPropertyVariables>
+        </configuration>
+        <executions>
+          <execution>
+            <id>oldest-grpc</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <classpathDependencyExcludes>io.grpc:*</classpathDependencyExcludes>
+              <additionalClasspathDependencies>
+                <dependency>
+                  <groupId>io.grpc</groupId>
+                  <artifactId>grpc-netty-shaded</artifactId>
+                  <version>${grpc.oldest-version}</version>
+                </dependency>
+              </additionalClasspathDependencies>
+              <systemPropertyVariables>
+                <tests.grpc.version>${grpc.oldest-version}</tests.grpc.version>
+              </systemPropertyVariables>
+              <reportNameSuffix>grpc-${grpc.oldest-version}</reportNameSuffix>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <executions>
           <execution>

@@ -2,6 +2,8 @@ package io.registry.grpc;
 
 import io.registry.api.NamingService;
 import io.registry.client.RegistryClient;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,46 +13,40 @@ import org.jspecify.annotations.Nullable;
  */
 final class NamingSource {
 
-    private final @Nullable RegistryClient builder;
+    private final Supplier<NamingService> clients;
+    private final boolean owned;
     private @Nullable NamingService naming;
 
-    private NamingSource(@Nullable RegistryClient builder, @Nullable NamingService naming) {
-        this.builder = builder;
-        this.naming = naming;
+    private NamingSource(Supplier<NamingService> clients, boolean owned) {
+        this.clients = clients;
+        this.owned = owned;
     }
 
-    static NamingSource of(NamingService naming) {
-        return new NamingSource(null, naming);
+    /** Asks for the application's client at each use, because the application may replace a closed one. */
+    static NamingSource of(Supplier<NamingService> application) {
+        return new NamingSource(application, false);
     }
 
     static NamingSource own(RegistryClient builder) {
-        return new NamingSource(builder, null);
+        return new NamingSource(builder::build, true);
     }
 
-    /** Returns the client, creating it on first use. */
+    /** Returns the client, creating an own one on first use. */
     NamingService open() {
-        NamingService open = naming;
-        if (open == null) {
-            if (builder == null) {
-                throw new IllegalStateException("closed");
-            }
-            open = builder.build();
-            naming = open;
-        }
+        NamingService open = owned && naming != null ? naming : clients.get();
+        naming = open;
         return open;
     }
 
-    /** Returns the client, or null if it has not been created. */
-    @Nullable
-    NamingService used() {
-        return naming;
-    }
-
-    /** Closes the client unless the application owns it. */
-    void close() {
-        NamingService open = naming;
-        if (builder != null && open != null) {
-            open.close();
+    /** Closes an own client, or passes the application's to {@code leave}. Has no effect if none was used. */
+    void release(Consumer<NamingService> leave) {
+        if (naming == null) {
+            return;
+        }
+        if (owned) {
+            naming.close();
+        } else {
+            leave.accept(naming);
         }
     }
 }

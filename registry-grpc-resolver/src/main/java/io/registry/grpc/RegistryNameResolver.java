@@ -1,21 +1,22 @@
 package io.registry.grpc;
 
-import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
-import io.grpc.Status;
-import io.grpc.StatusOr;
 import io.grpc.SynchronizationContext;
+import io.grpc.SynchronizationContext.ScheduledHandle;
 import io.registry.api.NamingService;
 import io.registry.api.error.RegistryException;
-import io.registry.api.listen.ServiceChange;
 import io.registry.api.listen.ServiceListener;
 import io.registry.api.model.Instance;
 import io.registry.api.select.InstanceSelector;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,34 +26,53 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Lists are numbered before their addresses are resolved, so that a slow lookup cannot replace a newer list.
  *
- * <p><b>Threading</b>: gRPC's calls and the results run in the channel's synchronization context. Blocking work runs on
- * the offload executor: subscribing and unsubscribing in order, address lookups concurrently.
+ * <p><b>Threading</b>: gRPC's calls and the results run in the channel's synchronization context. The offload executor
+ * calls the client, in order, and looks up addresses, concurrently. No thread waits for the registry.
  */
 final class RegistryNameResolver extends NameResolver {
 
     private static final Logger log = LoggerFactory.getLogger(RegistryNameResolver.class);
 
+    /** For failures that gRPC does not retry because the channel has addresses. The client's default is the same. */
+    private static final Duration RETRY = Duration.ofSeconds(3);
+
     private final Target target;
     private final NamingSource source;
+    private final Args args;
     private final InstanceSelector selector;
-    private final ServiceListener following = this::changed;
+    private final ServiceListener listener;
     private final SynchronizationContext context;
     private final Executor offload;
-    private final AtomicLong lists = new AtomicLong();
     private volatile boolean over;
+
+    /** Completes when no call of {@code subscribeAsync} is pending. In ordered tasks only. */
+    private CompletableFuture<Void> subscribing = CompletableFuture.allOf();
 
     // In the synchronization context only.
     private CompletableFuture<@Nullable Void> work = CompletableFuture.completedFuture(null);
-    private @Nullable Listener2 listener;
-    private long shown;
-    private boolean resolved;
-    private List<String> unusable = List.of();
+    private @Nullable ChannelUpdates updates;
+    private @Nullable List<Instance> instances;
+    private @Nullable ScheduledHandle retry;
+    private long lists;
+    private long published;
+    private String lastWarning = "";
+
+    /** Whether the last lookup and subscription are pending or have succeeded. */
+    private boolean following;
+
+    /** Whether the listener has been called since then, which makes the result of the lookup outdated. */
+    private boolean notified;
 
     RegistryNameResolver(Target target, NamingSource source, Args args) {
         this.target = target;
         this.source = source;
+        this.args = args;
         this.selector = InstanceSelector.clusters(target.clusters()).and(InstanceSelector.healthy());
         this.context = args.getSynchronizationContext();
+        this.listener = change -> inContext(() -> {
+            notified = true;
+            resolve(change.instances());
+        });
         Executor given = args.getOffloadExecutor();
         this.offload = given == null ? Runnable::run : given;
     }
@@ -73,40 +93,52 @@ final class RegistryNameResolver extends NameResolver {
     }
 
     @Override
-    public void start(Listener2 value) {
-        listener = value;
-        inOrder(this::follow);
+    public void start(Listener2 channel) {
+        updates = new ChannelUpdates(target, channel, args.getServiceConfigParser());
+        refresh();
     }
 
-    /** Retries only if there are no addresses; otherwise changes are pushed. */
+    /** Repeats what has failed, and looks up host names again. Changes of the list are pushed. */
     @Override
     public void refresh() {
-        if (!resolved && !over) {
-            inOrder(this::follow);
+        if (over || updates == null) {
+            return;
+        }
+        if (!following) {
+            following = true;
+            notified = false;
+            inOrder(this::follow, this::lookupFailed);
+        }
+        if (instances != null
+                && published == lists
+                && !updates.current().hosts().isEmpty()) {
+            resolve(instances);
         }
     }
 
     @Override
     public void shutdown() {
         over = true;
-        inOrder(this::leave);
+        if (retry != null) {
+            retry.cancel();
+        }
+        inOrder(() -> source.release(this::leave), this::leavingFailed);
     }
 
     /** Runs a task after the previous one, even if that one failed or the executor rejected it. */
-    private void inOrder(Runnable task) {
-        work = work.handleAsync(
-                (nothing, failureBefore) -> {
-                    try {
-                        task.run();
-                    } catch (Throwable e) { // a failure must not block later tasks
-                        log.warn("registry call failed: service={}", target.shown(), e);
-                        failed(Status.UNAVAILABLE
-                                .withDescription(target.shown() + ": registry call failed: " + e)
-                                .withCause(e));
-                    }
-                    return null;
-                },
-                offload);
+    private void inOrder(Runnable task, Consumer<Throwable> onFailure) {
+        work = work.thenRunAsync(task, offload).exceptionally(failure -> {
+            onFailure.accept(failure);
+            return null;
+        });
+    }
+
+    private void inContext(Runnable task) {
+        context.execute(() -> {
+            if (!over) {
+                task.run();
+            }
+        });
     }
 
     private void follow() {
@@ -114,82 +146,97 @@ final class RegistryNameResolver extends NameResolver {
             return;
         }
         NamingService naming = source.open();
-        try {
-            naming.subscribe(target.service(), target.group(), selector, following);
-            // Read the list too, because a listener receives no event for an initially empty service.
-            long number = lists.incrementAndGet();
-            show(number, naming.selectInstances(target.service(), target.group(), target.clusters(), true, true));
-        } catch (RegistryException e) {
-            failed(Status.UNAVAILABLE
-                    .withDescription(target.shown() + ": " + e.getMessage())
-                    .withCause(e));
-        }
+        // A listener receives no event for an initially empty service.
+        naming.getAllInstancesAsync(target.service(), target.group())
+                .thenAccept(all -> inContext(() -> {
+                    if (!notified) {
+                        resolve(selector.select(all));
+                    }
+                }))
+                .exceptionally(this::lookupFailed);
+        subscribing = CompletableFuture.allOf(
+                subscribing,
+                naming.subscribeAsync(target.service(), target.group(), selector, listener)
+                        .exceptionally(this::subscriptionFailed)
+                        .toCompletableFuture());
     }
 
-    private void leave() {
-        NamingService naming = source.used();
-        try {
-            if (naming != null) {
-                naming.unsubscribe(target.service(), target.group(), selector, following);
-            }
-        } catch (RegistryException e) {
-            log.debug("not unsubscribed, the client is closed: service={}", target.shown(), e);
-        } finally {
-            source.close();
-        }
+    /** Waits for pending subscriptions, because the default methods of {@link NamingService} keep no order. */
+    private void leave(NamingService naming) {
+        var unused = subscribing
+                .thenCompose(nothing -> naming.unsubscribeAsync(target.service(), target.group(), selector, listener))
+                .exceptionally(this::leavingFailed);
     }
 
-    private void changed(ServiceChange change) {
-        if (!over) {
-            long number = lists.incrementAndGet();
-            offload.execute(() -> show(number, change.instances()));
-        }
+    private void resolve(List<Instance> list) {
+        ChannelUpdates channel = Objects.requireNonNull(updates);
+        Addresses before = channel.current();
+        long number = ++lists;
+        instances = list;
+        var unused = CompletableFuture.completedFuture(list)
+                .thenApplyAsync(each -> Addresses.of(each, before), offload)
+                .thenAccept(addresses -> inContext(() -> {
+                    if (number > published) {
+                        published = number;
+                        channel.publish(addresses);
+                    }
+                    if (channel.current().hasUnknownHost()) {
+                        refreshLater();
+                    }
+                }))
+                .exceptionally(this::lookupFailed);
     }
 
-    private void show(long number, List<Instance> instances) {
-        Addresses addresses = Addresses.of(instances);
-        context.execute(() -> {
-            if (number > shown) {
-                shown = number;
-                warn(addresses.unusable());
-                resolved = !addresses.groups().isEmpty();
-                publish(
-                        resolved
-                                ? StatusOr.fromValue(addresses.groups())
-                                : StatusOr.fromStatus(
-                                        Status.UNAVAILABLE.withDescription(noInstancesMessage(addresses))));
-            }
-        });
-    }
-
-    private String noInstancesMessage(Addresses addresses) {
-        return "no usable instance of " + target.shown()
-                + (addresses.unusable().isEmpty() ? "" : ", not usable: " + addresses.unusable());
-    }
-
-    private void warn(List<String> now) {
-        if (!now.equals(unusable) && !now.isEmpty()) {
-            log.warn("skipping unusable instances: service={} instances={}", target.shown(), now);
-        }
-        unusable = now;
-    }
-
-    /** Reports an error unless the channel already has addresses. */
-    private void failed(Status status) {
-        context.execute(() -> {
-            if (!resolved) {
-                publish(StatusOr.fromStatus(status));
+    private @Nullable Void lookupFailed(Throwable failure) {
+        inContext(() -> {
+            following = false;
+            if (instances == null) {
+                Objects.requireNonNull(updates).fail(cause(failure));
+            } else {
+                warnAndRetry(cause(failure));
             }
         });
+        return null;
     }
 
-    private void publish(StatusOr<List<EquivalentAddressGroup>> outcome) {
-        Listener2 to = listener;
-        if (to == null || over) {
-            return;
+    private @Nullable Void subscriptionFailed(Throwable failure) {
+        Throwable cause = cause(failure);
+        // The client itself repeats a subscription after a transient failure.
+        if (!(cause instanceof RegistryException known && known.isRetryable())) {
+            inContext(() -> {
+                following = false;
+                warnAndRetry(cause);
+            });
         }
-        Status taken = to.onResult2(
-                ResolutionResult.newBuilder().setAddressesOrError(outcome).build());
-        log.debug("addresses: service={} given={} taken={}", target.shown(), outcome, taken);
+        return null;
+    }
+
+    private @Nullable Void leavingFailed(Throwable failure) {
+        if (cause(failure) instanceof RegistryException closed) {
+            log.debug("not unsubscribed, the client is closed: service={}", target.shown(), closed);
+        } else {
+            log.warn("not unsubscribed: service={}", target.shown(), cause(failure));
+        }
+        return null;
+    }
+
+    private void warnAndRetry(Throwable cause) {
+        if (!cause.toString().equals(lastWarning)) {
+            lastWarning = cause.toString();
+            log.warn("registry call failed, retrying: service={}", target.shown(), cause);
+        }
+        refreshLater();
+    }
+
+    private void refreshLater() {
+        if (retry == null || !retry.isPending()) {
+            retry = context.schedule(
+                    this::refresh, RETRY.toMillis(), TimeUnit.MILLISECONDS, args.getScheduledExecutorService());
+        }
+    }
+
+    private static Throwable cause(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return failure instanceof CompletionException && cause != null ? cause : failure;
     }
 }

@@ -4,6 +4,8 @@ import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
+import io.grpc.NameResolverRegistry;
+import io.registry.api.ClientStatus;
 import io.registry.api.NamingService;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
@@ -32,7 +34,10 @@ import org.jspecify.annotations.Nullable;
  * malformed one is left out.
  *
  * <p><b>No instances</b>: calls fail with {@code UNAVAILABLE} and a message that names the service. Wait-for-ready
- * calls wait instead.
+ * calls wait instead. Running calls finish.
+ *
+ * <p><b>Several providers</b>: channels use the first registered one whose client is open. A provider that finds its
+ * client closed removes itself from gRPC's default registry.
  *
  * <p><b>Threading</b>: any thread.
  */
@@ -105,9 +110,22 @@ public final class RegistryNameResolverProvider extends NameResolverProvider {
         NamingService given = naming;
         if (given == null) {
             throw new IllegalArgumentException("target: " + uri
-                    + " (expected: a server, as in registry://host:port/service, or a provider with a NamingService"
+                    + " (expected: a server, as in registry://host:port/service, or a provider with an open NamingService"
                     + " in gRPC's NameResolverRegistry)");
         }
-        return NamingSource.of(given);
+        return NamingSource.of(() -> openClient(given));
+    }
+
+    /** gRPC prefers the provider that was registered first, so one whose client is closed must make way itself. */
+    private NamingService openClient(NamingService own) {
+        if (own.status().state() != ClientStatus.State.CLOSED) {
+            return own;
+        }
+        NameResolverRegistry providers = NameResolverRegistry.getDefaultRegistry();
+        providers.deregister(this);
+        return providers.getProviderForScheme(Target.SCHEME) instanceof RegistryNameResolverProvider next
+                        && next.naming != null
+                ? next.openClient(next.naming)
+                : own;
     }
 }

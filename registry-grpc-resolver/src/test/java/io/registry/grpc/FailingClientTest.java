@@ -1,81 +1,127 @@
 package io.registry.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
-import io.grpc.NameResolverRegistry;
 import io.registry.api.NamingService;
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
-import java.lang.reflect.Proxy;
-import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import io.registry.client.RegistryClient;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Channels whose client throws what it should not, or knows what cannot be called. */
+/** Channels whose client throws, waits for a server or is closed, or knows what cannot be called. */
 class FailingClientTest {
 
-    private final Queue<String> asked = new ConcurrentLinkedQueue<>();
-    private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
-    private volatile List<Instance> instances = List.of();
+    @RegisterExtension
+    final Channels channels = new Channels();
 
-    private final NamingService naming = (NamingService) Proxy.newProxyInstance(
-            NamingService.class.getClassLoader(), new Class<?>[] {NamingService.class}, (self, method, arguments) -> {
-                asked.add(method.getName());
-                Throwable failure = failures.poll();
-                if (failure != null) {
-                    throw failure;
-                }
-                return method.getName().equals("selectInstances") ? instances : null;
-            });
-    private final RegistryNameResolverProvider resolvers = new RegistryNameResolverProvider(naming);
+    private final FakeNaming naming = new FakeNaming();
 
-    @BeforeEach
-    void register() {
-        NameResolverRegistry.getDefaultRegistry().register(resolvers);
-    }
-
-    @AfterEach
-    void deregister() {
-        NameResolverRegistry.getDefaultRegistry().deregister(resolvers);
-    }
-
-    private static ManagedChannel channel() {
-        return ManagedChannelBuilder.forTarget("registry:///greeter")
-                .usePlaintext()
-                .build();
-    }
+    @TempDir
+    Path cache;
 
     @Test
     void anErrorIsReportedAndAskingGoesOnAndTheClientIsGivenBack() {
-        failures.add(new NoClassDefFoundError("of-the-client"));
-        ManagedChannel channel = channel();
-        try (Greeter greeter = Greeter.start("a")) {
-            instances = List.of(Instance.of("127.0.0.1", greeter.port()));
+        channels.register(naming.client());
+        naming.fail("getAllInstances", new NoClassDefFoundError("of-the-client"));
+        ManagedChannel channel = channels.open("pick_first");
 
-            assertThatThrownBy(() -> Greeter.call(channel, CallOptions.DEFAULT)).hasMessageContaining("of-the-client");
-            assertThat(Greeter.call(channel, CallOptions.DEFAULT.withWaitForReady()))
-                    .isEqualTo("a");
-        } finally {
-            channel.shutdownNow();
-        }
-        Await.until("given back", () -> asked.contains("unsubscribe"));
+        assertThat(Channels.outcome(channel)).contains("of-the-client");
+        naming.mend();
+        Await.until("asked again", () -> Channels.outcome(channel).contains("no usable instance"));
+        Await.until("subscribed", naming::subscribed);
+
+        channel.shutdownNow();
+        Await.until("given back", () -> !naming.subscribed());
+    }
+
+    @Test
+    void aRejectedSubscriptionIsRepeatedWhileTheCachedListServes() {
+        channels.register(naming.client());
+        naming.list(Instance.of("127.0.0.1", channels.greeter("a").port()));
+        naming.fail("subscribe", new RegistryException(ErrorCode.FORBIDDEN, "not yet"));
+
+        assertThat(Channels.outcome(channels.open("round_robin"))).isEqualTo("a");
+        Await.until("rejected", naming::hasFailed);
+        naming.mend();
+        Await.until("subscribed", naming::subscribed);
     }
 
     @Test
     void oneInstanceWithAnImpossiblePortHidesNoOther() {
-        ManagedChannel channel = channel();
-        try (Greeter greeter = Greeter.start("a")) {
-            instances = List.of(Instance.of("127.0.0.1", 70_000), Instance.of("127.0.0.1", greeter.port()));
+        channels.register(naming.client());
+        naming.list(
+                Instance.of("127.0.0.1", 70_000),
+                Instance.of("127.0.0.1", channels.greeter("a").port()));
 
-            assertThat(Greeter.call(channel, CallOptions.DEFAULT)).isEqualTo("a");
-        } finally {
+        assertThat(Channels.outcome(channels.open("pick_first"))).isEqualTo("a");
+    }
+
+    @Test
+    void aSilentRegistryHoldsNoThreadOfTheChannel() throws Exception {
+        ExecutorService offload = Executors.newSingleThreadExecutor();
+        try (ServerSocket silent = silentServer();
+                NamingService waiting = clientOf(silent)) {
+            channels.register(waiting);
+            ManagedChannel channel = channels.open(builder -> builder.offloadExecutor(offload));
+
+            channel.getState(true);
+
+            assertThat(offload.submit(() -> "free").get(30, TimeUnit.SECONDS)).isEqualTo("free");
             channel.shutdownNow();
+        } finally {
+            offload.shutdown();
         }
+    }
+
+    @Test
+    void aProviderWhoseClientIsClosedGivesWayToTheNext() throws Exception {
+        naming.list(Instance.of("127.0.0.1", channels.greeter("a").port()));
+        try (ServerSocket silent = silentServer();
+                NamingService first = clientOf(silent);
+                NamingService second = clientOf(silent)) {
+            channels.register(first);
+            channels.register(second);
+            channels.register(naming.client());
+        }
+
+        assertThat(Channels.outcome(channels.open("round_robin"))).isEqualTo("a");
+    }
+
+    @Test
+    void withOnlyAClosedClientCallsFailUntilAProviderIsRegistered() throws Exception {
+        naming.list(Instance.of("127.0.0.1", channels.greeter("a").port()));
+        try (ServerSocket silent = silentServer();
+                NamingService closed = clientOf(silent)) {
+            channels.register(closed);
+        }
+        ManagedChannel channel = channels.open("round_robin");
+
+        assertThat(Channels.outcome(channel)).contains("UNAVAILABLE", "closed");
+        channels.register(naming.client());
+        Channels.awaitAnswer(channel, "a");
+    }
+
+    private static ServerSocket silentServer() throws Exception {
+        return new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+    }
+
+    private NamingService clientOf(ServerSocket server) {
+        return RegistryClient.builder()
+                .serverAddr("127.0.0.1:" + server.getLocalPort())
+                .grpcPortOffset(0)
+                .requestTimeout(Duration.ofSeconds(60))
+                .cacheDirectory(cache)
+                .build();
     }
 }

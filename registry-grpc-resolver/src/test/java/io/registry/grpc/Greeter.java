@@ -15,7 +15,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +39,10 @@ final class Greeter implements AutoCloseable {
     }
 
     static Greeter start(String name) {
+        return start(name, "127.0.0.1", 0);
+    }
+
+    static Greeter start(String name, String ip, int port) {
         ServerCallHandler<String, String> handler = (call, headers) -> {
             call.request(2);
             return new ServerCall.Listener<>() {
@@ -52,7 +55,7 @@ final class Greeter implements AutoCloseable {
             };
         };
         try {
-            return new Greeter(NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            return new Greeter(NettyServerBuilder.forAddress(new InetSocketAddress(ip, port))
                     .addService(ServerServiceDefinition.builder("greeter")
                             .addMethod(METHOD, handler)
                             .build())

@@ -168,7 +168,6 @@ class ResolverIT {
         awaitAnswers(channel, "a");
 
         provider.deregisterAndAwait(service, Instance.of("127.0.0.1", a.port()), Duration.ofSeconds(5));
-        a.close();
 
         Await.until("said so", () -> {
             try {
