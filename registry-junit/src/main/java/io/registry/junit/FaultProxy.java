@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A fault-injecting TCP proxy on two fixed ports, between clients and the server.
  *
- * <p>The ports close while the server is unreachable, so clients get a real "connection refused".
+ * <p>The ports close while the server is unreachable, so clients get a real "connection refused". They stay reserved
+ * against other registries.
  *
  * <p>Threading: thread-safe; one lock guards all state. There is one thread per port and two per connection, which
  * block while traffic is suspended.
@@ -32,13 +33,14 @@ final class FaultProxy implements AutoCloseable {
         SILENT
     }
 
+    private final PortPair ports;
     private final int port;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final Set<Tunnel> tunnels = new LinkedHashSet<>();
 
     /** Empty while the ports are closed. */
-    private List<ServerSocket> listeners;
+    private List<ServerSocket> listeners = List.of();
 
     /** One per listener. */
     private List<Thread> acceptors = List.of();
@@ -47,14 +49,20 @@ final class FaultProxy implements AutoCloseable {
     private @Nullable Integer serverPort;
     private boolean closed;
 
-    private FaultProxy(List<ServerSocket> listeners) {
-        this.listeners = listeners;
-        this.port = listeners.get(0).getLocalPort();
+    private FaultProxy(PortPair ports) {
+        this.ports = ports;
+        this.port = ports.port();
     }
 
     /** Binds two free ports, with no server behind them yet. */
     static FaultProxy onFreePorts() {
-        FaultProxy proxy = new FaultProxy(PortPair.listen());
+        FaultProxy proxy = new FaultProxy(PortPair.reserve());
+        try {
+            proxy.listeners = proxy.reopen();
+        } catch (IllegalStateException e) {
+            proxy.close();
+            throw e;
+        }
         proxy.acceptAtAll();
         return proxy;
     }
@@ -93,6 +101,7 @@ final class FaultProxy implements AutoCloseable {
             closed = true;
             network = Network.CUT;
         });
+        ports.close();
     }
 
     /** Applies a state change, and returns once ports and connections match it. */
@@ -131,7 +140,7 @@ final class FaultProxy implements AutoCloseable {
         long deadline = System.nanoTime() + REOPEN_MAX.toNanos();
         while (true) {
             try {
-                return PortPair.listenAt(port);
+                return ports.listen();
             } catch (IOException e) {
                 if (System.nanoTime() - deadline > 0) {
                     throw new IllegalStateException(

@@ -34,7 +34,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * non-static field gets a new registry for each test. With several registries, use the fields: a parameter would be
  * ambiguous.
  *
- * <p>Faults are not reset between the tests of a class.
+ * <p>Faults are not reset between the tests of a class. Classes that inherit the field and run one after another each
+ * get a new registry on other ports. If they share a cached Spring context, use {@link Registry#started} instead.
  *
  * <p>Threading: as {@link Registry}. Classes and tests that run in parallel may share an extension.
  */

@@ -83,9 +83,13 @@ final class ServerProcess {
             throw new IllegalStateException("registry: runs as process " + pid() + " (expected: stopped)");
         }
         for (int attempt = 1; ; attempt++) {
-            Launched launched = launch(PortPair.free());
-            last = launched;
-            String failure = awaitReady(launched);
+            Launched launched;
+            String failure;
+            try (PortPair ports = PortPair.reserve()) {
+                launched = launch(ports.port());
+                last = launched;
+                failure = awaitReady(launched);
+            }
             if (failure == null) {
                 return;
             }

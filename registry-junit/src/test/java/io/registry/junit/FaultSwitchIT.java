@@ -8,6 +8,7 @@ import io.registry.api.NamingService;
 import io.registry.api.model.Instance;
 import io.registry.client.NamingFactory;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -188,6 +189,8 @@ class FaultSwitchIT {
             assertThatThrownBy(() -> new Socket(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port).close())
                     .isInstanceOf(ConnectException.class);
         }
+        assertThatThrownBy(() -> PortPair.reserveAt(registry.port()).close(), "another registry takes the ports")
+                .isInstanceOf(BindException.class);
     }
 
     private CompletableFuture<HttpResponse<String>> ask() {
