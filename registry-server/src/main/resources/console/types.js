@@ -25,7 +25,7 @@
  *   disabled: number}} ServiceRow
  * @typedef {{service: Service, clusters: string, clientId: string, ip: string, application: string, agent: string,
  *   protocol: string, member: string, revision: number, sentRevision: number, acknowledgedRevision: number,
- *   behindSeconds?: number, holds?: boolean}} Consumer
+ *   behindSeconds?: number, holds?: boolean, clientIp?: string}} Consumer
  * @typedef {{number: number, atMillis: number, kind: string, service?: Service, ip?: string, port?: number,
  *   clientId?: string, protocol?: string, address?: string, user?: string, cause?: string, detail?: string,
  *   count?: number}} HistoryEvent

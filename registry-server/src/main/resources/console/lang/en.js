@@ -183,6 +183,7 @@ const texts = {
   port: 'Port',
   asUser: 'As user',
   whoHas: 'Consumers that still have {0}',
+  declares: 'Declares {0}',
   mayHave: 'May have it: see the note below',
   noneHas: 'No matching subscriber has {0} in its last acknowledged list.',
   application: 'Application',

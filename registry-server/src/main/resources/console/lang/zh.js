@@ -181,6 +181,7 @@ const texts = {
   port: '端口',
   asUser: '以该用户身份',
   whoHas: '仍持有 {0} 的消费者',
+  declares: '自报地址 {0}',
   mayHave: '可能仍持有，见下方说明',
   noneHas: '符合条件的订阅者最后确认的列表中均没有 {0}。',
   application: '应用',

@@ -16,7 +16,7 @@ export function subscriptionTable(rows, sortable, ip) {
         sort: by('application'),
         cell: row => html`${row.application}<small>${row.agent}</small>`,
       },
-      {title: t('address'), sort: by('address'), cell: addressLink},
+      {title: t('address'), sort: by('address'), cell: address},
       {
         title: t('service'),
         sort: by('service'),
@@ -37,6 +37,11 @@ export function subscriptionTable(rows, sortable, ip) {
     ],
     {key: row => JSON.stringify([row.member, row.clientId, row.service, row.clusters]), empty: ip && t('noneHas', ip)},
   );
+}
+
+/** Adds the address that the client declares. It is unverified, so it gets no link. @param {Consumer} row */
+function address({ip, clientIp}) {
+  return html`${addressLink({ip})}<small>${clientIp && clientIp !== ip ? t('declares', clientIp) : ''}</small>`;
 }
 
 /** @param {Consumer} row */

@@ -2,6 +2,7 @@ package io.registry.server.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.Envelope;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.SdkConnection;
 import java.util.Map;
@@ -9,9 +10,17 @@ import java.util.Map;
 /** A named gRPC client that can stop acknowledging pushes. */
 record Application(SdkConnection connection, Map<String, String> headers) implements AutoCloseable {
     static Application connect(AdminApi as, String name, String ip) {
+        return connect(as, name, ip, ip);
+    }
+
+    /** Connects from one address and declares another, as a client behind a proxy does. */
+    static Application connect(AdminApi as, String name, String ip, String declared) {
         SdkConnection connection = SdkConnection.openFrom(ip, as.server().port());
         connection.check();
-        connection.setup(SdkConnection.SETUP.replace("unknown", name));
+        connection.openStream();
+        connection.send(
+                Envelope.of("ConnectionSetupRequest", Map.of(), declared, SdkConnection.SETUP.replace("unknown", name))
+                        .encoded());
         connection.awaitPush("SetupAckRequest");
         return new Application(
                 connection, Map.of("accessToken", as.authorization().substring("Bearer ".length())));

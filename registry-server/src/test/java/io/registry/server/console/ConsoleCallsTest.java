@@ -89,6 +89,23 @@ class ConsoleCallsTest {
     }
 
     @Test
+    void aConsumerIsShownWithTheAddressThatItDeclares() {
+        String consumers = "admin/ns/consumers?serviceName=proxied&sort=application";
+        try (Application pod = Application.connect(there, "a", "127.0.0.1", "127.3.9.1");
+                Application wordy = Application.connect(here, "b", "127.0.0.1", "x".repeat(5_000));
+                Application silent = Application.connect(here, "c", "127.0.0.1", "")) {
+            List.of(pod, wordy, silent).forEach(each -> each.subscribe("proxied", ""));
+
+            here.await(consumers, "ip", "127.0.0.1", "127.0.0.1", "127.0.0.1");
+            assertThat(here.values(consumers, "clientIp")).containsExactly("127.3.9.1", "x".repeat(128));
+            assertThat(here.values(consumers + "&search=127.3.9.1", "application"))
+                    .containsExactly("a");
+            assertThat(here.values("admin/ns/address?ip=127.3.9.1", "application"))
+                    .isEmpty();
+        }
+    }
+
+    @Test
     void aConsumerThatDoesNotAcknowledgeStillHasTheAddress() {
         there.register("stock", "127.3.0.7", "");
         there.register("stock", "127.3.0.8", "");

@@ -203,6 +203,12 @@ class ConsoleIT {
         tab.click("Cancel");
         assertThat(new ProcessBuilder("sh", "-c", command).start().waitFor()).isZero();
         tab.seesRow("127.0.3.1", "Disabled").click("Enable").confirm().seesRow("127.0.3.1", "Serving");
+
+        try (Application proxied = Application.connect(api, "proxied-app", "127.0.0.1", "<b>pod-7</b>")) {
+            proxied.subscribe("proxied", "");
+            tab.go("consumers?serviceName=proxied").seesRow("proxied-app", "127.0.0.1");
+            tab.seesRow("proxied-app", "Declares <b>pod-7</b>");
+        }
     }
 
     @Test

@@ -52,12 +52,18 @@ public final class Consumers {
             boolean behindOnly,
             Listing listing) {}
 
-    /** Revisions are those of {@code member}. {@code holds} is null if it was not asked for or is uncertain. */
+    /**
+     * Revisions are those of {@code member}. {@code holds} is null if it was not asked for or is uncertain.
+     *
+     * @param ip the socket's address
+     * @param clientIp the address that the client declares, if any: untrusted text, for display and search only
+     */
     record Row(
             ServiceName service,
             String clusters,
             String clientId,
             String ip,
+            @Nullable String clientIp,
             String application,
             String agent,
             String protocol,
@@ -76,7 +82,7 @@ public final class Consumers {
 
     private record Applications(List<String> names) {}
 
-    private record Identity(String ip, String application, String agent, String protocol) {}
+    private record Identity(String ip, String clientIp, String application, String agent, String protocol) {}
 
     private static final Comparator<Row> BY_LAG =
             Comparator.comparingLong(row -> row.behindSeconds() == null ? -1 : row.behindSeconds());
@@ -200,6 +206,7 @@ public final class Consumers {
                     truncate(state.clusters()),
                     state.client().value(),
                     who.ip(),
+                    who.clientIp().isEmpty() ? null : who.clientIp(),
                     who.application(),
                     who.agent(),
                     who.protocol(),
@@ -225,7 +232,9 @@ public final class Consumers {
                             || wanted.equals(who.ip())
                             || wanted.equals(who.application())
                             || wanted.equals(state.client().value()))
-                    && query.listing().search().match(state.service().name(), who.application(), who.ip(), who.agent());
+                    && query.listing()
+                            .search()
+                            .match(state.service().name(), who.application(), who.ip(), who.clientIp(), who.agent());
         }
 
         /** Returns null if the subscriber has just left. */
@@ -233,12 +242,16 @@ public final class Consumers {
             ConnectionDetails connection = core.clients().details(state.client());
             if (connection != null) {
                 return new Identity(
-                        connection.remoteIp(), truncate(connection.appName()), truncate(connection.version()), "grpc");
+                        connection.remoteIp(),
+                        truncate(connection.clientIp()),
+                        truncate(connection.appName()),
+                        truncate(connection.version()),
+                        "grpc");
             }
             HttpSubscriptions.Endpoint endpoint = http.endpoint(state);
             return endpoint == null
                     ? null
-                    : new Identity(endpoint.ip(), truncate(endpoint.app()), truncate(endpoint.agent()), "udp");
+                    : new Identity(endpoint.ip(), "", truncate(endpoint.app()), truncate(endpoint.agent()), "udp");
         }
 
         private @Nullable Boolean holds(SubscriptionState state, Address address) {
