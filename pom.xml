@@ -50,6 +50,11 @@
     <!-- A test that is chosen by name is in only one of the modules that are built. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+    <!-- Modules that are not deployed get no sources and Javadoc either. -->
+    <maven.deploy.skip>false</maven.deploy.skip>
+    <maven.source.skip>${maven.deploy.skip}</maven.source.skip>
+    <maven.javadoc.skip>${maven.deploy.skip}</maven.javadoc.skip>
+    <sources.phase>install</sources.phase>
     <error-prone.checks>-XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:EqualsGetClass:OFF -Xep:OperatorPrecedence:OFF</error-prone.checks>
 
     <spring-boot.version>4.1.2</spring-boot.version>
@@ -80,6 +85,8 @@
     <clean-plugin.version>3.5.0</clean-plugin.version>
     <enforcer-plugin.version>3.6.2</enforcer-plugin.version>
     <dependency-plugin.version>3.8.1</dependency-plugin.version>
+    <build-helper-plugin.version>3.6.1</build-helper-plugin.version>
+    <install-plugin.version>3.1.4</install-plugin.version>
     <deploy-plugin.version>3.1.4</deploy-plugin.version>
     <source-plugin.version>3.3.1</source-plugin.version>
     <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
@@ -289,6 +296,16 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <version>${jar-plugin.version}</version>
+        <configuration>
+          <archive>
+            <manifest>
+              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+            </manifest>
+            <manifestEntries>
+              <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
+            </manifestEntries>
+          </archive>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -420,10 +437,67 @@
       </properties>
     </profile>
     <profile>
-      <!-- What editors show of a library, and what a public repository asks for. -->
+      <!-- Makes sources and Javadoc already with "package". -->
       <id>sources</id>
+      <properties>
+        <sources.phase>package</sources.phase>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Every module but this parent. -->
+      <id>jar</id>
+      <activation>
+        <file>
+          <exists>src/main/java</exists>
+        </file>
+      </activation>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>licence</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>copy-resources</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
+                  <resources>
+                    <resource>
+                      <directory>${project.basedir}/..</directory>
+                      <includes>
+                        <include>LICENSE</include>
+                      </includes>
+                    </resource>
+                  </resources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <version>${build-helper-plugin.version}</version>
+            <executions>
+              <execution>
+                <!-- The name that Java derives from the file name, which existing programs require. -->
+                <id>module-name</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>regex-property</goal>
+                </goals>
+                <configuration>
+                  <name>module.name</name>
+                  <value>${project.artifactId}</value>
+                  <regex>-</regex>
+                  <replacement>.</replacement>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
@@ -431,6 +505,7 @@
             <executions>
               <execution>
                 <id>sources</id>
+                <phase>${sources.phase}</phase>
                 <goals>
                   <goal>jar-no-fork</goal>
                 </goals>
@@ -444,12 +519,35 @@
             <configuration>
               <doclint>none</doclint>
               <quiet>true</quiet>
+              <!-- The jars have module names, but no descriptors. -->
+              <legacyMode>true</legacyMode>
+              <detectOfflineLinks>false</detectOfflineLinks>
             </configuration>
             <executions>
               <execution>
                 <id>javadoc</id>
+                <phase>${sources.phase}</phase>
                 <goals>
                   <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-install-plugin</artifactId>
+            <version>${install-plugin.version}</version>
+            <executions>
+              <execution>
+                <!-- It would run first in its phase, before sources and Javadoc exist. -->
+                <id>default-install</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
+                <id>with-sources</id>
+                <phase>install</phase>
+                <goals>
+                  <goal>install</goal>
                 </goals>
               </execution>
             </executions>

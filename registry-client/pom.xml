@@ -64,6 +64,25 @@
     </dependency>
   </dependencies>
 
+  <build>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <configuration>
+            <!-- The other packages are internal, and only on the source path. -->
+            <sourceFileIncludes>
+              <include>io/registry/client/*.java</include>
+              <include>io/registry/client/metrics/*.java</include>
+            </sourceFileIncludes>
+            <additionalOptions>-sourcepath "${project.build.sourceDirectory}"</additionalOptions>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
+  </build>
+
   <profiles>
     <profile>
       <id>long</id>

@@ -55,18 +55,48 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- What the Java examples of the manual are compiled against. -->
     <dependency>
       <groupId>io.registry</groupId>
       <artifactId>registry-grpc-resolver</artifactId>
       <version>${project.version}</version>
-      <type>pom</type>
       <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.registry</groupId>
+      <artifactId>registry-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-loadbalancer</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-web</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 
@@ -117,6 +147,9 @@
           <forkCount>2</forkCount>
           <!-- ExamplesIT takes as long as the others together. -->
           <runOrder>alphabetical</runOrder>
+          <systemPropertyVariables>
+            <tests.project.version>${project.version}</tests.project.version>
+          </systemPropertyVariables>
         </configuration>
         <executions>
           <execution>

@@ -1,4 +1,8 @@
-/** Login and renewal of the access token. */
+/**
+ * Login and renewal of the access token.
+ *
+ * <p>Internal: may change in any release.
+ */
 @NullMarked
 package io.registry.client.access;
 

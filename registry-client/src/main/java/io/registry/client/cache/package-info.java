@@ -1,4 +1,8 @@
-/** Cached services: in memory, on disk, and in failover files. */
+/**
+ * Cached services: in memory, on disk, and in failover files.
+ *
+ * <p>Internal: may change in any release.
+ */
 @NullMarked
 package io.registry.client.cache;
 

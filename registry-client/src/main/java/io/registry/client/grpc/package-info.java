@@ -1,4 +1,8 @@
-/** The gRPC connection: its state machine, client requests and server pushes. */
+/**
+ * The gRPC connection: its state machine, client requests and server pushes.
+ *
+ * <p>Internal: may change in any release.
+ */
 @NullMarked
 package io.registry.client.grpc;
 

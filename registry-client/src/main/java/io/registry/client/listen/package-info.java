@@ -1,4 +1,8 @@
-/** Delivery of changes to listeners and watchers. */
+/**
+ * Delivery of changes to listeners and watchers.
+ *
+ * <p>Internal: may change in any release.
+ */
 @NullMarked
 package io.registry.client.listen;
 

@@ -1,4 +1,8 @@
-/** The naming operations over gRPC and HTTP. */
+/**
+ * The naming operations over gRPC and HTTP.
+ *
+ * <p>Internal: may change in any release.
+ */
 @NullMarked
 package io.registry.client.proxy;
 

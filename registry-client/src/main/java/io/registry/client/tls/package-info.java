@@ -1,4 +1,8 @@
-/** TLS configuration for gRPC and HTTP. */
+/**
+ * TLS configuration for gRPC and HTTP.
+ *
+ * <p>Internal: may change in any release.
+ */
 @NullMarked
 package io.registry.client.tls;
 
