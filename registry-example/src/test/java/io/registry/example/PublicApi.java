@@ -1,0 +1,210 @@
+package io.registry.example;
+
+import static com.tngtech.archunit.core.domain.JavaModifier.ABSTRACT;
+import static com.tngtech.archunit.core.domain.JavaModifier.BRIDGE;
+import static com.tngtech.archunit.core.domain.JavaModifier.FINAL;
+import static com.tngtech.archunit.core.domain.JavaModifier.PROTECTED;
+import static com.tngtech.archunit.core.domain.JavaModifier.PUBLIC;
+import static com.tngtech.archunit.core.domain.JavaModifier.STATIC;
+import static com.tngtech.archunit.core.domain.JavaModifier.SYNTHETIC;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaMember;
+import com.tngtech.archunit.core.domain.JavaMethod;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.JavaType;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.jar.JarFile;
+import java.util.stream.Collectors;
+
+/**
+ * The types and members that applications can use, each with the traits that a compiled program may rely on. A change
+ * is compatible if it removes no declaration and no trait, and leaves nothing new for an application to implement.
+ *
+ * @param declarations the traits by type name, or by {@code type#member}
+ */
+record PublicApi(SortedMap<String, Set<String>> declarations) {
+
+    private static final String EXTENSIBLE = "extensible";
+    private static final String IMPLEMENTED = "implemented";
+    private static final String TRAITS = " = ";
+
+    /** Prints the list of a release, given its library jars. Run it without their dependencies on the class path. */
+    public static void main(String[] jars) throws IOException {
+        List<JavaClass> classes = new ArrayList<>();
+        for (String each : jars) {
+            try (JarFile jar = new JarFile(Path.of(each).toFile())) {
+                classes.addAll(new ClassFileImporter().importJar(jar));
+            }
+        }
+        of(classes).lines().forEach(System.out::println);
+    }
+
+    /** Returns whether a package is a part of the client that applications must not use. */
+    static boolean isInternal(String packageName) {
+        return packageName.startsWith("io.registry.client.") && !packageName.equals("io.registry.client.metrics");
+    }
+
+    static PublicApi of(Collection<JavaClass> classes) {
+        SortedMap<String, Set<String>> declarations = new TreeMap<>();
+        for (JavaClass type : classes) {
+            if (isVisible(type)) {
+                declarations.put(type.getName(), traits(type));
+                for (JavaMember member : members(type)) {
+                    // A type's own members come first, and hide those that they override.
+                    declarations.putIfAbsent(type.getName() + "#" + signature(member), traits(member, type));
+                }
+            }
+        }
+        return new PublicApi(declarations);
+    }
+
+    /** Reads what {@link #lines} has written. */
+    static PublicApi parse(List<String> lines) {
+        SortedMap<String, Set<String>> declarations = new TreeMap<>();
+        String type = "";
+        for (String line : lines) {
+            String[] parts = line.strip().split(TRAITS, 2);
+            boolean member = line.startsWith(" ");
+            type = member ? type : parts[0];
+            declarations.put(member ? type + "#" + parts[0] : type, Set.of(parts[1].split(" ")));
+        }
+        return new PublicApi(declarations);
+    }
+
+    /** Returns a line for each type, followed by an indented one for each of its members. */
+    List<String> lines() {
+        return declarations.entrySet().stream()
+                .map(each -> each.getKey().replaceFirst(".*#", "  ") + TRAITS + String.join(" ", each.getValue()))
+                .toList();
+    }
+
+    /** Returns what would break a program that was compiled against an earlier API. */
+    List<String> breaksSince(PublicApi released) {
+        List<String> breaks = new ArrayList<>();
+        released.declarations.forEach((name, traits) -> {
+            Set<String> now = declarations.get(name);
+            if (now == null) {
+                breaks.add(name + " is gone");
+            } else {
+                traits.stream()
+                        .filter(trait -> !now.contains(trait))
+                        .forEach(trait -> breaks.add(name + " is no longer " + trait));
+            }
+        });
+        for (Map.Entry<String, Set<String>> each : declarations.entrySet()) {
+            String name = each.getKey();
+            Set<String> owner = released.declarations.getOrDefault(name.replaceFirst("#.*", ""), Set.of());
+            if (owner.contains(EXTENSIBLE)
+                    && each.getValue().contains("method")
+                    && !each.getValue().contains(IMPLEMENTED)
+                    && !released.declarations.containsKey(name)) {
+                breaks.add(name + " is new and abstract");
+            }
+        }
+        return breaks;
+    }
+
+    private static boolean isOurs(JavaClass type) {
+        return type.getName().startsWith("io.registry.");
+    }
+
+    private static boolean isVisible(JavaClass type) {
+        return isVisible(type.getModifiers())
+                && !isInternal(type.getPackageName())
+                && type.getEnclosingClass().map(PublicApi::isVisible).orElse(true);
+    }
+
+    private static boolean isVisible(Set<JavaModifier> modifiers) {
+        return (modifiers.contains(PUBLIC) || modifiers.contains(PROTECTED))
+                && !modifiers.contains(SYNTHETIC)
+                && !modifiers.contains(BRIDGE);
+    }
+
+    /**
+     * Includes what is inherited from this project's types, so that a member may move up, and what an extensible type
+     * inherits from foreign interfaces, which an application may have to implement.
+     */
+    private static List<JavaMember> members(JavaClass type) {
+        List<JavaMember> members = new ArrayList<>(type.getConstructors());
+        List<JavaClass> owners = new ArrayList<>(type.getClassHierarchy());
+        owners.addAll(type.getAllRawInterfaces());
+        for (JavaClass owner : owners) {
+            if (isOurs(owner) || (owner.isInterface() && isExtensible(type))) {
+                members.addAll(owner.getFields());
+                owner.getMethods().stream()
+                        .filter(each -> owner.equals(type)
+                                || !(owner.isInterface() && each.getModifiers().contains(STATIC)))
+                        .forEach(members::add);
+            }
+        }
+        return members.stream().filter(each -> isVisible(each.getModifiers())).toList();
+    }
+
+    private static String signature(JavaMember member) {
+        if (member instanceof JavaCodeUnit code) {
+            String thrown = names(code.getExceptionTypes());
+            return code.getName() + "(" + names(code.getParameterTypes()) + "): " + names(List.of(code.getReturnType()))
+                    + (thrown.isEmpty() ? "" : " throws " + thrown);
+        }
+        return member.getName() + ": " + names(List.of(((JavaField) member).getType()));
+    }
+
+    private static String names(List<? extends JavaType> types) {
+        return types.stream().map(JavaType::getName).collect(Collectors.joining(", "));
+    }
+
+    private static Set<String> traits(JavaClass type) {
+        Set<String> traits = new TreeSet<>();
+        traits.add(type.isInterface() ? "interface" : "class");
+        if (!type.getModifiers().contains(ABSTRACT)) {
+            traits.add("concrete");
+        }
+        if (isExtensible(type)) {
+            traits.add(EXTENSIBLE);
+        }
+        type.getAllClassesSelfIsAssignableTo().stream()
+                .filter(each -> !each.equals(type) && !each.isEquivalentTo(Object.class))
+                .filter(each -> !isOurs(each) || isVisible(each))
+                .forEach(each -> traits.add(each.getName()));
+        return traits;
+    }
+
+    private static boolean isExtensible(JavaClass type) {
+        return !type.getModifiers().contains(FINAL)
+                && !type.isSealed()
+                && (type.isInterface()
+                        || type.getConstructors().stream().anyMatch(each -> isVisible(each.getModifiers())));
+    }
+
+    private static Set<String> traits(JavaMember member, JavaClass type) {
+        Set<JavaModifier> modifiers = member.getModifiers();
+        Set<String> traits = new TreeSet<>();
+        traits.add(modifiers.contains(STATIC) ? "static" : "instance");
+        if (modifiers.contains(PUBLIC)) {
+            traits.add("public");
+        }
+        if (member instanceof JavaMethod) {
+            traits.add("method");
+            if (isExtensible(type) && !modifiers.contains(ABSTRACT)) {
+                traits.add(IMPLEMENTED);
+            }
+        }
+        if (!modifiers.contains(FINAL) && (member instanceof JavaField || isExtensible(type))) {
+            traits.add("non-final");
+        }
+        return traits;
+    }
+}

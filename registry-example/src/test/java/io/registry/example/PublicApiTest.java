@@ -1,0 +1,93 @@
+package io.registry.example;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Programs that were compiled against a release still link, and can tell what is not meant for them. */
+class PublicApiTest {
+
+    private static final List<String> LIBRARIES = List.of(
+            "registry-api",
+            "registry-client",
+            "registry-grpc-resolver",
+            "registry-junit",
+            "registry-spring-boot-starter");
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void nothingOfTheReleaseIsBroken() throws IOException {
+        PublicApi released = PublicApi.parse(Files.readAllLines(Path.of("src/test/resources/api/85e8ea5d.txt")));
+        PublicApi now = PublicApi.of(new ClassFileImporter()
+                .importPaths(LIBRARIES.stream()
+                        .map(module -> Repository.root().resolve(module).resolve("target/classes"))
+                        .toList()));
+
+        assertThat(released.declarations()).containsKey("io.registry.api.NamingService#close(): void");
+        assertThat(now.breaksSince(released)).isEmpty();
+    }
+
+    @Test
+    void theOtherPackagesOfTheClientSayThatTheyAreInternal() throws IOException {
+        Path sources = Repository.root().resolve("registry-client/src/main/java");
+        try (Stream<Path> files = Files.walk(sources)) {
+            assertThat(files.filter(each -> each.endsWith("package-info.java")))
+                    .isNotEmpty()
+                    .allSatisfy(info -> {
+                        String text = Files.readString(info);
+                        String name = text.replaceFirst("(?s).*\npackage ([^;]+);.*", "$1");
+                        assertThat(text.contains("Internal: may change in any release."))
+                                .as("%s is marked as internal", name)
+                                .isEqualTo(PublicApi.isInternal(name));
+                    });
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            class A { public void a() {} }     | class A { void a() {} }                | A#a(): void is gone
+            class A { public int a; }          | class A { public long a; }             | A#a: int is gone
+            class A { public void a() {} }     | class A { protected void a() {} }      | is no longer public
+            class A { public void a() {} }     | class A { public static void a() {} }  | is no longer instance
+            class A { public void a() {} }     | class A { public final void a() {} }   | is no longer non-final
+            class A {}                         | final class A {}                       | is no longer extensible
+            class A {}                         | abstract class A {}                    | is no longer concrete
+            class A implements Cloneable {}    | class A {}                             | no longer java.lang.Cloneable
+            record A(int a) {}                 | record A(int a, int b) {}              | <init>(int): void is gone
+            interface A {}                     | interface A { void a(); }              | is new and abstract
+            interface A {}                     | interface A extends Runnable {}        | is new and abstract
+            interface A { default void a() {} } | interface A { void a(); }             | is no longer implemented
+            interface A { void a(); }          | interface A { default void a() {} default void b() {} } |
+            """)
+    void aChangeIsJudged(String before, String after, @Nullable String broken) throws IOException {
+        List<String> breaks =
+                compile(after).breaksSince(PublicApi.parse(compile(before).lines()));
+
+        if (broken == null) {
+            assertThat(breaks).isEmpty();
+        } else {
+            assertThat(breaks).anyMatch(each -> each.contains(broken));
+        }
+    }
+
+    private PublicApi compile(String type) throws IOException {
+        Path source = Files.writeString(directory.resolve("A.java"), "package io.registry.sample; public " + type);
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, null, "-proc:none", "-cp", directory.toString(), source.toString()))
+                .isZero();
+        return PublicApi.of(new ClassFileImporter().importPath(directory));
+    }
+}
