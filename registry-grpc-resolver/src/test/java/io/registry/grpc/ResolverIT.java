@@ -268,7 +268,7 @@ class ResolverIT {
         provider.registerInstance(service, "127.0.0.1", greeter("a").port());
         ManagedChannel channel = channel("registry:///" + service);
         assertThat(call(channel)).isEqualTo("a");
-        assertThat(followed()).contains(service);
+        Await.until("followed", () -> followed().contains(service));
 
         channel.shutdownNow();
 
