@@ -45,6 +45,7 @@ record JavaBlock(String page, long line, String code) {
             "io.registry.grpc",
             "io.registry.junit",
             "io.registry.spring",
+            "org.springframework.boot.info",
             "org.springframework.context.annotation");
 
     private static final String VARIABLES = "io.registry.api.NamingService naming;"
