@@ -168,7 +168,6 @@ class ResolverIT {
         awaitAnswers(channel, "a");
 
         provider.deregisterAndAwait(service, Instance.of("127.0.0.1", a.port()), Duration.ofSeconds(5));
-        a.close();
 
         Await.until("said so", () -> {
             try {
@@ -269,7 +268,7 @@ class ResolverIT {
         provider.registerInstance(service, "127.0.0.1", greeter("a").port());
         ManagedChannel channel = channel("registry:///" + service);
         assertThat(call(channel)).isEqualTo("a");
-        assertThat(followed()).contains(service);
+        Await.until("followed", () -> followed().contains(service));
 
         channel.shutdownNow();
 
