@@ -183,6 +183,23 @@ final class Outbox<K, D> {
         return made;
     }
 
+    /** Returns a client's record if this node's buckets carry it: an own record, an orphan or a tombstone. */
+    @Nullable
+    DistroRecord<D> replicated(ClientId client) {
+        DistroRecord<D> record = known(client);
+        return record != null && (record.isTombstone() || node.owns(record) || ownership.orphan(record) != null)
+                ? record
+                : null;
+    }
+
+    /** Called periodically, because records also end without a write, such as by expiry. */
+    void pruneQuarantine(NodeId peer) {
+        PeerSync<K, D> sync = peers.get(peer);
+        if (sync != null) {
+            sync.pruneQuarantine();
+        }
+    }
+
     /** The buckets that a digest to a peer leaves out. */
     Buckets busy(NodeId peer) {
         PeerSync<K, D> sync = peers.get(peer);

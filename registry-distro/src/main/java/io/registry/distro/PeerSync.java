@@ -182,13 +182,15 @@ final class PeerSync<K, D> {
         if (!clients.isEmpty()) {
             RecordUpdate<K, D> first = sent.updates().get(0);
             boolean alone = clients(sent.updates().stream()).size() == 1;
-            isolate(clients, certain && alone ? first.version() : null);
+            boolean tombstone = sent.updates().stream()
+                    .anyMatch(update -> update.client().equals(clients.get(0)) && isTombstone(update));
+            isolate(clients, certain && alone ? first.version() : null, tombstone);
         }
         schedule();
     }
 
-    private void isolate(List<ClientId> clients, @Nullable Version version) {
-        ClientId blamed = quarantine.failed(clients, version, outbox.nowMillis());
+    private void isolate(List<ClientId> clients, @Nullable Version version, boolean tombstone) {
+        ClientId blamed = quarantine.failed(clients, version, tombstone, outbox.nowMillis());
         if (blamed != null) {
             outbox.setAside(peer, blamed);
         }
@@ -202,7 +204,7 @@ final class PeerSync<K, D> {
         for (BucketPart<K, D> part : buckets.parts()) {
             Map<Boolean, List<RecordUpdate<K, D>>> whole = part.updates().stream()
                     .filter(Whole.class::isInstance)
-                    .collect(Collectors.partitioningBy(PeerSync::isLiving));
+                    .collect(Collectors.partitioningBy(update -> !isTombstone(update)));
             List<ClientId> living = clients(whole.getOrDefault(true, List.of()).stream());
             if (!living.isEmpty()) {
                 quarantine.sendAsReferences(living);
@@ -213,8 +215,8 @@ final class PeerSync<K, D> {
         return gone;
     }
 
-    private static boolean isLiving(RecordUpdate<?, ?> update) {
-        return update instanceof Whole<?, ?> whole && !whole.record().isTombstone();
+    private static boolean isTombstone(RecordUpdate<?, ?> update) {
+        return update instanceof Whole<?, ?> whole && whole.record().isTombstone();
     }
 
     private static <K, D> List<ClientId> clients(Stream<RecordUpdate<K, D>> updates) {
@@ -256,6 +258,11 @@ final class PeerSync<K, D> {
     /** The number of quarantined records. */
     int setAside() {
         return quarantine.size();
+    }
+
+    /** Ends the quarantine of clients that have left or that another node replicates now. */
+    void pruneQuarantine() {
+        quarantine.prune(outbox::replicated);
     }
 
     /** The age of the oldest unacknowledged change. */
@@ -308,7 +315,7 @@ final class PeerSync<K, D> {
             List<RecordUpdate<K, D>> updates = outbox.updatesOf(record, held.get(client));
             if (updates.isEmpty()) {
                 changed.remove();
-                isolate(List.of(client), record.version());
+                isolate(List.of(client), record.version(), record.isTombstone());
                 continue;
             }
             if (!batch.takes(updates.get(0))) {

@@ -407,6 +407,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
     }
 
     private void sendDigest(NodeId to) {
+        outbox.pruneQuarantine(to);
         node.ports()
                 .transport()
                 .send(

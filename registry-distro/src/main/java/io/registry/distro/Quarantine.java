@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * record only after it failed twice on its own, with another message acknowledged in between. The record is retried
  * later.
  *
- * <p><b>Bounds:</b> at most one entry per record or tombstone.
+ * <p><b>Bounds:</b> at most one entry per record or tombstone; see {@link #prune}.
  *
  * <p><b>Threading:</b> runs on the loop.
  */
@@ -50,14 +51,20 @@ final class Quarantine {
      * A quarantined record.
      *
      * @param version the rejected version; null after a timeout, which blocks all versions
+     * @param tombstone whether a tombstone failed. The failure of a live record says nothing about its tombstone
      * @param timeouts how often a timeout has quarantined the record
      */
-    private record Quarantined(@Nullable Version version, long untilMillis, int timeouts) {}
+    private record Quarantined(@Nullable Version version, boolean tombstone, long untilMillis, int timeouts) {
+
+        boolean isAbout(@Nullable DistroRecord<?> record) {
+            return record != null && record.isTombstone() == tombstone;
+        }
+    }
 
     /** Whether the record must not be sent now. */
     boolean holds(DistroRecord<?> record, long nowMillis) {
         Quarantined known = quarantined.get(record.client());
-        if (known == null) {
+        if (known == null || !known.isAbout(record)) {
             return false;
         }
         boolean tried = known.version() == null || known.version().equals(record.version());
@@ -130,14 +137,26 @@ final class Quarantine {
     }
 
     /**
+     * Releases records that will not be sent again, and so would never be acknowledged.
+     *
+     * @param replicated returns the record that this node replicates for a client, or null
+     */
+    void prune(Function<ClientId, @Nullable DistroRecord<?>> replicated) {
+        quarantined.entrySet().removeIf(each -> !each.getValue().isAbout(replicated.apply(each.getKey())));
+        referenceOnly.removeIf(client -> replicated.apply(client) == null);
+        failedAlone.keySet().removeIf(client -> replicated.apply(client) == null);
+    }
+
+    /**
      * Handles a failed message.
      *
      * @param clients the clients in the message, at least one
      * @param version the version of its only record; null after a timeout or for several records
+     * @param tombstone whether its only record is a tombstone
      * @return the newly quarantined client, or null
      */
     @Nullable
-    ClientId failed(List<ClientId> clients, @Nullable Version version, long nowMillis) {
+    ClientId failed(List<ClientId> clients, @Nullable Version version, boolean tombstone, long nowMillis) {
         if (clients.size() > 1) {
             int each = (clients.size() + PARTS - 1) / PARTS;
             for (int to = clients.size(); to > 0; to -= each) {
@@ -157,7 +176,8 @@ final class Quarantine {
         failedAlone.remove(client);
         Quarantined before = quarantined.get(client);
         int timeouts = version != null ? 0 : before == null ? 1 : Math.min(before.timeouts() + 1, TIMEOUTS_MAX);
-        quarantined.put(client, new Quarantined(version, nowMillis + (QUARANTINE_MILLIS << timeouts), timeouts));
+        long untilMillis = nowMillis + (QUARANTINE_MILLIS << timeouts);
+        quarantined.put(client, new Quarantined(version, tombstone, untilMillis, timeouts));
         return before == null ? client : null;
     }
 

@@ -69,7 +69,7 @@ class QuarantineTest {
 
     private DistroProtocol<String, Parts> node(NodeId self) {
         DistroPorts<String, Parts> ports = new DistroPorts<>(
-                new Measuring(), (peer, message) -> send(self, peer, message), time, time, bound -> 0, client -> true);
+                new Measuring(), (peer, message) -> send(self, peer, message), time, time, bound -> 0, client -> false);
         return new DistroProtocol<>(self, 1, DistroConfig.defaults(), ports, new DistroListener<>() {
             @Override
             public void changed(DistroChange<String, Parts> change) {}
@@ -179,6 +179,67 @@ class QuarantineTest {
         assertThat(meanwhile).isNotNull().extracting(DistroRecord::data).isEqualTo(GOOD_DATA);
         assertThat(at(B).record(BAD)).isNotNull().extracting(DistroRecord::data).isEqualTo(Parts.of("orders", "down"));
         assertThat(at(A).status().peers().get(0).setAside()).isZero();
+    }
+
+    /** Publishes a record that the peer cannot accept, and others until it is quarantined. */
+    private void quarantine(ClientId client, ClientKind kind, Parts data) {
+        at(A).publish(client, kind, data, List.of("orders"));
+        awaitQuarantine();
+    }
+
+    private void awaitQuarantine() {
+        for (int i = 0; i < 120 && setAside() == 0; i++) {
+            publish(new ClientId("other " + i), GOOD_DATA);
+            time.pass(Duration.ofSeconds(1));
+        }
+        assertThat(setAside()).isEqualTo(1);
+    }
+
+    private int setAside() {
+        return at(A).status().peers().get(0).setAside();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theTombstoneOfAQuarantinedRecordIsSentAtOnce(Way how) {
+        start(how);
+        publish(BAD, GOOD_DATA);
+        time.pass(Duration.ofSeconds(1));
+        quarantine(BAD, ClientKind.CONNECTION, BAD_DATA);
+
+        at(A).disconnected(BAD);
+        time.pass(Duration.ofSeconds(1));
+
+        assertThat(at(B).record(BAD)).isNull();
+        assertThat(setAside()).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aQuarantineEndsWhenAnotherMemberTakesTheClientOver(Way how) {
+        start(how);
+        quarantine(BAD, ClientKind.BEAT, BAD_DATA);
+
+        at(B).publish(BAD, ClientKind.BEAT, GOOD_DATA, List.of("orders"));
+        time.pass(Duration.ofSeconds(30));
+
+        assertThat(at(A).record(BAD)).isNotNull().extracting(DistroRecord::owner).isEqualTo(B);
+        assertThat(setAside()).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNMADE")
+    void theQuarantineOfATombstoneEndsWithTheTombstone(Way how) {
+        ClientId client = new ClientId("unreadable");
+        start(how);
+        publish(client, GOOD_DATA);
+        at(A).disconnected(client);
+        awaitQuarantine();
+
+        time.pass(Duration.ofHours(1));
+
+        assertThat(at(A).known(client)).isNull();
+        assertThat(setAside()).isZero();
     }
 
     @ParameterizedTest
