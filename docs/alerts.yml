@@ -68,6 +68,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} subscribers of {{ $labels.instance }} may have stale lists"
+      - alert: RegistryListTooLarge
+        expr: registry_problems{kind="list-too-large"} > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The lists of {{ $value }} services are too large for subscribers of {{ $labels.instance }}, which get no changes"
       - alert: RegistrySwitchedOff
         expr: registry_problems{kind="switched-off"} > 0
         for: 15m

@@ -223,7 +223,10 @@ class QuarantineTest {
         at(B).publish(BAD, ClientKind.BEAT, GOOD_DATA, List.of("orders"));
         time.pass(Duration.ofSeconds(30));
 
-        assertThat(at(A).record(BAD)).isNotNull().extracting(DistroRecord::owner).isEqualTo(B);
+        assertThat(at(A).record(BAD))
+                .isNotNull()
+                .extracting(DistroRecord::owner)
+                .isEqualTo(B);
         assertThat(setAside()).isZero();
     }
 

@@ -517,6 +517,11 @@ public final class GrpcClient {
         }
 
         @Override
+        public void listWithheld(ServerPush.ListWithheld push) {
+            log.warn("cached list is stale: {}", push.message());
+        }
+
+        @Override
         public void fuzzyWatch(ServerPush.FuzzyWatch push) {
             if (connection == current) {
                 listener.fuzzyWatch(connection, push);

@@ -10,7 +10,7 @@ import java.util.Map;
 
 /**
  * Encodes the messages that a server sends on a stream. The client acknowledges each by request id, except the setup
- * acknowledgement, which has none.
+ * acknowledgement and {@link #listWithheld}, which have none.
  *
  * @param serverIp written to every envelope, though no client reads it; may be empty
  * @param node the id of the node, which scopes its revisions
@@ -115,6 +115,15 @@ public record Pushes(String serverIp, String node, long incarnation) {
                 .field("revision", revision)
                 .toBytes();
         return push(ServerPush.NotifyChange.TYPE, start, edits, SERVICE, head, hosts, tail, NAMING_TAIL);
+    }
+
+    /** Encodes a {@link ServerPush.ListWithheld}. */
+    public OutboundEnvelope listWithheld(String group, String service, String message) {
+        Utf8Json json = Bodies.request(384)
+                .field("groupName", group)
+                .field("serviceName", service)
+                .field("message", message);
+        return push(ServerPush.ListWithheld.TYPE, Bodies.endRequest(json, NAMING));
     }
 
     private Utf8Json view(Utf8Json json, long revision) {

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +71,11 @@ public final class ServerDecoder {
             case ServerPush.NotifyChange.TYPE -> {
                 return change(
                         readService(envelope.array(), envelope.offset(), envelope.length(), 2, KnownHosts.none()));
+            }
+            case ServerPush.ListWithheld.TYPE -> {
+                Properties read = read(envelope);
+                return new ServerPush.ListWithheld(
+                        read.groupName, read.serviceName, Objects.requireNonNullElse(read.message, ""));
             }
             case "NamingFuzzyWatchSyncRequest", "NamingFuzzyWatchChangeNotifyRequest" -> {
                 Properties read = read(envelope);
@@ -196,6 +202,8 @@ public final class ServerDecoder {
         private Map<String, Boolean> abilities = Map.of();
         private String serverIp = "";
         private String serverPort = "";
+        private String groupName = "";
+        private String serviceName = "";
         private @Nullable WireService service;
         private @Nullable ViewRevision view;
         private boolean emptyOnPurpose;
@@ -238,6 +246,8 @@ public final class ServerDecoder {
                 }
                 case "serverIp" -> serverIp = body.string();
                 case "serverPort" -> serverPort = body.string();
+                case "groupName" -> groupName = body.string();
+                case "serviceName" -> serviceName = body.string();
                 case "serviceInfo" -> service = body.isNull() ? null : service(body);
                 case "view" -> view(body);
                 case "revision" -> revision = body.longInteger();

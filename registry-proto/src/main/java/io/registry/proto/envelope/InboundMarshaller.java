@@ -10,6 +10,12 @@ import java.io.InputStream;
 /** Decodes received messages. A malformed one becomes an envelope with a {@link Envelope#defect()}. */
 final class InboundMarshaller implements Marshaller<Envelope> {
 
+    private final int bytesMax;
+
+    InboundMarshaller(int bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
     @Override
     public InputStream stream(Envelope value) {
         throw new UnsupportedOperationException("received, not to be sent: " + value);
@@ -29,10 +35,10 @@ final class InboundMarshaller implements Marshaller<Envelope> {
         }
     }
 
-    private static byte[] readAll(InputStream stream) throws IOException, MalformedEnvelopeException {
+    private byte[] readAll(InputStream stream) throws IOException, MalformedEnvelopeException {
         if (!(stream instanceof KnownLength)) {
             // Only decompressed messages have no known length. gRPC's limit for them may differ from ours.
-            byte[] message = stream.readNBytes(Methods.MESSAGE_BYTES_MAX + 1);
+            byte[] message = stream.readNBytes(bytesMax + 1);
             checkSize(message.length);
             return message;
         }
@@ -45,10 +51,9 @@ final class InboundMarshaller implements Marshaller<Envelope> {
         return message;
     }
 
-    private static void checkSize(int length) throws MalformedEnvelopeException {
-        if (length > Methods.MESSAGE_BYTES_MAX) {
-            throw new MalformedEnvelopeException(
-                    "message: " + length + " bytes (expected: at most " + Methods.MESSAGE_BYTES_MAX + ")");
+    private void checkSize(int length) throws MalformedEnvelopeException {
+        if (length > bytesMax) {
+            throw new MalformedEnvelopeException("message: " + length + " bytes (expected: at most " + bytesMax + ")");
         }
     }
 }

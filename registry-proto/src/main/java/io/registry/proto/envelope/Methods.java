@@ -12,7 +12,7 @@ import io.grpc.MethodDescriptor.MethodType;
  */
 public final class Methods {
 
-    /** Maximum size of an inbound message on either side, as in Nacos clients. */
+    /** Maximum size of a message to a server, as in Nacos. For the other direction see {@link ClientMessageLimit}. */
     public static final int MESSAGE_BYTES_MAX = 10 * 1024 * 1024;
 
     /** The service of {@link #SERVER_UNARY}. */
@@ -21,16 +21,17 @@ public final class Methods {
     /** The service of {@link #SERVER_STREAM}. */
     public static final String STREAM_SERVICE = "BiRequestStream";
 
-    private static final Marshaller<Envelope> INBOUND = new InboundMarshaller();
+    private static final Marshaller<Envelope> FROM_CLIENT = new InboundMarshaller(MESSAGE_BYTES_MAX);
+    private static final Marshaller<Envelope> FROM_SERVER = new InboundMarshaller(ClientMessageLimit.MAX);
     private static final Marshaller<OutboundEnvelope> OUTBOUND = new OutboundMarshaller();
 
-    public static final MethodDescriptor<Envelope, OutboundEnvelope> SERVER_UNARY = unary(INBOUND, OUTBOUND);
+    public static final MethodDescriptor<Envelope, OutboundEnvelope> SERVER_UNARY = unary(FROM_CLIENT, OUTBOUND);
 
-    public static final MethodDescriptor<Envelope, OutboundEnvelope> SERVER_STREAM = stream(INBOUND, OUTBOUND);
+    public static final MethodDescriptor<Envelope, OutboundEnvelope> SERVER_STREAM = stream(FROM_CLIENT, OUTBOUND);
 
-    public static final MethodDescriptor<OutboundEnvelope, Envelope> CLIENT_UNARY = unary(OUTBOUND, INBOUND);
+    public static final MethodDescriptor<OutboundEnvelope, Envelope> CLIENT_UNARY = unary(OUTBOUND, FROM_SERVER);
 
-    public static final MethodDescriptor<OutboundEnvelope, Envelope> CLIENT_STREAM = stream(OUTBOUND, INBOUND);
+    public static final MethodDescriptor<OutboundEnvelope, Envelope> CLIENT_STREAM = stream(OUTBOUND, FROM_SERVER);
 
     private Methods() {}
 

@@ -22,7 +22,13 @@ public enum PayloadError {
     /** Too many patterns of fuzzy watches. */
     FUZZY_WATCH_PATTERNS(50_310),
     /** A pattern of a fuzzy watch matches too many services. */
-    FUZZY_WATCH_MATCHES(50_311);
+    FUZZY_WATCH_MATCHES(50_311),
+    /**
+     * The response exceeds the client's message limit. It shares the code of the other result that is too large: Nacos
+     * clients pass that code to the caller, and every version of this project's client reports it as {@code OVER_LIMIT}
+     * and retries with backoff.
+     */
+    MESSAGE_TOO_LARGE(50_311);
 
     private final int code;
 

@@ -27,6 +27,8 @@ public sealed interface ServerPush {
 
         void notifyChange(NotifyChange push);
 
+        void listWithheld(ListWithheld push);
+
         void fuzzyWatch(FuzzyWatch push);
     }
 
@@ -112,6 +114,30 @@ public sealed interface ServerPush {
         @Override
         public void accept(Handler handler) {
             handler.notifyChange(this);
+        }
+    }
+
+    /**
+     * The list of a subscription has outgrown the client's message limit, and is not pushed until it fits again. The
+     * client does not acknowledge this message.
+     *
+     * @param message the size, the limit and the remedy
+     */
+    record ListWithheld(String group, String service, String message) implements ServerPush {
+
+        public static final String TYPE = "NotifyListWithheldRequest";
+
+        /** The ability that announces support for this message. */
+        public static final String ABILITY = "notifyListWithheld";
+
+        @Override
+        public @Nullable String requestId() {
+            return null;
+        }
+
+        @Override
+        public void accept(Handler handler) {
+            handler.listWithheld(this);
         }
     }
 

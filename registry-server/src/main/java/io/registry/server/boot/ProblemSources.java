@@ -11,6 +11,7 @@ import io.registry.server.core.LocalState;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.diagnostics.DeniedCalls;
 import io.registry.server.diagnostics.HealthWatch;
+import io.registry.server.diagnostics.ListProblems;
 import io.registry.server.diagnostics.LossProblems;
 import io.registry.server.diagnostics.MemberProblems;
 import io.registry.server.diagnostics.NodeProblems;
@@ -80,6 +81,7 @@ final class ProblemSources {
                 health,
                 refused,
                 new SubscriberProblems(core.pushes(), core.clients(), clock),
+                new ListProblems(core.pushes(), core.clients()),
                 new NodeProblems(address, local.readiness(), local.switches()),
                 new StorageProblems(address, local.readiness(), () -> backups == null ? null : backups.problem()),
                 new MemberProblems(core.distro()::status, membership, clock),

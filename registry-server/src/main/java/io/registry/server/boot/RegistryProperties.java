@@ -3,6 +3,7 @@ package io.registry.server.boot;
 import io.registry.api.check.Names;
 import io.registry.distro.DistroConfig;
 import io.registry.distro.model.NodeId;
+import io.registry.proto.envelope.ClientMessageLimit;
 import io.registry.proto.envelope.Methods;
 import io.registry.server.audit.AuditConfig;
 import io.registry.server.cluster.BalanceConfig;
@@ -190,6 +191,7 @@ record RegistryProperties(
      * Limits of one node. A request beyond a limit is rejected; nothing is evicted for it.
      *
      * @param connectionsPending gRPC connections that have not finished their handshake
+     * @param grpcClientMessageBytes the largest message to a client that declares no limit
      * @param grpcUnfinishedBytes partly received gRPC messages of all connections
      * @param metadata characters of the metadata of one instance, service or cluster
      * @param persistentPercent the share of the heap for the persistent state
@@ -203,6 +205,7 @@ record RegistryProperties(
             int connectionsPending,
             int callsPerConnection,
             int grpcMessageBytes,
+            int grpcClientMessageBytes,
             int grpcHeaderBytes,
             int grpcUnfinishedBytes,
             int grpcUnfinishedPerConnectionBytes,
@@ -232,6 +235,12 @@ record RegistryProperties(
                             DataSize.ofMegabytes(10),
                             DataSize.ofKilobytes(4),
                             DataSize.ofBytes(Methods.MESSAGE_BYTES_MAX)),
+                    // Not lower: every configuration text must fit, or nacos-client would query it without pause.
+                    settings.bytes(
+                            "registry.limits.grpc-client-message",
+                            DataSize.ofBytes(ClientMessageLimit.DEFAULT),
+                            DataSize.ofBytes(ClientMessageLimit.DEFAULT),
+                            DataSize.ofBytes(ClientMessageLimit.MAX)),
                     settings.bytes(
                             "registry.limits.grpc-header",
                             DataSize.ofKilobytes(8),
@@ -436,6 +445,7 @@ record RegistryProperties(
                 new GrpcConfig.Transport(
                         grpc.workers(),
                         limits.grpcMessageBytes(),
+                        limits.grpcClientMessageBytes(),
                         limits.grpcHeaderBytes(),
                         limits.callsPerConnection(),
                         GrpcConfig.Transport.DEFAULTS.readyBytes()),

@@ -3,9 +3,11 @@ package io.registry.server.grpc;
 import io.grpc.Attributes;
 import io.grpc.Status;
 import io.registry.distro.model.ClientId;
+import io.registry.proto.envelope.ClientMessageLimit;
 import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.server.auth.Principal;
 import io.registry.server.core.event.Origin;
+import io.registry.server.core.push.MessageLimit;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -28,6 +30,8 @@ final class Connection {
     /** The time a client gets to find another server after it was asked to move. */
     private static final long DRAINS_WITHIN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    private static final MessageLimit BEFORE_SETUP = new MessageLimit(ClientMessageLimit.DEFAULT, false);
+
     /** PENDING until setup, JOINING while the core adds the client, then REGISTERED. GONE is final. */
     enum State {
         PENDING,
@@ -48,6 +52,7 @@ final class Connection {
     private final SplitProxyDetector.Evidence proxyEvidence = new SplitProxyDetector.Evidence();
     private volatile @Nullable StreamWriter stream;
     private volatile String application = "";
+    private volatile MessageLimit limit = BEFORE_SETUP;
     private volatile Principal user = Principal.ANONYMOUS;
     private volatile long drainedNanos;
     private volatile boolean drained;
@@ -119,9 +124,15 @@ final class Connection {
     }
 
     /** Must be called before JOINING ends. */
-    void joined(StreamWriter joinedStream, String joinedApplication) {
+    void joined(StreamWriter joinedStream, String joinedApplication, MessageLimit joinedLimit) {
         stream = joinedStream;
         application = joinedApplication;
+        limit = joinedLimit;
+    }
+
+    /** Returns the largest message that the client receives. */
+    MessageLimit limit() {
+        return limit;
     }
 
     /** Records the user of an authorized request for {@link RightsWatch}. */

@@ -4,13 +4,16 @@ import io.grpc.Status;
 import io.registry.proto.codec.MalformedBodyException;
 import io.registry.proto.codec.PayloadDecoder;
 import io.registry.proto.codec.Pushes;
+import io.registry.proto.envelope.ClientMessageLimit;
 import io.registry.proto.envelope.Envelope;
 import io.registry.proto.payload.AwaitSubscribersRequest;
 import io.registry.proto.payload.ConnectionSetupRequest;
 import io.registry.proto.payload.ServerPush;
 import io.registry.server.core.client.ConnectionDetails;
+import io.registry.server.core.push.MessageLimit;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +31,8 @@ final class ConnectionSetup {
 
     private static final int LABELS_MAX = 32;
 
+    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
+
     private static final Map<String, Boolean> ABILITIES = abilities();
 
     /** Sent only to this project's client. Other clients get only the abilities that Nacos defines. */
@@ -36,11 +41,14 @@ final class ConnectionSetup {
     private final ConnectionManager manager;
     private final Pushes pushes;
     private final GrpcCounters counters;
+    private final MessageLimit assumed;
 
-    ConnectionSetup(ConnectionManager manager, Pushes pushes, GrpcCounters counters) {
+    /** {@code assumedBytes} is the message limit of clients that declare none. */
+    ConnectionSetup(ConnectionManager manager, Pushes pushes, GrpcCounters counters, int assumedBytes) {
         this.manager = manager;
         this.pushes = pushes;
         this.counters = counters;
+        this.assumed = new MessageLimit(assumedBytes, false);
     }
 
     private static Map<String, Boolean> abilities() {
@@ -69,20 +77,45 @@ final class ConnectionSetup {
             counters.malformed.increment();
             return;
         }
+        String declared = setup.labels().get(ClientMessageLimit.LABEL);
+        MessageLimit limit = limit(declared);
+        if (limit == null) {
+            counters.malformed.increment();
+            String defect = "label " + ClientMessageLimit.LABEL + ": " + bounded(String.valueOf(declared))
+                    + " (expected: " + ClientMessageLimit.MIN + ".." + ClientMessageLimit.MAX + ")";
+            reject(connection, stream, Status.INVALID_ARGUMENT.withDescription(defect));
+            return;
+        }
         Map<String, Boolean> announced = setup.abilityTable();
-        String refusal = manager.join(
-                connection,
+        GrpcPusher pusher = new GrpcPusher(
                 stream,
-                details(connection, message, setup),
-                new GrpcPusher(stream, pushes, counters.pushes, can(announced, ServerPush.NotifyChange.ABILITY)));
+                pushes,
+                counters.pushes,
+                limit,
+                can(announced, ServerPush.NotifyChange.ABILITY),
+                can(announced, ServerPush.ListWithheld.ABILITY));
+        String refusal = manager.join(connection, stream, details(connection, message, setup), pusher);
         if (refusal != null) {
-            stream.end(Status.RESOURCE_EXHAUSTED.withDescription(refusal));
-            manager.evict(connection, Status.OK);
+            reject(connection, stream, Status.RESOURCE_EXHAUSTED.withDescription(refusal));
             return;
         }
         if (announced != null) {
             stream.write(pushes.setupAck(can(announced, AwaitSubscribersRequest.ABILITY) ? OWN_ABILITIES : ABILITIES));
         }
+    }
+
+    /** Returns null if the label is invalid. */
+    private @Nullable MessageLimit limit(@Nullable String label) {
+        if (label == null) {
+            return assumed;
+        }
+        int bytes = NUMBER.matcher(label).matches() ? Integer.parseInt(label) : 0;
+        return bytes < ClientMessageLimit.MIN || bytes > ClientMessageLimit.MAX ? null : new MessageLimit(bytes, true);
+    }
+
+    private void reject(Connection connection, StreamWriter stream, Status status) {
+        stream.end(status);
+        manager.evict(connection, Status.OK);
     }
 
     private static boolean can(@Nullable Map<String, Boolean> announced, String ability) {

@@ -1,5 +1,6 @@
 package io.registry.server.grpc;
 
+import io.registry.proto.envelope.ClientMessageLimit;
 import java.time.Duration;
 
 /**
@@ -20,14 +21,22 @@ public record GrpcConfig(
      *
      * @param workers threads shared by all connections
      * @param messageBytesMax maximum size of an inbound message
+     * @param clientMessageBytes maximum size of a message to a client that declares no limit
      * @param headerBytesMax maximum header size per call
      * @param callsMax maximum concurrent calls per connection
      * @param readyBytes pushes pause while a stream buffers more than this
      */
-    public record Transport(int workers, int messageBytesMax, int headerBytesMax, int callsMax, int readyBytes) {
+    public record Transport(
+            int workers,
+            int messageBytesMax,
+            int clientMessageBytes,
+            int headerBytesMax,
+            int callsMax,
+            int readyBytes) {
 
         /** Two workers suffice because no handler blocks. Clients use the same message limit. */
-        public static final Transport DEFAULTS = new Transport(2, 10 * 1024 * 1024, 8 * 1024, 256, 32 * 1024);
+        public static final Transport DEFAULTS =
+                new Transport(2, 10 * 1024 * 1024, ClientMessageLimit.DEFAULT, 8 * 1024, 256, 32 * 1024);
     }
 
     /**

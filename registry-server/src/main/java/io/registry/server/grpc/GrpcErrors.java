@@ -55,6 +55,11 @@ final class GrpcErrors {
         };
     }
 
+    /** Replaces a response that exceeds the client's message limit. */
+    static OutboundEnvelope tooLarge(String type, String text) {
+        return Answers.refusal(type, PayloadError.MESSAGE_TOO_LARGE, text);
+    }
+
     /** Returns the response for a server fault. */
     static OutboundEnvelope failed() {
         return Answers.failure(PayloadError.SERVER_ERROR, "internal error");

@@ -5,8 +5,10 @@ import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.proto.payload.ConfigRequest;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.push.FuzzyCatalog;
+import io.registry.server.core.push.MessageLimit;
 import io.registry.server.core.push.Push;
 import io.registry.server.core.push.Pusher;
+import io.registry.server.core.service.ServiceAnswer;
 import io.registry.server.core.service.ServicePayload;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -20,13 +22,37 @@ final class GrpcPusher implements Pusher {
     private final StreamWriter stream;
     private final Pushes pushes;
     private final LongAdder sent;
+    private final MessageLimit limit;
     private final boolean changes;
+    private final boolean notices;
 
-    GrpcPusher(StreamWriter stream, Pushes pushes, LongAdder sent, boolean changes) {
+    /**
+     * Creates the pusher.
+     *
+     * @param changes whether the client understands deltas
+     * @param notices whether the client understands the notice of a withheld list
+     */
+    GrpcPusher(
+            StreamWriter stream, Pushes pushes, LongAdder sent, MessageLimit limit, boolean changes, boolean notices) {
         this.stream = stream;
         this.pushes = pushes;
         this.sent = sent;
+        this.limit = limit;
         this.changes = changes;
+        this.notices = notices;
+    }
+
+    @Override
+    public MessageLimit limit() {
+        return limit;
+    }
+
+    @Override
+    public void withheld(ServiceAnswer list) {
+        if (notices) {
+            stream.write(
+                    pushes.listWithheld(list.service().group(), list.service().name(), limit.refusal(list)));
+        }
     }
 
     @Override

@@ -20,6 +20,7 @@ import io.registry.server.core.command.InstanceOperator;
 import io.registry.server.core.command.InstanceRef;
 import io.registry.server.core.command.SubscriberWait;
 import io.registry.server.core.push.FuzzyPattern;
+import io.registry.server.core.push.MessageLimit;
 import io.registry.server.core.service.ServiceAnswer;
 import io.registry.server.core.service.ServiceCatalog;
 import java.time.Duration;
@@ -34,17 +35,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading</b>: any thread; no method blocks. If the loop is idle, a stage may be complete on return.
  *
- * <p><b>Errors</b>: a method throws a {@link RegistryException} or fails its stage with one. {@link GrpcErrors} maps
- * it to a response.
+ * <p><b>Errors</b>: a method throws a {@link RegistryException} or a {@link MessageTooLargeException}, or fails its
+ * stage with one. {@link GrpcErrors} maps it to a response.
  */
 public final class NamingCalls {
 
     private static final OutboundEnvelope REGISTERED = Answers.instance(InstanceRequest.REGISTER);
     private static final OutboundEnvelope DEREGISTERED = Answers.instance(InstanceRequest.DEREGISTER);
     private static final OutboundEnvelope BATCH_REGISTERED = Answers.batchInstance(BatchInstanceRequest.BATCH_REGISTER);
-
-    /** Clients accept no larger message, and many request all service names in one page. */
-    private static final long PAGE_CHARACTERS_MAX = 10L * 1024 * 1024;
 
     private final ConnectionOperator connections;
     private final InstanceOperator instances;
@@ -151,7 +149,7 @@ public final class NamingCalls {
         ServiceKey service = RequestChecks.service(request);
         String clusters = RequestChecks.clusters(request.cluster());
         ServiceParts parts =
-                ServiceParts.of(connections.query(caller.client(), service, clusters, request.healthyOnly()));
+                parts(caller, connections.query(caller.client(), service, clusters, request.healthyOnly()));
         return CompletableFuture.completedFuture(Answers.queryService(parts.head(), parts.hosts(), parts.tail()));
     }
 
@@ -160,16 +158,28 @@ public final class NamingCalls {
         ServiceKey service = RequestChecks.service(request);
         String clusters = RequestChecks.clusters(request.clusters());
         if (request.subscribe()) {
-            return connections.subscribe(caller.client(), service, clusters).thenApply(NamingCalls::subscribed);
+            return connections
+                    .subscribe(caller.client(), service, clusters)
+                    .thenApply(found -> subscribed(parts(caller, found)));
         }
-        return connections
-                .unsubscribe(caller.client(), service, clusters)
-                .thenApply(done -> subscribed(connections.query(caller.client(), service, clusters, false)));
+        return connections.unsubscribe(caller.client(), service, clusters).thenApply(done -> {
+            // Clients ignore this list, so one that is too large does not fail the request.
+            ServiceAnswer found = connections.query(caller.client(), service, clusters, false);
+            boolean fits = caller.connection().limit().admits(found);
+            return subscribed(fits ? ServiceParts.of(found) : ServiceParts.withoutHosts(found));
+        });
     }
 
-    private static OutboundEnvelope subscribed(ServiceAnswer found) {
-        ServiceParts parts = ServiceParts.of(found);
+    private static OutboundEnvelope subscribed(ServiceParts parts) {
         return Answers.subscribeService(parts.head(), parts.hosts(), parts.tail());
+    }
+
+    private static ServiceParts parts(Caller caller, ServiceAnswer found) {
+        MessageLimit limit = caller.connection().limit();
+        if (!limit.admits(found)) {
+            throw new MessageTooLargeException(limit.refusal(found));
+        }
+        return ServiceParts.of(found);
     }
 
     /** Ignores the selector that clients may send. */
@@ -177,14 +187,18 @@ public final class NamingCalls {
         RequestChecks.group(request);
         ServiceCatalog.Page<String> page =
                 catalog.names(request.namespace(), request.groupName(), request.pageNo(), request.pageSize());
-        long characters = page.items().stream().mapToLong(String::length).sum();
-        if (characters > PAGE_CHARACTERS_MAX) {
-            throw new RegistryException(
-                    ErrorCode.OVER_LIMIT,
-                    "names of this page: " + characters + " characters (expected: at most " + PAGE_CHARACTERS_MAX
-                            + ", such as by a smaller pageSize)");
+        // Many clients request all names in one page. Do not encode a page whose characters alone are too many.
+        checkPage(caller, page.items().stream().mapToLong(String::length).sum());
+        OutboundEnvelope response = Answers.serviceList(page.total(), page.items());
+        checkPage(caller, response.size());
+        return CompletableFuture.completedFuture(response);
+    }
+
+    private static void checkPage(Caller caller, long bytes) {
+        MessageLimit limit = caller.connection().limit();
+        if (bytes > limit.bytes()) {
+            throw new MessageTooLargeException(limit.refusal("names of this page", bytes, "use a smaller pageSize"));
         }
-        return CompletableFuture.completedFuture(Answers.serviceList(page.total(), page.items()));
     }
 
     CompletionStage<OutboundEnvelope> awaitSubscribers(Caller caller, AwaitSubscribersRequest request) {

@@ -20,6 +20,7 @@ import io.registry.proto.payload.ServerCheckRequest;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.core.event.Failures;
+import io.registry.server.core.push.MessageLimit;
 import io.registry.server.net.RateLimitedLog;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -160,9 +161,24 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
                 : GrpcErrors.of(row.responseType(), code, text);
     }
 
+    /** Returns the response, or a refusal if the client cannot receive it. */
+    private OutboundEnvelope within(MessageLimit limit, OutboundEnvelope response) {
+        return response.size() <= limit.bytes()
+                ? response
+                : tooLarge(response.type(), limit.refusal(response.type(), response.size(), "request less data"));
+    }
+
+    private OutboundEnvelope tooLarge(String responseType, String text) {
+        counters.refusals.increment();
+        return GrpcErrors.tooLarge(responseType, text);
+    }
+
     private OutboundEnvelope failed(String type, Throwable problem) {
         Throwable cause = Failures.cause(problem);
         RequestTable.Row<?> row = RequestTable.find(type);
+        if (cause instanceof MessageTooLargeException && row != null) {
+            return tooLarge(row.responseType(), String.valueOf(cause.getMessage()));
+        }
         if (cause instanceof RegistryException error
                 && row != null
                 && (row.configuration() || error.code() != ErrorCode.INTERNAL)) {
@@ -253,7 +269,8 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
         }
 
         private void send(OutboundEnvelope answer) {
-            response.send(answer.size(), () -> write(answer));
+            OutboundEnvelope sent = within(connection.limit(), answer);
+            response.send(sent.size(), () -> write(sent));
         }
 
         private void write(OutboundEnvelope answer) {

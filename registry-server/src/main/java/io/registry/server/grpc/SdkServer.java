@@ -133,7 +133,8 @@ public final class SdkServer {
                 millis,
                 nanos);
         InboundBudget unfinished = new InboundBudget(config.unfinished(), manager, counters, nanos);
-        ConnectionSetup setup = new ConnectionSetup(manager, pushes, counters);
+        ConnectionSetup setup = new ConnectionSetup(
+                manager, pushes, counters, config.transport().clientMessageBytes());
         return new SdkServer(
                 config,
                 sockets,

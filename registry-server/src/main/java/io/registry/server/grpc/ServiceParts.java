@@ -18,10 +18,18 @@ public record ServiceParts(byte[] head, byte[] hosts, byte[] tail) {
     private static final long CACHE_MILLIS = 10_000;
 
     public static ServiceParts of(ServiceAnswer answer) {
+        return of(answer, answer.payload().hosts());
+    }
+
+    static ServiceParts withoutHosts(ServiceAnswer answer) {
+        return of(answer, new byte[0]);
+    }
+
+    private static ServiceParts of(ServiceAnswer answer, byte[] hosts) {
         ServiceKey service = answer.service();
         return new ServiceParts(
                 ServiceInfoJson.head(service.name(), service.group(), answer.clusters(), CACHE_MILLIS),
-                answer.payload().hosts(),
+                hosts,
                 ServiceInfoJson.tail(answer.lastRefTime(), answer.payload().reachProtectionThreshold()));
     }
 }

@@ -75,6 +75,7 @@ class RegistryPropertiesTest {
         expected.put("registry.limits.connections-pending", "4096");
         expected.put("registry.limits.calls-per-connection", "256");
         expected.put("registry.limits.grpc-message", "10MB");
+        expected.put("registry.limits.grpc-client-message", "10MB");
         expected.put("registry.limits.grpc-header", "8KB");
         expected.put("registry.limits.grpc-unfinished", "64MB");
         expected.put("registry.limits.grpc-unfinished-per-connection", "32MB");

@@ -27,6 +27,7 @@ import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.Switches;
 import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.core.push.FuzzyWatch;
+import io.registry.server.core.push.MessageLimit;
 import io.registry.server.core.push.Push;
 import io.registry.server.core.push.PushConfig;
 import io.registry.server.core.push.PushService;
@@ -34,6 +35,7 @@ import io.registry.server.core.push.Pusher;
 import io.registry.server.core.service.MassLossConfig;
 import io.registry.server.core.service.MassLossProtection;
 import io.registry.server.core.service.OverrideWatch;
+import io.registry.server.core.service.ServiceAnswer;
 import io.registry.server.core.service.ServiceManager;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -190,6 +192,9 @@ public final class CoreFixture {
         public final List<Push> pushes = new ArrayList<>();
         public boolean ready = true;
 
+        /** The stream blocks once {@link #pushes} has this many. */
+        public int room = Integer.MAX_VALUE;
+
         /** Whether handing over a push fails. */
         public boolean broken;
 
@@ -199,6 +204,11 @@ public final class CoreFixture {
         /** Whether what is pushed is written at once. */
         public boolean writing = true;
 
+        public MessageLimit limit = MessageLimit.NONE;
+
+        /** How often it was told that a list is withheld. */
+        public int notices;
+
         private final List<Runnable> unwritten = new ArrayList<>();
 
         Receiver(ClientId client) {
@@ -207,7 +217,17 @@ public final class CoreFixture {
 
         @Override
         public boolean isReady() {
-            return ready;
+            return ready && pushes.size() < room;
+        }
+
+        @Override
+        public MessageLimit limit() {
+            return limit;
+        }
+
+        @Override
+        public void withheld(ServiceAnswer list) {
+            notices++;
         }
 
         @Override

@@ -69,7 +69,8 @@ final class GrpcFixture {
                 core.time::wallMillis,
                 nanos);
         streams = new StreamAcceptor(
-                new ConnectionSetup(manager, pushes, counters),
+                new ConnectionSetup(
+                        manager, pushes, counters, config.transport().clientMessageBytes()),
                 manager,
                 core.operators.connections(),
                 counters,

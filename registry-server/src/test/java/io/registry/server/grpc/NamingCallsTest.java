@@ -70,9 +70,8 @@ class NamingCallsTest {
         }
 
         assertThatThrownBy(() -> calls.list(caller, request(Integer.MAX_VALUE)))
-                .isInstanceOf(RegistryException.class)
-                .hasMessageMatching("names of this page: \\d+ characters \\(expected: at most 10485760, such as by a"
-                        + " smaller pageSize\\)");
+                .isInstanceOf(MessageTooLargeException.class)
+                .hasMessageMatching("names of this page: \\d+ bytes \\(expected: at most 10485760, .*pageSize.*");
         assertThat(calls.list(caller, request(20_000))
                         .toCompletableFuture()
                         .join()

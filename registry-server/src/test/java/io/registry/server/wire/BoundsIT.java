@@ -98,6 +98,7 @@ class BoundsIT {
         rows.put("Unread large responses per gRPC connection", shownBy("UnreadAnswersTest"));
         rows.put("Unread large gRPC responses and pushes", shownBy("OutboundBudgetTest"));
         rows.put("gRPC message", shownBy("NodeLimitsWireTest"));
+        rows.put("gRPC message to a client", shownBy("MessageLimitWireTest"));
         rows.put("gRPC headers", shownBy("TransportLimitsTest"));
         rows.put("Incomplete gRPC messages", shownBy("UnfinishedMessagesIT"));
         rows.put("Incomplete gRPC messages per connection", shownBy("UnfinishedMessagesIT"));

@@ -248,7 +248,7 @@ public final class ConnectionOperator {
         return InstanceBytes.of(acceptance.accept(instance, service), service);
     }
 
-    /** Subscribes and returns the current instances. */
+    /** Subscribes and returns the current instances, see {@link PushService#subscribe}. */
     public CompletionStage<ServiceAnswer> subscribe(ClientId client, ServiceKey service, String clusters) {
         return loop.call(() -> pushes.subscribe(client, service, clusters));
     }

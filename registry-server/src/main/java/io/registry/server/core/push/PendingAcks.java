@@ -9,6 +9,7 @@ import io.registry.distro.port.DistroTimer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks callers that wait until all subscribers of a service have acknowledged a revision.
+ * Tracks callers that wait until all subscribers of a service have acknowledged a revision. A subscriber whose list is
+ * too large to send counts as missing, but nobody waits for it.
  *
  * <p><b>Threading</b>: on the loop only.
  */
@@ -36,6 +38,10 @@ final class PendingAcks {
         final long revision;
         final int subscribers;
         final Set<PushSlot> missing;
+
+        /** The missing slots that can still acknowledge. */
+        final Set<PushSlot> awaited = new HashSet<>();
+
         final Consumer<AckStatus> then;
 
         @Nullable
@@ -47,6 +53,7 @@ final class PendingAcks {
             this.subscribers = subscribers;
             this.missing = missing;
             this.then = then;
+            missing.stream().filter(slot -> slot.withheldRevision < revision).forEach(awaited::add);
         }
 
         AckStatus status() {
@@ -67,7 +74,7 @@ final class PendingAcks {
             }
         }
         Wait wait = new Wait(service, revision, clients(slots).size(), missing, then);
-        if (missing.isEmpty() || timeout.isZero()) {
+        if (wait.awaited.isEmpty() || timeout.isZero()) {
             then.accept(wait.status());
             return;
         }
@@ -89,6 +96,14 @@ final class PendingAcks {
         }
     }
 
+    void withheld(PushSlot slot) {
+        for (Wait wait : of(slot)) {
+            if (slot.withheldRevision >= wait.revision) {
+                stopAwaiting(wait, slot);
+            }
+        }
+    }
+
     void gone(PushSlot slot) {
         of(slot).forEach(wait -> without(wait, slot));
     }
@@ -99,7 +114,12 @@ final class PendingAcks {
     }
 
     private void without(Wait wait, PushSlot slot) {
-        if (wait.missing.remove(slot) && wait.missing.isEmpty()) {
+        wait.missing.remove(slot);
+        stopAwaiting(wait, slot);
+    }
+
+    private void stopAwaiting(Wait wait, PushSlot slot) {
+        if (wait.awaited.remove(slot) && wait.awaited.isEmpty()) {
             end(wait);
         }
     }

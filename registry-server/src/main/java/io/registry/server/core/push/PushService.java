@@ -18,7 +18,6 @@ import io.registry.server.core.service.ServiceView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,7 +36,8 @@ import org.slf4j.LoggerFactory;
  * first change after a quiet period is pushed at once, and changes during a batch go into the next batch. A blocked
  * subscriber gets the latest state when its stream becomes writable. A push is delayed briefly after a response to the
  * same subscriber, because the two use different streams and the client keeps whichever arrives last. A push that fails
- * locally is retried and does not affect other subscribers.
+ * locally is retried and does not affect other subscribers. A list above a subscriber's {@link MessageLimit} is withheld,
+ * and so are deltas to it, which would hide its size until the subscriber reconnects.
  *
  * <p><b>Threading</b>: on the loop, unless a method states otherwise.
  */
@@ -46,14 +46,8 @@ public final class PushService implements Consumer<RegistryEvent> {
     /** Keeps turns short, so a large batch does not delay registrations. */
     private static final int PUSHES_PER_TURN = 64;
 
-    /** How many filters one client may have for one service: far more than a service has clusters. */
-    private static final int FILTERS_MAX = 500;
-
     /** Delay before an empty list is pushed to a new subscriber. Providers re-register within 3 s of reconnecting. */
     private static final Duration EMPTY_AFTER = Duration.ofSeconds(6);
-
-    /** How often to check whether pushes are enabled again. */
-    private static final Duration SWITCH_POLL = Duration.ofSeconds(1);
 
     /** One cause can fail thousands of pushes, so the log line is rate-limited. */
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
@@ -72,12 +66,11 @@ public final class PushService implements Consumer<RegistryEvent> {
     private final Acknowledgements acknowledgements;
     private final PendingAcks waits;
     private final FailedPushes failedPushes;
+    private final WithheldLists withheld;
     private final SubscriptionBytes bytes;
     final Map<ClientId, Subscriber> subscribers = new ConcurrentHashMap<>();
     private final Map<ServiceKey, Topic> topics = new LinkedHashMap<>();
-
-    /** Services that changed while pushes were disabled. */
-    private final Set<ServiceKey> deferred = new LinkedHashSet<>();
+    private final DeferredServices deferred;
 
     private volatile int slots;
 
@@ -114,6 +107,8 @@ public final class PushService implements Consumer<RegistryEvent> {
         this.observer = observer;
         this.waits = new PendingAcks(loop);
         this.failedPushes = new FailedPushes(clock);
+        this.withheld = new WithheldLists(loop, clock, waits, this::remove);
+        this.deferred = new DeferredServices(loop, enabled, topics, nanos);
         this.bytes = new SubscriptionBytes(config.subscriptionBytes());
         this.acknowledgements = new Acknowledgements(loop, clock, config.ackTimeout());
     }
@@ -180,75 +175,65 @@ public final class PushService implements Consumer<RegistryEvent> {
 
     /**
      * Subscribes and returns the current state. A new subscription also gets that state as a push; a repeated one gets
-     * only later changes.
+     * only later changes. If the subscriber's {@link Pusher#limit} does not admit the state, the caller must respond with
+     * a refusal; see {@link WithheldLists}.
      */
     public ServiceAnswer subscribe(ClientId client, ServiceKey service, String clusters) {
         Subscriber subscriber = subscribers.get(client);
         if (subscriber == null) {
             throw new RegistryException(ErrorCode.UNREGISTERED, "Connection is unregistered.");
         }
-        List<PushSlot> before = subscriber.slots.getOrDefault(service, List.of());
-        PushSlot slot = null;
-        for (PushSlot candidate : before) {
-            if (candidate.clusters.equals(clusters)) {
-                slot = candidate;
-            }
-        }
-        boolean begins = slot == null;
-        if (slot == null) {
-            Names.checkService(service);
-            Names.checkClusterFilter(clusters);
-            if (before.size() >= FILTERS_MAX) {
-                throw new RegistryException(
-                        ErrorCode.OVER_LIMIT,
-                        "filters of one client for " + service + ": " + before.size() + " (expected: fewer than "
-                                + FILTERS_MAX + ")");
-            }
-            bytes.check(subscriber, SubscriptionBytes.of(service, clusters));
-            Topic topic = topics.get(service);
-            if (topic == null) {
-                topic = new Topic(services.known(service), loop, clock::monotonicMillis, config.gather(), this::begin);
-                topics.put(topic.service, topic);
-            }
-            slot = new PushSlot(subscriber, topic.service, clusters);
-            topic.slots.add(slot);
-            List<PushSlot> after = new ArrayList<>(before);
-            after.add(slot);
-            subscriber.slots.put(topic.service, List.copyOf(after));
-            bytes.add(subscriber, SubscriptionBytes.of(service, clusters));
-            slots = slots() + 1;
-        }
+        PushSlot existing = subscriber.slot(service, clusters);
+        boolean begins = existing == null;
+        PushSlot slot = existing == null ? add(subscriber, service, clusters) : existing;
         ServiceView view = services.viewOrAbsent(service);
         ServiceAnswer answer = view.answer(clusters, false, time);
-        slot.answered(view.past(), answer);
-        waits.acknowledged(slot);
         failedPushes.gone(slot);
         slot.settleUntilMillis = clock.monotonicMillis() + config.settle().toMillis();
+        if (!subscriber.pusher.limit().admits(answer)) {
+            withheld.refuse(slot, answer, begins);
+            return answer;
+        }
+        // A client that retries after a refusal may read only pushes, like a new subscriber.
+        begins |= slot.sentRevision < 0;
+        withheld.release(slot);
+        slot.answered(view.past(), answer);
+        waits.acknowledged(slot);
         if (begins && enabled.getAsBoolean()) {
             repeat(slot, view);
         }
         return answer;
     }
 
+    private PushSlot add(Subscriber subscriber, ServiceKey service, String clusters) {
+        Names.checkService(service);
+        Names.checkClusterFilter(clusters);
+        subscriber.checkFilters(service);
+        bytes.check(subscriber, SubscriptionBytes.of(service, clusters));
+        Topic topic = topics.get(service);
+        if (topic == null) {
+            topic = new Topic(services.known(service), loop, clock::monotonicMillis, config.gather(), this::begin);
+            topics.put(topic.service, topic);
+        }
+        PushSlot slot = new PushSlot(subscriber, topic.service, clusters);
+        topic.slots.add(slot);
+        subscriber.add(slot);
+        bytes.add(subscriber, SubscriptionBytes.of(service, clusters));
+        slots = slots() + 1;
+        return slot;
+    }
+
     public void unsubscribe(ClientId client, ServiceKey service, String clusters) {
         Subscriber subscriber = subscribers.get(client);
-        List<PushSlot> before = subscriber == null ? null : subscriber.slots.get(service);
-        if (subscriber == null || before == null) {
-            return;
+        PushSlot slot = subscriber == null ? null : subscriber.slot(service, clusters);
+        if (slot != null) {
+            remove(slot);
         }
-        List<PushSlot> after = new ArrayList<>(before);
-        after.removeIf(slot -> {
-            if (!slot.clusters.equals(clusters)) {
-                return false;
-            }
-            drop(slot);
-            return true;
-        });
-        if (after.isEmpty()) {
-            subscriber.slots.remove(service);
-        } else {
-            subscriber.slots.put(service, List.copyOf(after));
-        }
+    }
+
+    private void remove(PushSlot slot) {
+        drop(slot);
+        slot.subscriber.remove(slot);
     }
 
     /** Delays pushes of a service because the client is about to get a query response. From any thread. */
@@ -355,6 +340,11 @@ public final class PushService implements Consumer<RegistryEvent> {
         return failedPushes.list();
     }
 
+    /** Returns the subscriptions whose list is too large to send. */
+    public List<WithheldList> withheld() {
+        return withheld.list();
+    }
+
     /** Returns the services that a client subscribes to, with the filters. From any thread. */
     public Map<ServiceKey, List<String>> subscriptions(ClientId client) {
         Subscriber subscriber = subscribers.get(client);
@@ -402,27 +392,8 @@ public final class PushService implements Consumer<RegistryEvent> {
             sendBatch(batch, topic.slots.toArray(new PushSlot[0]), 0, null, dirtySince);
         } else {
             batch.written(clock.monotonicMillis());
-            if (deferred.isEmpty()) {
-                loop.after(SWITCH_POLL, this::pushDeferred);
-            }
             deferred.add(topic.service);
         }
-    }
-
-    private void pushDeferred() {
-        // Drop services without subscribers.
-        deferred.retainAll(topics.keySet());
-        if (!deferred.isEmpty() && !enabled.getAsBoolean()) {
-            loop.after(SWITCH_POLL, this::pushDeferred);
-            return;
-        }
-        for (ServiceKey service : deferred) {
-            Topic topic = topics.get(service);
-            if (topic != null) {
-                topic.dirty(nanos.getAsLong());
-            }
-        }
-        deferred.clear();
     }
 
     /** Pushes to some slots and posts the rest as another turn, so other work can run in between. */
@@ -462,11 +433,10 @@ public final class PushService implements Consumer<RegistryEvent> {
         }
         Subscriber subscriber = slot.subscriber;
         try {
-            boolean takesMore = canPush(subscriber.pusher);
-            if (takesMore && send(slot)) {
-                return true;
+            if (canPush(subscriber.pusher)) {
+                return send(slot);
             }
-            (takesMore ? subscriber.awaitingBudget : subscriber.blocked).add(slot);
+            subscriber.blocked.add(slot);
             slot.lastSent = null;
         } catch (RuntimeException | StackOverflowError e) {
             failed(subscriber.client, slot.service, e);
@@ -495,13 +465,21 @@ public final class PushService implements Consumer<RegistryEvent> {
         return revision == 0 ? slot.sentRevision != 0 : slot.sentRevision < revision;
     }
 
-    /** Sends the latest state. Returns false if the outbound budget is exhausted. */
+    /** Sends the latest state. Returns false if it is too large, or must wait for the outbound budget. */
     private boolean send(PushSlot slot) {
         ServiceView view = services.viewOrAbsent(slot.service);
         ServiceAnswer answer = view.answer(slot.clusters, false, time);
+        if (!slot.subscriber.pusher.limit().admits(answer)) {
+            failedPushes.gone(slot);
+            withheld.withhold(slot, answer);
+            return false;
+        }
+        withheld.fits(slot);
         ServiceDelta delta = delta(slot, answer);
         long length = (delta == null ? answer.payload() : delta.put()).length();
         if (!slot.subscriber.pusher.hasRoom(length)) {
+            slot.subscriber.awaitingBudget.add(slot);
+            slot.lastSent = null;
             return false;
         }
         long id = acknowledgements.nextId();
@@ -594,6 +572,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         slot.subscriber.awaitingBudget.remove(slot);
         bytes.add(slot.subscriber, -SubscriptionBytes.of(slot.service, slot.clusters));
         waits.gone(slot);
+        withheld.release(slot);
         failedPushes.gone(slot);
     }
 }

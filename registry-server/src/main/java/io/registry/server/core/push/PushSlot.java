@@ -24,6 +24,9 @@ final class PushSlot {
     /** The highest revision that was acknowledged or sent in a subscribe response. */
     long acknowledgedRevision;
 
+    /** The last revision whose list was too large to send. */
+    long withheldRevision = -1;
+
     /** Id of the last push until it completes; otherwise 0. */
     long outstanding;
 
@@ -87,6 +90,13 @@ final class PushSlot {
         if (answer.payload().count() > 0) {
             lastNonEmpty = view;
         }
+    }
+
+    /** Leaves the slot behind every revision, even that of a removed service, so the next list that fits is sent. */
+    void withheld(long revision) {
+        withheldRevision = revision;
+        sentRevision = -1;
+        lastSent = null;
     }
 
     void acknowledged(PastView view) {

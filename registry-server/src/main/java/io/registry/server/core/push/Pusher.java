@@ -1,5 +1,7 @@
 package io.registry.server.core.push;
 
+import io.registry.server.core.service.ServiceAnswer;
+
 /**
  * Sends pushes to one subscriber.
  *
@@ -15,7 +17,15 @@ public interface Pusher {
         return true;
     }
 
+    /** Returns the size above which the subscriber gets no list. */
+    default MessageLimit limit() {
+        return MessageLimit.NONE;
+    }
+
     void send(Push push);
+
+    /** Tells the subscriber that its list has outgrown its {@link #limit}, if it understands such a notice. */
+    default void withheld(ServiceAnswer list) {}
 
     /**
      * Runs a task after all earlier pushes are written to the network.

@@ -1,12 +1,16 @@
 package io.registry.server.core.push;
 
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client that receives pushes.
@@ -14,6 +18,9 @@ import java.util.concurrent.ConcurrentMap;
  * <p><b>Threading</b>: written on the loop; {@link #slots} may be read from any thread.
  */
 final class Subscriber {
+
+    /** How many filters one client may have for one service: far more than a service has clusters. */
+    private static final int FILTERS_MAX = 500;
 
     final ClientId client;
     final Pusher pusher;
@@ -33,5 +40,42 @@ final class Subscriber {
     Subscriber(ClientId client, Pusher pusher) {
         this.client = client;
         this.pusher = pusher;
+    }
+
+    @Nullable
+    PushSlot slot(ServiceKey service, String clusters) {
+        for (PushSlot slot : slots.getOrDefault(service, List.of())) {
+            if (slot.clusters.equals(clusters)) {
+                return slot;
+            }
+        }
+        return null;
+    }
+
+    /** Throws if the client may have no further filter for the service. */
+    void checkFilters(ServiceKey service) {
+        int filters = slots.getOrDefault(service, List.of()).size();
+        if (filters >= FILTERS_MAX) {
+            throw new RegistryException(
+                    ErrorCode.OVER_LIMIT,
+                    "filters of one client for " + service + ": " + filters + " (expected: fewer than " + FILTERS_MAX
+                            + ")");
+        }
+    }
+
+    void add(PushSlot slot) {
+        List<PushSlot> after = new ArrayList<>(slots.getOrDefault(slot.service, List.of()));
+        after.add(slot);
+        slots.put(slot.service, List.copyOf(after));
+    }
+
+    void remove(PushSlot slot) {
+        List<PushSlot> after = new ArrayList<>(slots.getOrDefault(slot.service, List.of()));
+        after.remove(slot);
+        if (after.isEmpty()) {
+            slots.remove(slot.service);
+        } else {
+            slots.put(slot.service, List.copyOf(after));
+        }
     }
 }
