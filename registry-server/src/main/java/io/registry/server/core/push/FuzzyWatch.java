@@ -61,6 +61,9 @@ public final class FuzzyWatch<K extends Comparable<K>> implements Consumer<Regis
         @Nullable
         Initial initial;
 
+        /** The keys that the running initial sync has covered. It continues after them when its stream was blocked. */
+        final Set<K> synced = new TreeSet<>();
+
         boolean cancelled;
         boolean behind;
 
@@ -231,8 +234,10 @@ public final class FuzzyWatch<K extends Comparable<K>> implements Consumer<Regis
         if (watch.cancelled) {
             return;
         }
-        List<List<K>> batches = batches(
-                patterns.matching(watch.pattern).stream().limit(MATCHES_MAX).toList());
+        List<List<K>> batches = batches(patterns.matching(watch.pattern).stream()
+                .limit(MATCHES_MAX)
+                .filter(key -> !watch.synced.contains(key))
+                .toList());
         Initial initial = new Initial(batches.size());
         watch.initial = initial;
         if (batches.isEmpty()) {
@@ -255,6 +260,7 @@ public final class FuzzyWatch<K extends Comparable<K>> implements Consumer<Regis
                 () -> {});
         if (send(watch, finished)) {
             watch.initial = null;
+            watch.synced.clear();
             catchUp(watch);
         }
     }
@@ -347,6 +353,11 @@ public final class FuzzyWatch<K extends Comparable<K>> implements Consumer<Regis
 
     /** Updates the client's known keys and their memory charge. */
     private void setKnown(Watch watch, K key, boolean known) {
+        if (known && watch.initial != null) {
+            watch.synced.add(key);
+        } else {
+            watch.synced.remove(key);
+        }
         if (known ? watch.sent.add(key) : watch.sent.remove(key)) {
             pushes.charge(watch.client, known ? bytes(key) : -bytes(key));
         }

@@ -62,6 +62,27 @@ class FuzzyWatchTest {
     }
 
     @Test
+    void theFirstSynchronisationContinuesWhereItsStreamBlocked() {
+        for (int i = 0; i < 25; i++) {
+            publish("s" + i);
+        }
+        watcher.room = 1;
+        watch(true, List.of());
+        core.time.advance(Duration.ofMillis(100));
+
+        for (int read = 0; read < 3; read++) {
+            acknowledge(read);
+            watcher.room++;
+            core.operators.connections().ready(watcher.client);
+        }
+
+        List<Push.FuzzySync> syncs =
+                watcher.pushes.stream().map(Push.FuzzySync.class::cast).toList();
+        assertThat(syncs).flatMap(Push.FuzzySync::services).hasSize(25).doesNotHaveDuplicates();
+        assertThat(syncs).last().extracting(Push.FuzzySync::type).isEqualTo("FINISH_FUZZY_WATCH_INIT_NOTIFY");
+    }
+
+    @Test
     void aServiceThatComesAndGoesIsPushed() {
         watch(true, List.of());
         core.time.advance(Duration.ofMillis(100));
