@@ -5,6 +5,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.client.server.ServerAddress;
 import io.registry.client.tls.TlsFiles;
+import io.registry.proto.envelope.ClientMessageLimit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +31,7 @@ record ClientOptions(
         String contextPath,
         Transport transport,
         int grpcPortOffset,
+        int maxMessageBytes,
         Duration requestTimeout,
         Duration redoInterval,
         int singleServerAttempts,
@@ -50,6 +52,12 @@ record ClientOptions(
         String malformed = Names.formatNamespace(namespace);
         if (malformed != null) {
             throw new RegistryException(ErrorCode.INVALID_PARAMETER, malformed);
+        }
+        if (maxMessageBytes < ClientMessageLimit.MIN || maxMessageBytes > ClientMessageLimit.MAX) {
+            throw invalid(
+                    "maxMessageBytes",
+                    Integer.toString(maxMessageBytes),
+                    ClientMessageLimit.MIN + ".." + ClientMessageLimit.MAX);
         }
         if (requestTimeout.compareTo(SHORTEST) < 0) {
             throw invalid("requestTimeout", requestTimeout.toMillis() + " ms", "at least 100 ms");

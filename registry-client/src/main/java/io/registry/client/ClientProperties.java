@@ -52,6 +52,7 @@ final class ClientProperties {
             Map.entry("registry.cache-directory", (client, entry) -> client.cacheDirectory(Path.of(entry.value))),
             Map.entry("registry.app-name", (client, entry) -> client.appName(entry.value)),
             Map.entry("registry.client-ip", (client, entry) -> client.clientIp(entry.value)),
+            Map.entry("registry.max-message-bytes", (client, entry) -> client.maxMessageBytes(entry.integer())),
             Map.entry("registry.tls", (client, entry) -> client.tls(entry.bool())),
             Map.entry("registry.grpc-port-offset", (client, entry) -> client.grpcPortOffset(entry.integer())));
 

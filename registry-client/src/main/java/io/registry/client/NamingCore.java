@@ -33,6 +33,7 @@ import io.registry.client.runtime.Outcome;
 import io.registry.client.server.ServerAddress;
 import io.registry.client.server.ServerList;
 import io.registry.client.tls.TlsContexts;
+import io.registry.proto.envelope.ClientMessageLimit;
 import io.registry.proto.payload.ConnectionSetupRequest;
 import io.registry.proto.payload.HealthCheckRequest;
 import io.registry.proto.payload.ServerPush;
@@ -132,8 +133,15 @@ final class NamingCore {
         labels.put(ConnectionSetupRequest.LABEL_MODULE, ConnectionSetupRequest.MODULE_NAMING);
         labels.put(ConnectionSetupRequest.LABEL_APP, options.appName());
         labels.put("tls.enable", Boolean.toString(tls != null));
+        labels.put(ClientMessageLimit.LABEL, Integer.toString(options.maxMessageBytes()));
         return new GrpcConfig(
-                options.grpcPortOffset(), options.requestTimeout(), IDLE_MAX, options.clientIp(), tls, labels);
+                options.grpcPortOffset(),
+                options.maxMessageBytes(),
+                options.requestTimeout(),
+                IDLE_MAX,
+                options.clientIp(),
+                tls,
+                labels);
     }
 
     boolean overGrpc() {
@@ -370,9 +378,16 @@ final class NamingCore {
         }
 
         private void applyPush(GrpcConnection connection, WireService service, boolean emptyOnPurpose) {
+            ServiceKey key = new ServiceKey(options.namespace(), service.group(), service.name());
             if (!cache.applyUpdate(connection.source(), service, emptyOnPurpose)) {
-                grpcProxy.verify(connection, new ServiceKey(options.namespace(), service.group(), service.name()));
+                grpcProxy.verify(connection, key);
             }
+            grpcProxy.pushed(key);
+        }
+
+        @Override
+        public void withheld(ServerPush.ListWithheld push) {
+            grpcProxy.withheld(new ServiceKey(options.namespace(), push.group(), push.service()), push.message());
         }
 
         private boolean follows(WireService service) {

@@ -4,6 +4,7 @@ import io.registry.api.NamingService;
 import io.registry.api.model.ServiceKey;
 import io.registry.client.server.ServerAddress;
 import io.registry.client.tls.TlsFiles;
+import io.registry.proto.envelope.ClientMessageLimit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ public final class RegistryClient {
     private String contextPath = "/nacos";
     private Transport transport = Transport.GRPC;
     private int grpcPortOffset = 1000;
+    private int maxMessageBytes = ClientMessageLimit.DEFAULT;
     private Duration requestTimeout = Duration.ofSeconds(3);
     private Duration redoInterval = Duration.ofSeconds(3);
     private int singleServerAttempts = 3;
@@ -106,6 +108,16 @@ public final class RegistryClient {
     /** Sets the offset of the gRPC port from the HTTP port; 1000 by default. */
     public RegistryClient grpcPortOffset(int value) {
         grpcPortOffset = value;
+        return this;
+    }
+
+    /**
+     * Sets the size of the largest gRPC message to receive, from 64 KiB to 256 MiB; 10 MiB by default. A call for a
+     * larger instance list fails with {@code OVER_LIMIT}. A subscribed list that outgrows the limit stays as it was, and
+     * appears among the refusals of {@link NamingService#status()} until it fits again.
+     */
+    public RegistryClient maxMessageBytes(int value) {
+        maxMessageBytes = value;
         return this;
     }
 
@@ -202,6 +214,7 @@ public final class RegistryClient {
                 contextPath,
                 transport,
                 grpcPortOffset,
+                maxMessageBytes,
                 requestTimeout,
                 redoInterval,
                 singleServerAttempts,

@@ -40,6 +40,7 @@ class ClientPropertiesTest {
                         "/nacos",
                         Transport.GRPC,
                         1000,
+                        10_485_760,
                         Duration.ofSeconds(3),
                         Duration.ofSeconds(3),
                         3,
@@ -106,6 +107,7 @@ class ClientPropertiesTest {
                         "/ctx",
                         Transport.GRPC,
                         10,
+                        10_485_760,
                         Duration.ofMillis(1500),
                         Duration.ofMillis(700),
                         5,
@@ -129,6 +131,13 @@ class ClientPropertiesTest {
     }
 
     @Test
+    void theMessageLimitIsRead() {
+        assertThat(read("serverAddr", "h", "registry.max-message-bytes", "65536")
+                        .maxMessageBytes())
+                .isEqualTo(65_536);
+    }
+
+    @Test
     void endpointIsPutTogether() {
         assertThat(read("endpoint", "addresses.example").endpoint())
                 .isEqualTo("http://addresses.example:8080/nacos/serverlist");
@@ -149,6 +158,9 @@ class ClientPropertiesTest {
     @CsvSource({
         "registry.transprot, http",
         "registry.transport, udp",
+        "registry.max-message-bytes, 65535",
+        "registry.max-message-bytes, 268435457",
+        "registry.max-message-bytes, 10MB",
         "namingLoadCacheAtStart, yes",
         "namingRequestTimeout, soon",
         "namingRequestTimeout, 5",

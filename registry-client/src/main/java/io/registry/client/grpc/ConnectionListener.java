@@ -17,6 +17,9 @@ public interface ConnectionListener {
     /** Receives a delta; returns false if it does not apply and the server must send a full list. */
     boolean change(GrpcConnection connection, ServerPush.NotifyChange push);
 
+    /** Receives the notice that a list has outgrown the message limit. */
+    void withheld(ServerPush.ListWithheld push);
+
     /** Receives services that match a watched pattern. */
     void fuzzyWatch(GrpcConnection connection, ServerPush.FuzzyWatch push);
 }

@@ -66,8 +66,15 @@ public final class GrpcClient {
     /** A connection is lost after this many consecutive unanswered health checks. */
     private static final int HEALTH_ATTEMPTS = 3;
 
-    private static final Map<String, Boolean> ABILITIES =
-            Map.of("fuzzyWatch", true, AwaitSubscribersRequest.ABILITY, true, ServerPush.NotifyChange.ABILITY, true);
+    private static final Map<String, Boolean> ABILITIES = Map.of(
+            "fuzzyWatch",
+            true,
+            AwaitSubscribersRequest.ABILITY,
+            true,
+            ServerPush.NotifyChange.ABILITY,
+            true,
+            ServerPush.ListWithheld.ABILITY,
+            true);
 
     private final ClientRuntime runtime;
     private final ClientLoop loop;
@@ -257,7 +264,8 @@ public final class GrpcClient {
     }
 
     private void check(int number, ServerAddress server, Destinations.Destination destination) {
-        GrpcConnection connection = GrpcConnection.open(runtime, server, destination, transport, counters);
+        GrpcConnection connection =
+                GrpcConnection.open(runtime, server, destination, config.messageBytesMax(), transport, counters);
         candidate = connection;
         Outcome.of(
                 connection.call(Requests.encode(new ServerCheckRequest(), Map.of(), config.clientIp()), CHECK_MAX),
@@ -518,7 +526,9 @@ public final class GrpcClient {
 
         @Override
         public void listWithheld(ServerPush.ListWithheld push) {
-            log.warn("cached list is stale: {}", push.message());
+            if (connection == current) {
+                listener.withheld(push);
+            }
         }
 
         @Override

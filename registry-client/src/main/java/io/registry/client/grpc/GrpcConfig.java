@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Settings of the gRPC connection.
  *
  * @param portOffset the offset of the gRPC port from the HTTP port
+ * @param messageBytesMax the largest message to receive
  * @param requestMax the request timeout
  * @param idleMax the idle time before a health check
  * @param clientIp the client address reported to the server
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record GrpcConfig(
         int portOffset,
+        int messageBytesMax,
         Duration requestMax,
         Duration idleMax,
         String clientIp,

@@ -51,6 +51,7 @@ public final class GrpcConnection {
     private final ServerAddress server;
     private final Listener listener;
     private final ManagedChannel channel;
+    private final CallOptions options;
     private final ClientCounters counters;
     private @Nullable ClientCall<OutboundEnvelope, Envelope> stream;
     private Map<String, Boolean> abilities = Map.of();
@@ -60,11 +61,17 @@ public final class GrpcConnection {
     private final ListSource source;
 
     private GrpcConnection(
-            ClientLoop loop, ServerAddress server, Listener listener, ManagedChannel channel, ClientCounters counters) {
+            ClientLoop loop,
+            ServerAddress server,
+            Listener listener,
+            ManagedChannel channel,
+            int messageBytesMax,
+            ClientCounters counters) {
         this.loop = loop;
         this.server = server;
         this.listener = listener;
         this.channel = channel;
+        this.options = CallOptions.DEFAULT.withMaxInboundMessageSize(messageBytesMax);
         this.counters = counters;
         this.lastReceivedMillis = loop.nowMillis();
         this.source = new ListSource(loop, SILENCE_MAX);
@@ -74,12 +81,13 @@ public final class GrpcConnection {
             ClientRuntime runtime,
             ServerAddress server,
             Destinations.Destination destination,
+            int messageBytesMax,
             Listener listener,
             ClientCounters counters) {
         InetSocketAddress address = destination.address();
         ManagedChannel channel =
                 runtime.network().channel(address, destination.tls(), server.authority(address.getPort()));
-        return new GrpcConnection(runtime.loop(), server, listener, channel, counters);
+        return new GrpcConnection(runtime.loop(), server, listener, channel, messageBytesMax, counters);
     }
 
     public ServerAddress server() {
@@ -150,7 +158,7 @@ public final class GrpcConnection {
     private CompletableFuture<Envelope> startCall(OutboundEnvelope request, Duration max) {
         CompletableFuture<Envelope> result = new CompletableFuture<>();
         long startNanos = loop.nowNanos();
-        ClientCall<OutboundEnvelope, Envelope> call = channel.newCall(Methods.CLIENT_UNARY, CallOptions.DEFAULT);
+        ClientCall<OutboundEnvelope, Envelope> call = channel.newCall(Methods.CLIENT_UNARY, options);
         ClientLoop.Timer timer = loop.after(max, () -> {
             if (!result.isDone()) {
                 call.cancel("no answer", null);
@@ -207,7 +215,7 @@ public final class GrpcConnection {
     }
 
     void openStream() {
-        ClientCall<OutboundEnvelope, Envelope> call = channel.newCall(Methods.CLIENT_STREAM, CallOptions.DEFAULT);
+        ClientCall<OutboundEnvelope, Envelope> call = channel.newCall(Methods.CLIENT_STREAM, options);
         stream = call;
         call.start(
                 new ClientCall.Listener<>() {

@@ -228,6 +228,21 @@ public final class NamingGrpcClientProxy implements NamingClientProxy {
         }
     }
 
+    /** Subscribes again to a list that is no longer pushed. The server's refusal then appears in the status. */
+    public void withheld(ServiceKey service, String cause) {
+        if (redo.entry(new SubscriptionKey(service)) instanceof SubscriptionEntry entry && entry.isWanted()) {
+            log.warn("list too large, the cached one is used until it fits: cause={}", cause);
+            Outcome.ignore(redo.changed(entry));
+        }
+    }
+
+    /** Retries a refused subscription at once, because a push shows that its list fits. */
+    public void pushed(ServiceKey service) {
+        if (redo.entry(new SubscriptionKey(service)) instanceof SubscriptionEntry entry && entry.refusal() != null) {
+            Outcome.ignore(redo.await(entry));
+        }
+    }
+
     /** Queries a service whose cached view may be stale. */
     public void verify(GrpcConnection connection, ServiceKey service) {
         ServiceView cached = cache.view(service);

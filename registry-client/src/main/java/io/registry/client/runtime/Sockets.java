@@ -5,7 +5,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.registry.proto.envelope.Methods;
+import io.registry.proto.envelope.ClientMessageLimit;
 import io.registry.proto.http.HttpHeaders;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -55,7 +55,8 @@ final class Sockets implements Network {
                 .channelType(NioSocketChannel.class)
                 .directExecutor()
                 .offloadExecutor(runtime.calls())
-                .maxInboundMessageSize(Methods.MESSAGE_BYTES_MAX)
+                // Each call sets its client's own limit.
+                .maxInboundMessageSize(ClientMessageLimit.MAX)
                 .disableRetry()
                 .disableServiceConfigLookUp()
                 .idleTimeout(1000, TimeUnit.DAYS)
