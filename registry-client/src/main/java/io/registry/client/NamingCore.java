@@ -82,6 +82,7 @@ final class NamingCore {
     private final DiskCache disk;
     private final Failover failover;
     private final ChangeNotifier notifier;
+    private final HttpCaller http;
     private final TokenSource tokens;
     private final GrpcClient grpc;
     private final RedoService redo;
@@ -110,7 +111,7 @@ final class NamingCore {
                 loop.timeouts().executor());
         this.notifier = new ChangeNotifier(listeners);
         TlsContexts tls = options.tls() == null ? null : new TlsContexts(options.tls());
-        HttpCaller http = new HttpCaller(
+        this.http = new HttpCaller(
                 runtime, servers, options.requestTimeout(), options.singleServerAttempts(), counters, tls);
         this.tokens = new TokenSource(
                 loop, http, options.contextPath(), options.username(), options.password(), options.appName());
@@ -211,7 +212,7 @@ final class NamingCore {
             Outcome.of(tokens.start(), (nothing, failure) -> {
                 if (overGrpc() && !closed) {
                     redo.start();
-                    grpc.start();
+                    grpc.start(http.responding());
                 }
             });
         });

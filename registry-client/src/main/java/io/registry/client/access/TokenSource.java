@@ -1,7 +1,6 @@
 package io.registry.client.access;
 
 import io.registry.client.http.HttpCaller;
-import io.registry.client.http.HttpCaller.Turn;
 import io.registry.client.runtime.ClientLoop;
 import io.registry.client.runtime.Outcome;
 import io.registry.proto.codec.MalformedBodyException;
@@ -278,27 +277,25 @@ public final class TokenSource {
         }
         running = true;
         String path = contextPath + (v3 ? "/v3/auth/user/login" : "/v1/auth/users/login");
-        Outcome.of(
-                http.call(Turn.FIRST, "POST", path, Map.of("username", user), Map.of("password", password)),
-                (answer, failure) -> {
-                    running = false;
-                    lastMillis = loop.nowMillis();
-                    unreachable = failure != null;
-                    if (!unreachable) {
-                        retries = UNREACHABLE_RETRIES;
-                    }
-                    if (failure != null) {
-                        failed(failure.toString(), RETRY);
-                    } else if (v3 && (answer.status() == 404 || answer.status() == 501)) {
-                        v3 = false;
-                        login();
-                    } else if (!answer.succeeded()) {
-                        boolean none = answer.status() == 404 || answer.status() == 501;
-                        failed("status " + answer.status() + ": " + answer.text(), none ? RETRY_WITHOUT_LOGIN : RETRY);
-                    } else {
-                        take(answer.body());
-                    }
-                });
+        Outcome.of(http.login(path, Map.of("username", user), Map.of("password", password)), (answer, failure) -> {
+            running = false;
+            lastMillis = loop.nowMillis();
+            unreachable = failure != null;
+            if (!unreachable) {
+                retries = UNREACHABLE_RETRIES;
+            }
+            if (failure != null) {
+                failed(failure.toString(), RETRY);
+            } else if (v3 && (answer.status() == 404 || answer.status() == 501)) {
+                v3 = false;
+                login();
+            } else if (!answer.succeeded()) {
+                boolean none = answer.status() == 404 || answer.status() == 501;
+                failed("status " + answer.status() + ": " + answer.text(), none ? RETRY_WITHOUT_LOGIN : RETRY);
+            } else {
+                take(answer.body());
+            }
+        });
     }
 
     private void take(byte[] body) {

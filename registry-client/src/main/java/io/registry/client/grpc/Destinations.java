@@ -6,6 +6,8 @@ import io.registry.client.server.HostResolver;
 import io.registry.client.server.ServerAddress;
 import io.registry.client.tls.TlsContexts;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +25,8 @@ final class Destinations {
     private final HostResolver resolver;
     private final @Nullable TlsContexts tls;
 
-    /** The current or last lookup. */
-    private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
+    /** The running lookups, and some that have ended. */
+    private final Map<ServerAddress, CompletableFuture<?>> lookups = new HashMap<>();
 
     Destinations(ClientRuntime runtime, @Nullable TlsContexts tls) {
         this.runtime = runtime;
@@ -37,15 +39,16 @@ final class Destinations {
         if (server.isLiteral() && contexts == null) {
             return resolver.resolve(server, port).thenApply(to -> new Destination(to, null));
         }
-        if (!last.isDone()) {
-            // One lookup at a time, so that a hanging resolver blocks only one thread.
+        lookups.values().removeIf(CompletableFuture::isDone);
+        if (lookups.containsKey(server)) {
+            // One lookup per server, so that a name that hangs blocks only one thread, and no other server.
             return CompletableFuture.failedFuture(new IllegalStateException("the previous lookup is still running"));
         }
         CompletableFuture<InetSocketAddress> address = resolver.resolve(server, port);
         CompletableFuture<Destination> found = contexts == null
                 ? address.thenApply(to -> new Destination(to, null))
                 : address.thenCompose(to -> runtime.apart(() -> new Destination(to, contexts.grpc())));
-        last = found;
+        lookups.put(server, found);
         return found;
     }
 }

@@ -1,11 +1,13 @@
 package io.registry.client.grpc;
 
 import io.registry.api.ClientStatus.State;
+import io.registry.client.grpc.ServerChecks.Checked;
 import io.registry.client.runtime.ClientCounters;
 import io.registry.client.runtime.ClientLoop;
 import io.registry.client.runtime.ClientRuntime;
 import io.registry.client.runtime.ClientVersion;
 import io.registry.client.runtime.Outcome;
+import io.registry.client.server.Hedge;
 import io.registry.client.server.ListSource;
 import io.registry.client.server.ServerAddress;
 import io.registry.client.server.ServerList;
@@ -21,8 +23,6 @@ import io.registry.proto.payload.ConnectionSetupRequest;
 import io.registry.proto.payload.HealthCheckRequest;
 import io.registry.proto.payload.PayloadError;
 import io.registry.proto.payload.RequestPayload;
-import io.registry.proto.payload.ServerAnswer;
-import io.registry.proto.payload.ServerCheckRequest;
 import io.registry.proto.payload.ServerPush;
 import java.time.Duration;
 import java.util.Map;
@@ -43,7 +43,8 @@ import org.slf4j.LoggerFactory;
  *   any --close--> CLOSED
  * </pre>
  *
- * At most one connection attempt runs at a time. A working connection stays in use until its replacement is ready.
+ * At most one connection attempt runs at a time. It may check several servers at once (see {@link Hedge}), but sets up
+ * only the first that responds. A working connection stays in use until its replacement is ready.
  *
  * <p><b>Threading</b>: for the client loop, but for {@link #state()} and {@link #server()}.
  */
@@ -76,16 +77,14 @@ public final class GrpcClient {
             ServerPush.ListWithheld.ABILITY,
             true);
 
-    private final ClientRuntime runtime;
     private final ClientLoop loop;
     private final GrpcConfig config;
     private final ServerList servers;
     private final ServerList.Walk walk;
-    private final Destinations destinations;
+    private final ServerChecks checks;
     private final KnownHosts known;
     private final ConnectionListener listener;
     private final ClientCounters counters;
-    private final Transport transport = new Transport();
 
     private volatile State state = State.STARTING;
     private volatile @Nullable GrpcConnection current;
@@ -94,6 +93,11 @@ public final class GrpcClient {
     private @Nullable ListSource lastSource;
 
     private volatile String trouble = "";
+
+    /** The server checks of the current or last attempt. */
+    private CompletableFuture<Checked> search = new CompletableFuture<>();
+
+    /** The connection that is being set up. */
     private @Nullable GrpcConnection candidate;
 
     /** Numbers the attempts, so that callbacks of earlier ones are ignored. */
@@ -112,12 +116,11 @@ public final class GrpcClient {
             KnownHosts known,
             ConnectionListener listener,
             ClientCounters counters) {
-        this.runtime = runtime;
         this.loop = runtime.loop();
         this.config = config;
         this.servers = servers;
         this.walk = servers.walk();
-        this.destinations = new Destinations(runtime, config.tls());
+        this.checks = new ServerChecks(runtime, config, new Transport(), counters);
         this.known = known;
         this.listener = listener;
         this.counters = counters;
@@ -143,10 +146,16 @@ public final class GrpcClient {
         return current;
     }
 
-    /** Connects, and keeps reconnecting until {@link #close}. */
-    public void start() {
+    /**
+     * Connects, and keeps reconnecting until {@link #close}.
+     *
+     * @param first a server that is known to respond, or null
+     */
+    public void start(@Nullable ServerAddress first) {
         loop.assertInLoop();
-        connect(null);
+        if (current == null && !attempting) {
+            connect(first);
+        }
     }
 
     /** Connects or switches servers as required by a changed server list. */
@@ -183,11 +192,7 @@ public final class GrpcClient {
     public void close() {
         loop.assertInLoop();
         state = State.CLOSED;
-        attempt++;
-        if (candidate != null) {
-            candidate.close();
-            candidate = null;
-        }
+        abandonAttempt();
         GrpcConnection now = current;
         if (now != null) {
             current = null;
@@ -219,85 +224,50 @@ public final class GrpcClient {
     }
 
     private void connect(@Nullable ServerAddress preferred) {
-        ServerAddress server = preferred != null ? preferred : walk.current();
+        if (preferred != null) {
+            walk.moveTo(preferred);
+        }
+        ServerAddress server = walk.current();
         if (state == State.CLOSED || server == null) {
             attempting = false;
             return;
         }
         attempting = true;
         int number = ++attempt;
+        // While a connection works, nobody waits, and a redirect must reach the server that it names.
+        Hedge<Checked> hedge =
+                new Hedge<>(loop, walk, current == null ? servers.all().size() : 1, checks::check);
         Duration max = loop.timeouts().connection();
         loop.after(max, () -> {
             if (number == attempt) {
                 failed(server, "no connection within " + max.toMillis() + " ms");
             }
         });
-        int port = server.port() + config.portOffset();
-        step(
-                number,
-                server,
-                () -> Outcome.of(destinations.find(server, port), (destination, failure) -> {
-                    if (number != attempt) {
-                        return;
-                    }
-                    if (failure != null) {
-                        failed(server, failure.toString());
-                    } else {
-                        step(number, server, () -> check(number, server, destination));
-                    }
-                }));
+        search = hedge.start(server);
+        Outcome.of(search, (checked, failure) -> {
+            if (number != attempt) {
+                return;
+            }
+            if (failure == null) {
+                setUp(checked);
+            } else {
+                failures += hedge.asked() - 1;
+                failed(
+                        failure instanceof ServerChecks.Failure known ? known.server : server,
+                        String.valueOf(failure.getMessage()));
+            }
+        });
     }
 
-    /** Runs one step of a connection attempt. Any exception or error fails the attempt. */
-    private void step(int number, ServerAddress server, Runnable task) {
-        try {
-            task.run();
-        } catch (LinkageError e) {
-            if (number == attempt) {
-                failed(server, GrpcParts.shown(e));
-            }
-        } catch (RuntimeException | Error e) {
-            if (number == attempt) {
-                failed(server, e.toString());
-            }
-        }
-    }
-
-    private void check(int number, ServerAddress server, Destinations.Destination destination) {
-        GrpcConnection connection =
-                GrpcConnection.open(runtime, server, destination, config.messageBytesMax(), transport, counters);
+    /** Opens the stream of the one connection whose server check came first. */
+    private void setUp(Checked checked) {
+        GrpcConnection connection = checked.connection();
         candidate = connection;
-        Outcome.of(
-                connection.call(Requests.encode(new ServerCheckRequest(), Map.of(), config.clientIp()), CHECK_MAX),
-                (answer, failure) -> {
-                    if (number != attempt) {
-                        return;
-                    }
-                    String refusal = failure != null ? String.valueOf(failure.getMessage()) : setUp(connection, answer);
-                    if (refusal != null) {
-                        failed(server, refusal);
-                    }
-                });
-    }
-
-    /** Opens the stream after the server check; returns an error message, or null on success. */
-    private @Nullable String setUp(GrpcConnection connection, Envelope answer) {
-        ServerAnswer.Check check;
-        try {
-            check = ServerDecoder.check(answer);
-        } catch (MalformedBodyException e) {
-            return String.valueOf(e.getMessage());
-        }
-        if (!answer.type().equals("ServerCheckResponse") || !check.ack().succeeded()) {
-            return answer.type() + " " + check.ack().errorCode() + " "
-                    + check.ack().message();
-        }
-        connection.identify(check.connectionId());
         connection.openStream();
         ConnectionSetupRequest setup = new ConnectionSetupRequest(ClientVersion.TEXT, "", config.labels(), ABILITIES);
         connection.send(Requests.encode(setup, Map.of(), config.clientIp()));
         int number = attempt;
-        if (check.supportAbilityNegotiation()) {
+        if (checked.negotiates()) {
             loop.after(SETUP_MAX, () -> {
                 if (number == attempt && connection == candidate) {
                     failed(connection.server(), "no answer to the set-up within " + SETUP_MAX.toMillis() + " ms");
@@ -310,7 +280,6 @@ public final class GrpcClient {
                 }
             });
         }
-        return null;
     }
 
     private void established(GrpcConnection connection) {
@@ -337,15 +306,21 @@ public final class GrpcClient {
         }
     }
 
-    private void failed(ServerAddress server, String cause) {
+    private void abandonAttempt() {
         attempt++;
+        search.cancel(false);
         if (candidate != null) {
             candidate.close();
             candidate = null;
         }
+    }
+
+    private void failed(ServerAddress server, String cause) {
+        abandonAttempt();
         failures++;
+        boolean first = trouble.isEmpty();
         trouble = cause;
-        if (failures == 1) {
+        if (first) {
             log.warn("cannot connect, retrying: server={} cause={}", server, cause);
         } else {
             log.debug("cannot connect: server={} attempt={} cause={}", server, failures, cause);

@@ -7,6 +7,7 @@ import io.registry.client.runtime.Network;
 import io.registry.client.runtime.Network.HttpAnswer;
 import io.registry.client.runtime.Network.HttpCall;
 import io.registry.client.runtime.Outcome;
+import io.registry.client.server.Hedge;
 import io.registry.client.server.ListSource;
 import io.registry.client.server.ServerAddress;
 import io.registry.client.server.ServerList;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends HTTP calls one at a time. A call starts with the server that last responded and fails over to the others; a
  * single server is retried a limited number of times. Only a missing response or status 502 to 504 causes failover.
+ *
+ * <p>A login is hedged (see {@link Hedge}), and so is a read until a server responds. Later reads are not, because that
+ * would multiply the load on slow servers. Writes never are: a late copy could undo the next write.
  *
  * <p><b>Threading</b>: called and completed on the client loop.
  */
@@ -53,7 +57,13 @@ public final class HttpCaller {
     }
 
     private record QueuedCall(
-            String method, String pathAndQuery, @Nullable String form, CompletableFuture<HttpAnswer> result) {}
+            String method,
+            String pathAndQuery,
+            @Nullable String form,
+            boolean login,
+            CompletableFuture<HttpAnswer> result) {}
+
+    private record Response(ServerAddress server, HttpAnswer answer) {}
 
     private final ClientLoop loop;
     private final Network network;
@@ -80,6 +90,10 @@ public final class HttpCaller {
     private final Map<ServerAddress, String> processes = new HashMap<>();
 
     private ListSource source;
+
+    /** The server that responded to the last attempt; null if there was no response. */
+    private @Nullable ServerAddress responding;
+
     private boolean calling;
 
     /** Prevents recursion when a call completes synchronously. */
@@ -119,11 +133,25 @@ public final class HttpCaller {
      */
     public CompletableFuture<HttpAnswer> call(
             Turn turn, String method, String path, Map<String, String> query, @Nullable Map<String, String> form) {
-        QueuedCall call = new QueuedCall(
-                method, path + queryString(query), form == null ? null : encoded(form), new CompletableFuture<>());
+        String body = form == null ? null : encoded(form);
+        return queue(turn, new QueuedCall(method, path + queryString(query), body, false, new CompletableFuture<>()));
+    }
+
+    /** Queues a login; see {@link #call}. */
+    public CompletableFuture<HttpAnswer> login(String path, Map<String, String> query, Map<String, String> form) {
+        String target = path + queryString(query);
+        return queue(Turn.FIRST, new QueuedCall("POST", target, encoded(form), true, new CompletableFuture<>()));
+    }
+
+    private CompletableFuture<HttpAnswer> queue(Turn turn, QueuedCall call) {
         (turn == Turn.FIRST ? first : last).add(call);
         next();
         return call.result;
+    }
+
+    /** Returns the server that responded to the last attempt, or null. */
+    public @Nullable ServerAddress responding() {
+        return responding;
     }
 
     /** Returns the probation state of the server that last responded. */
@@ -171,36 +199,54 @@ public final class HttpCaller {
         choosing = false;
     }
 
-    private void attempt(QueuedCall call, int left, IOException cause) {
+    private void attempt(QueuedCall call, int left, Throwable cause) {
         ServerAddress server = walk.current();
         if (left == 0 || server == null || call.result.isDone()) {
             end(() -> call.result.completeExceptionally(cause));
             return;
         }
+        boolean hedged = call.login || (call.method.equals("GET") && !server.equals(responding));
+        int serversMax = hedged ? Math.min(left, servers.all().size()) : 1;
+        Hedge<Response> hedge = new Hedge<>(loop, walk, serversMax, to -> ask(to, call));
+        Outcome.of(hedge.start(server), (response, failure) -> {
+            if (failure != null) {
+                responding = null;
+                walk.next();
+                attempt(call, left - hedge.asked(), failure);
+                return;
+            }
+            responding = response.server;
+            source = source(response.server, response.answer);
+            end(() -> call.result.complete(response.answer));
+        });
+    }
+
+    /** Sends a call to one server. Fails if another server should be tried. */
+    private CompletableFuture<Response> ask(ServerAddress server, QueuedCall call) {
         long startNanos = loop.nowNanos();
-        CompletableFuture<HttpAnswer> attempt = send(server, call);
-        ClientLoop.Timer timer = loop.after(ATTEMPT_MAX, () -> attempt.cancel(false));
-        Outcome.of(attempt, (answer, failure) -> {
+        CompletableFuture<Response> result = new CompletableFuture<>();
+        CompletableFuture<HttpAnswer> sent = send(server, call);
+        Outcome.givesUp(result, sent);
+        ClientLoop.Timer timer = loop.after(ATTEMPT_MAX, () -> sent.cancel(false));
+        Outcome.of(sent, (answer, failure) -> {
             timer.cancel();
             if (failure != null) {
                 counters.unanswered();
                 resetProbation(server);
-                walk.next();
-                attempt(call, left - 1, new IOException(server + ": " + failure, failure));
+                result.completeExceptionally(new IOException(server + ": " + failure, failure));
                 return;
             }
             counters.answered(loop.nowNanos() - startNanos);
             if (answer.status() < HttpURLConnection.HTTP_BAD_GATEWAY
                     || answer.status() > HttpURLConnection.HTTP_GATEWAY_TIMEOUT) {
-                source = source(server, answer);
-                end(() -> call.result.complete(answer));
+                result.complete(new Response(server, answer));
                 return;
             }
             resetProbation(server);
-            walk.next();
-            String message = server + " answered with status " + answer.status() + ": " + answer.text();
-            attempt(call, left - 1, new IOException(message));
+            result.completeExceptionally(
+                    new IOException(server + " answered with status " + answer.status() + ": " + answer.text()));
         });
+        return result;
     }
 
     /** Turns any exception or error into a failed future, so that the queue cannot stall. */

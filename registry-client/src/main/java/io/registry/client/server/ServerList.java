@@ -89,6 +89,14 @@ public final class ServerList {
             }
         }
 
+        /** Moves to a server, unless it is no longer in the list. */
+        public void moveTo(ServerAddress server) {
+            int index = servers.indexOf(server);
+            if (index >= 0 && !server.equals(current())) {
+                at = index;
+            }
+        }
+
         private int place(int size) {
             int now = at;
             return now < 0 ? (int) (start * size) : now % size;

@@ -58,6 +58,7 @@ final class SimServer {
     private @Nullable SimProcess process;
     private int starts;
     private int connections;
+    private int setups;
     private boolean cutOff;
     private long downUntilMillis;
     private long cutOffMillis;
@@ -72,6 +73,11 @@ final class SimServer {
 
     String host() {
         return host;
+    }
+
+    /** Returns how many connections have been set up. */
+    int setups() {
+        return setups;
     }
 
     boolean isUp() {
@@ -212,6 +218,7 @@ final class SimServer {
         void received(Envelope message) {
             if (message.type().equals("ConnectionSetupRequest") && !over) {
                 registered = true;
+                setups++;
                 registry.join(this);
                 channel.push(pushes().setupAck(Map.of("fuzzyWatch", true)));
             }

@@ -1,0 +1,126 @@
+package io.registry.client.grpc;
+
+import io.registry.client.runtime.ClientCounters;
+import io.registry.client.runtime.ClientRuntime;
+import io.registry.client.runtime.Outcome;
+import io.registry.client.server.ServerAddress;
+import io.registry.proto.codec.MalformedBodyException;
+import io.registry.proto.codec.Requests;
+import io.registry.proto.codec.ServerDecoder;
+import io.registry.proto.envelope.Envelope;
+import io.registry.proto.payload.ServerAnswer;
+import io.registry.proto.payload.ServerCheckRequest;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens a connection and asks whether its server accepts clients. A server keeps no state for a connection before its
+ * set-up, so several checks may run at once.
+ *
+ * <p><b>Threading</b>: called and completed on the client loop.
+ */
+final class ServerChecks {
+
+    /**
+     * A connection that is ready for its set-up.
+     *
+     * @param negotiates whether the server acknowledges a set-up
+     */
+    record Checked(GrpcConnection connection, boolean negotiates) {}
+
+    /** A failed check; the message is the cause. */
+    static final class Failure extends Exception {
+
+        private static final long serialVersionUID = 1L;
+
+        final transient ServerAddress server;
+
+        private Failure(ServerAddress server, @Nullable String cause) {
+            super(cause, null, false, false);
+            this.server = server;
+        }
+    }
+
+    private final ClientRuntime runtime;
+    private final GrpcConfig config;
+    private final Destinations destinations;
+    private final GrpcConnection.Listener listener;
+    private final ClientCounters counters;
+
+    ServerChecks(ClientRuntime runtime, GrpcConfig config, GrpcConnection.Listener listener, ClientCounters counters) {
+        this.runtime = runtime;
+        this.config = config;
+        this.destinations = new Destinations(runtime, config.tls());
+        this.listener = listener;
+        this.counters = counters;
+    }
+
+    /** Fails only with a {@link Failure}. A failure or a cancellation closes the connection. */
+    CompletableFuture<Checked> check(ServerAddress server) {
+        CompletableFuture<Checked> result = new CompletableFuture<>();
+        step(server, result, () -> find(server, result));
+        return result;
+    }
+
+    private void find(ServerAddress server, CompletableFuture<Checked> result) {
+        Outcome.of(destinations.find(server, server.port() + config.portOffset()), (destination, failure) -> {
+            if (failure != null) {
+                result.completeExceptionally(new Failure(server, failure.toString()));
+            } else if (!result.isDone()) {
+                step(server, result, () -> open(server, destination, result));
+            }
+        });
+    }
+
+    /** Any exception or error fails the check. */
+    private static void step(ServerAddress server, CompletableFuture<Checked> result, Runnable task) {
+        try {
+            task.run();
+        } catch (LinkageError e) {
+            result.completeExceptionally(new Failure(server, GrpcParts.shown(e)));
+        } catch (RuntimeException | Error e) {
+            result.completeExceptionally(new Failure(server, e.toString()));
+        }
+    }
+
+    private void open(ServerAddress server, Destinations.Destination destination, CompletableFuture<Checked> result) {
+        GrpcConnection connection =
+                GrpcConnection.open(runtime, server, destination, config.messageBytesMax(), listener, counters);
+        Outcome.of(result, (checked, failure) -> {
+            if (failure != null) {
+                connection.close();
+            }
+        });
+        CompletableFuture<Envelope> call = connection.call(
+                Requests.encode(new ServerCheckRequest(), Map.of(), config.clientIp()), GrpcClient.CHECK_MAX);
+        Outcome.of(call, (answer, failure) -> {
+            try {
+                if (failure == null) {
+                    result.complete(read(connection, answer));
+                } else {
+                    result.completeExceptionally(new Failure(server, failure.getMessage()));
+                }
+            } catch (Failure e) {
+                result.completeExceptionally(e);
+            }
+        });
+    }
+
+    private static Checked read(GrpcConnection connection, Envelope answer) throws Failure {
+        ServerAnswer.Check check;
+        try {
+            check = ServerDecoder.check(answer);
+        } catch (MalformedBodyException e) {
+            throw new Failure(connection.server(), e.getMessage());
+        }
+        if (!answer.type().equals("ServerCheckResponse") || !check.ack().succeeded()) {
+            throw new Failure(
+                    connection.server(),
+                    answer.type() + " " + check.ack().errorCode() + " "
+                            + check.ack().message());
+        }
+        connection.identify(check.connectionId());
+        return new Checked(connection, check.supportAbilityNegotiation());
+    }
+}
