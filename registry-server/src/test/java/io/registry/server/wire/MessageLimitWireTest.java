@@ -57,6 +57,9 @@ class MessageLimitWireTest {
             publish(second, service, "127.0.0.3", 650);
 
             Message subscribed = refused("SubscribeServiceResponse", TOO_LARGE, first.subscribe(service));
+            // Otherwise mass-loss protection would keep the list in the shared server.
+            publish(first, service, "127.0.0.2", 0);
+            publish(second, service, "127.0.0.3", 0);
 
             assertThat(subscribed.text("message"))
                     .matches("list of public@@" + Naming.GROUP + "@@" + service
