@@ -97,6 +97,7 @@ const texts = {
   'problem.loss-held': 'Mass-loss protection',
   'problem.unhealthy': 'Unhealthy instances',
   'problem.subscriber-behind': 'Consumers behind',
+  'problem.list-too-large': 'List too large',
   'problem.switched-off': 'Function switched off',
   'problem.refused': 'Denied calls',
   'problem.own-mistakes': 'Internal errors',

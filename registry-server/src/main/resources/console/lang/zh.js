@@ -97,6 +97,7 @@ const texts = {
   'problem.loss-held': '大规模掉线保护',
   'problem.unhealthy': '实例不健康',
   'problem.subscriber-behind': '消费者滞后',
+  'problem.list-too-large': '列表过大',
   'problem.switched-off': '功能已关闭',
   'problem.refused': '调用被拒绝',
   'problem.own-mistakes': '内部错误',
