@@ -262,7 +262,7 @@ final class PeerSync<K, D> {
 
     /** Ends the quarantine of clients that have left or that another node replicates now. */
     void pruneQuarantine() {
-        quarantine.prune(outbox::replicated);
+        quarantine.prune(outbox::replicated, client -> outbox.known(client) != null);
     }
 
     /** The age of the oldest unacknowledged change. */

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -140,11 +141,13 @@ final class Quarantine {
      * Releases records that will not be sent again, and so would never be acknowledged.
      *
      * @param replicated returns the record that this node replicates for a client, or null
+     * @param known whether this node has any record of a client. One that has changed its owner may still be in a
+     *     group, and leaves it only if its failures are remembered
      */
-    void prune(Function<ClientId, @Nullable DistroRecord<?>> replicated) {
+    void prune(Function<ClientId, @Nullable DistroRecord<?>> replicated, Predicate<ClientId> known) {
         quarantined.entrySet().removeIf(each -> !each.getValue().isAbout(replicated.apply(each.getKey())));
         referenceOnly.removeIf(client -> replicated.apply(client) == null);
-        failedAlone.keySet().removeIf(client -> replicated.apply(client) == null);
+        failedAlone.keySet().removeIf(known.negate());
     }
 
     /**

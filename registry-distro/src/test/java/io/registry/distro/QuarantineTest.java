@@ -23,14 +23,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** One record that a peer cannot take harms no other: two nodes, of which one sends what the other cannot read. */
+/** One record that a peer cannot take harms no other: node A sends what node B cannot read. */
 class QuarantineTest {
 
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
+    private static final NodeId C = new NodeId("c");
     private static final ClientId BAD = new ClientId("bad");
     private static final Parts GOOD_DATA = Parts.of("orders", "up");
     private static final Parts BAD_DATA = Parts.of("orders", "unreadable");
@@ -61,9 +63,13 @@ class QuarantineTest {
     private int refused;
 
     private void start(Way how) {
+        start(how, List.of(A, B));
+    }
+
+    private void start(Way how, List<NodeId> members) {
         way = how;
-        List.of(A, B).forEach(id -> nodes.put(id, node(id)));
-        nodes.values().forEach(node -> node.start(List.of(A, B), List.of()));
+        members.forEach(id -> nodes.put(id, node(id)));
+        nodes.values().forEach(node -> node.start(members, List.of()));
         time.pass(Duration.ofSeconds(10));
     }
 
@@ -95,7 +101,7 @@ class QuarantineTest {
 
     private void send(NodeId from, NodeId to, DistroMessage<String, Parts> message) {
         time.after(Duration.ofMillis(1), () -> {
-            long sequence = unreadable(message);
+            long sequence = to.equals(B) ? unreadable(message) : 0;
             DistroProtocol<String, Parts> there = nodes.get(to);
             if (sequence == 0 || there == null) {
                 if (there != null) {
@@ -228,6 +234,25 @@ class QuarantineTest {
                 .extracting(DistroRecord::owner)
                 .isEqualTo(B);
         assertThat(setAside()).isZero();
+    }
+
+    @Test
+    void aRecordThatChangesItsOwnerWhileItIsIsolatedIsNotResentForever() {
+        ClientId good = new ClientId("good");
+        start(Way.SILENT, List.of(A, B, C));
+        at(A).publish(BAD, ClientKind.BEAT, BAD_DATA, List.of("orders"));
+        time.pass(Duration.ofSeconds(1));
+        at(C).publish(BAD, ClientKind.BEAT, BAD_DATA, List.of("orders"));
+
+        publish(good, GOOD_DATA);
+        time.pass(Duration.ofMinutes(2));
+
+        assertThat(at(A).record(BAD))
+                .isNotNull()
+                .extracting(DistroRecord::owner)
+                .isEqualTo(C);
+        assertThat(at(B).record(good)).isNotNull();
+        assertThat(at(A).status().peers()).allMatch(peer -> peer.waiting() == 0 && peer.setAside() == 0);
     }
 
     @ParameterizedTest
