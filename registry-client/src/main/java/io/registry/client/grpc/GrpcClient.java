@@ -105,6 +105,10 @@ public final class GrpcClient {
 
     private boolean attempting;
     private int failures;
+
+    /** How many set-ups have failed since the last connection, up to the number of servers. */
+    private int failedSetups;
+
     private long connectedMillis;
     private int healthMisses;
     private boolean checking;
@@ -234,9 +238,7 @@ public final class GrpcClient {
         }
         attempting = true;
         int number = ++attempt;
-        // While a connection works, nobody waits, and a redirect must reach the server that it names.
-        Hedge<Checked> hedge =
-                new Hedge<>(loop, walk, current == null ? servers.all().size() : 1, checks::check);
+        Hedge<Checked> hedge = new Hedge<>(loop, walk, serversAtOnce(), checks::check);
         Duration max = loop.timeouts().connection();
         loop.after(max, () -> {
             if (number == attempt) {
@@ -257,6 +259,16 @@ public final class GrpcClient {
                         String.valueOf(failure.getMessage()));
             }
         });
+    }
+
+    /** Returns how many servers an attempt may check. */
+    private int serversAtOnce() {
+        if (current != null) {
+            // Nobody waits, and a redirect must reach the server that it names.
+            return 1;
+        }
+        // A near server that passes the check but refuses the set-up would otherwise beat a distant one every time.
+        return Math.max(1, servers.all().size() - failedSetups);
     }
 
     /** Opens the stream of the one connection whose server check came first. */
@@ -288,6 +300,7 @@ public final class GrpcClient {
         attempting = false;
         attempt++;
         connectedMillis = loop.nowMillis();
+        failedSetups = 0;
         healthMisses = 0;
         checking = false;
         if (lastSource != null) {
@@ -316,6 +329,9 @@ public final class GrpcClient {
     }
 
     private void failed(ServerAddress server, String cause) {
+        if (candidate != null && failedSetups < servers.all().size()) {
+            failedSetups++;
+        }
         abandonAttempt();
         failures++;
         boolean first = trouble.isEmpty();

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members that accept connections but do not respond, in virtual time. */
 class SilentMemberTest {
@@ -99,6 +100,21 @@ class SilentMemberTest {
         assertThat(networks.get(0).open()).isEqualTo(1);
         assertThat(members.stream().mapToInt(SimServer::setups).sum()).isEqualTo(1);
         assertThat(naming.figures().connections()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aDistantMemberIsReachedWhenTheNearOnesRefuseTheSetup(int near) {
+        start(false);
+        members.subList(0, near).forEach(SimServer::refuseSetups);
+        members.subList(near, members.size()).forEach(member -> member.distanceMillis(1_200));
+        List<NamingService> clients =
+                Stream.generate(() -> client(Transport.GRPC)).limit(CLIENTS).toList();
+
+        time.pass(20_000);
+
+        assertThat(clients).allMatch(naming -> naming.figures().connections() == 1);
+        assertThat(networks).allMatch(network -> network.open() == 1);
     }
 
     @Test

@@ -90,7 +90,8 @@ final class SimChannel extends ManagedChannel {
             lost = true;
             return;
         }
-        toClientMillis = Math.max(toClientMillis, time.nowMillis() + chance.upTo(LATENCY_MILLIS_MAX));
+        long latencyMillis = server.distanceMillis() + chance.upTo(LATENCY_MILLIS_MAX);
+        toClientMillis = Math.max(toClientMillis, time.nowMillis() + latencyMillis);
         client.after(Duration.ofMillis(toClientMillis - time.nowMillis()), arrival);
     }
 

@@ -59,6 +59,8 @@ final class SimServer {
     private int starts;
     private int connections;
     private int setups;
+    private long distanceMillis;
+    private boolean refusesSetups;
     private boolean cutOff;
     private long downUntilMillis;
     private long cutOffMillis;
@@ -78,6 +80,20 @@ final class SimServer {
     /** Returns how many connections have been set up. */
     int setups() {
         return setups;
+    }
+
+    /** Returns the time that is added to each round trip over gRPC. */
+    long distanceMillis() {
+        return distanceMillis;
+    }
+
+    void distanceMillis(long value) {
+        distanceMillis = value;
+    }
+
+    /** Passes server checks but ends each stream at its setup, as at the connection limit of an application. */
+    void refuseSetups() {
+        refusesSetups = true;
     }
 
     boolean isUp() {
@@ -217,6 +233,11 @@ final class SimServer {
 
         void received(Envelope message) {
             if (message.type().equals("ConnectionSetupRequest") && !over) {
+                if (refusesSetups) {
+                    end(false);
+                    channel.broken();
+                    return;
+                }
                 registered = true;
                 setups++;
                 registry.join(this);
