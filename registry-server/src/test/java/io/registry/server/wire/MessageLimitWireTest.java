@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MessageLimitWireTest {
 
     private static final int TOO_LARGE = 50_311;
+    private static final String SYNC = "NamingFuzzyWatchSyncRequest";
     private static final Duration SOON = Duration.ofSeconds(30);
 
     private static String declaring(String limit) {
@@ -136,13 +137,14 @@ class MessageLimitWireTest {
                     .contains("pageSize");
             ok("ServiceListResponse", consumer.list(1, 100));
             consumer.fuzzyWatch("public>>" + group + ">>*", "WATCH", true, List.of());
-            for (int batch = 0; batch < 13; batch++) {
-                consumer.connection().awaitPush("NamingFuzzyWatchSyncRequest");
-            }
-            assertThat(consumer.connection()
-                            .awaitPush("NamingFuzzyWatchSyncRequest")
-                            .text("syncType"))
-                    .isEqualTo("FINISH_FUZZY_WATCH_INIT_NOTIFY");
+
+            // A part whose acknowledgement is late is sent again.
+            consumer.pushes()
+                    .await(
+                            "the end of the sync",
+                            push -> push.type().equals(SYNC)
+                                    && push.text("syncType").equals("FINISH_FUZZY_WATCH_INIT_NOTIFY"));
+            assertThat(consumer.pushes().all(SYNC)).hasSizeGreaterThanOrEqualTo(14);
         }
     }
 
