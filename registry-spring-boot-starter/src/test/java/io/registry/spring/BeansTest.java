@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.NameResolverProvider;
+import io.grpc.NameResolverRegistry;
 import io.registry.api.NamingService;
+import io.registry.grpc.RegistryNameResolverProvider;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -112,6 +115,22 @@ class BeansTest {
         assertThat(subscribed.join()).isEqualTo("stock");
         context.close();
         assertThatThrownBy(BeansTest::channel).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void aGrpcProviderThatTheApplicationRegistersTakesPrecedence() {
+        NameResolverRegistry providers = NameResolverRegistry.getDefaultRegistry();
+        NameResolverProvider own = new RegistryNameResolverProvider(new StubClient().naming);
+        contexts.start(new StubClient());
+        providers.register(own);
+        try {
+            assertThat(providers.getProviderForScheme("registry")).isSameAs(own);
+            contexts.start(new StubClient());
+            assertThat(providers.getProviderForScheme("registry")).isSameAs(own);
+        } finally {
+            providers.deregister(own);
+        }
+        channel().shutdownNow();
     }
 
     @Test
