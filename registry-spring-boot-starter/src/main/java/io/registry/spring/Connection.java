@@ -30,10 +30,10 @@ final class Connection {
                 .isPresent();
     }
 
-    /** An application's own implementation may throw here, which must not fail a start. */
+    /** An application's own implementation may throw here, and a mock returns null. Neither must fail a start. */
     private static Optional<ClientStatus> status(NamingService naming) {
         try {
-            return Optional.of(naming.status());
+            return Optional.ofNullable(naming.status());
         } catch (RegistryException e) {
             log.debug("the client has no status, assuming that it is disconnected", e);
             return Optional.empty();

@@ -45,7 +45,7 @@ final class DiscoveredInstances {
 
     /** Returns the usable instances as an unmodifiable list. The future is already complete if they are cached. */
     CompletableFuture<List<ServiceInstance>> of(String service) {
-        return naming.getAllInstancesAsync(service, group)
+        return AsyncCalls.instances(naming, service, group)
                 .whenComplete((all, failure) -> {
                     // After a timeout, too: the event tells the application that the list has arrived.
                     if (!Stages.isRejection(failure)) {

@@ -5,7 +5,6 @@ import io.registry.api.listen.FuzzyWatchEvent;
 import io.registry.api.listen.FuzzyWatcher;
 import io.registry.api.listen.ServiceChange;
 import io.registry.api.listen.ServiceListener;
-import io.registry.api.select.InstanceSelector;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -81,17 +80,15 @@ final class Heartbeat implements SmartLifecycle, DisposableBean {
         if (followed.contains(service) || !followed.add(service)) {
             return;
         }
-        Stages.onCompletion(
-                naming.subscribeAsync(service, group, InstanceSelector.all(), listener), (done, failure) -> {
-                    if (Stages.isRejection(failure) && !Stages.isClosed(failure)) {
-                        log.warn(
-                                "no HeartbeatEvent until a later lookup subscribes: service={} cause={}",
-                                service,
-                                String.valueOf(failure));
-                        thread.schedule(
-                                () -> followed.remove(service), FALLBACK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-                    }
-                });
+        Stages.onCompletion(AsyncCalls.subscribe(naming, service, group, listener), (done, failure) -> {
+            if (Stages.isRejection(failure) && !Stages.isClosed(failure)) {
+                log.warn(
+                        "no HeartbeatEvent until a later lookup subscribes: service={} cause={}",
+                        service,
+                        String.valueOf(failure));
+                thread.schedule(() -> followed.remove(service), FALLBACK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            }
+        });
     }
 
     /** Starts publishing events for the set of services. */

@@ -114,13 +114,13 @@ public final class Registration implements SmartLifecycle {
     /** Waits for the response, but only briefly if no server is connected. */
     private void register(Instance instance) {
         try {
-            Stages.await(naming.registerInstanceAsync(service, group, instance, Connection.WAIT_MAX));
+            Stages.await(AsyncCalls.register(naming, service, group, instance, Connection.WAIT_MAX));
         } catch (RegistryException e) {
             if (e.code() != ErrorCode.UNREACHABLE) {
                 throw e;
             }
             // The client now keeps the registration whatever the response is. Repeating it tells the response.
-            CompletionStage<Void> response = naming.registerInstanceAsync(service, group, instance);
+            CompletionStage<Void> response = AsyncCalls.register(naming, service, group, instance);
             if (Connection.server(naming).isEmpty()) {
                 Stages.logRejection("registration", service, response);
                 throw e;
@@ -135,8 +135,7 @@ public final class Registration implements SmartLifecycle {
         } catch (RegistryException e) {
             if (!e.isRetryable()) {
                 // The start fails, but an application's own client may outlive it.
-                Stages.logRejection(
-                        "deregistration", service, naming.deregisterInstanceAsync(service, group, instance));
+                Stages.logRejection("deregistration", service, AsyncCalls.deregister(naming, service, group, instance));
             }
             throw e;
         }
@@ -157,7 +156,7 @@ public final class Registration implements SmartLifecycle {
                 throw new IllegalStateException("the application is not registered");
             }
             Instance after = before.with(before.weight(), enabled, before.metadata());
-            Stages.awaitUnlessRetried("status change", naming.registerInstanceAsync(service, group, after));
+            Stages.awaitUnlessRetried("status change", AsyncCalls.register(naming, service, group, after));
             registered = after;
         });
     }

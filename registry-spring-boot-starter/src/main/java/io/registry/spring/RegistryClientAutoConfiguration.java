@@ -7,6 +7,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Fallback;
 import org.springframework.core.env.Environment;
 
 /** Creates the client unless the application defines its own. */
@@ -21,7 +22,9 @@ public class RegistryClientAutoConfiguration {
         return new ClientSettings(client, options, environment);
     }
 
+    /** It also yields to a client that is defined later, such as a mock that a test adds by name. */
     @Bean(destroyMethod = "close")
+    @Fallback
     @ConditionalOnMissingBean
     NamingService registryNamingService(ClientSettings settings) {
         return NamingFactory.createNamingService(settings.properties());

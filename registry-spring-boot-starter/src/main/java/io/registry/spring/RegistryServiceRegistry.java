@@ -123,7 +123,7 @@ final class RegistryServiceRegistry
                 Stages.logRejection(
                         "deregistration",
                         key.service(),
-                        naming.deregisterInstanceAsync(key.service(), group, entry.instance()));
+                        AsyncCalls.deregister(naming, key.service(), group, entry.instance()));
             }
         }
     }
@@ -140,7 +140,7 @@ final class RegistryServiceRegistry
     }
 
     private void publish(Key key, Entry entry) {
-        Stages.awaitUnlessRetried("registration", naming.registerInstanceAsync(key.service(), group, entry.instance()));
+        Stages.awaitUnlessRetried("registration", AsyncCalls.register(naming, key.service(), group, entry.instance()));
         others.put(key, entry);
     }
 
@@ -148,7 +148,7 @@ final class RegistryServiceRegistry
         Entry entry = others.remove(key);
         if (entry != null) {
             Stages.awaitUnlessRetried(
-                    "deregistration", naming.deregisterInstanceAsync(key.service(), group, entry.instance()));
+                    "deregistration", AsyncCalls.deregister(naming, key.service(), group, entry.instance()));
         }
     }
 

@@ -98,7 +98,7 @@ final class ServiceNames implements DisposableBean {
 
     /** Queries the registry, and fails if it does not answer. */
     CompletableFuture<ServicePage> probe() {
-        return naming.getServicesOfServerAsync(1, 1, group).toCompletableFuture();
+        return AsyncCalls.services(naming, 1, 1, group).toCompletableFuture();
     }
 
     /** Returns the registry's error message if it rejected the last query, else null. */
@@ -147,7 +147,7 @@ final class ServiceNames implements DisposableBean {
     }
 
     private CompletionStage<List<String>> pages(int number, List<String> found, Runnable overdue) {
-        CompletionStage<ServicePage> request = naming.getServicesOfServerAsync(number, PAGE, group);
+        CompletionStage<ServicePage> request = AsyncCalls.services(naming, number, PAGE, group);
         Future<?> deadline = timer.schedule(overdue, patienceNanos(), TimeUnit.NANOSECONDS);
         return request.whenComplete((page, failure) -> deadline.cancel(false)).thenCompose(page -> {
             found.addAll(page.names());

@@ -9,6 +9,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
 import io.registry.api.NamingService;
+import io.registry.api.model.Instance;
 import io.registry.grpc.RegistryNameResolverProvider;
 import java.io.IOException;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -99,6 +101,17 @@ class BeansTest {
         assertThat(RELEASED).allMatch(context::containsBean);
         assertThat(context.getBean("registration")).isSameAs(context.getBean(Registration.class));
         assertThat(context.getBean("qualified")).isEqualTo(List.of(context.getBean(NamingService.class)));
+    }
+
+    /** {@code @MockitoBean(name = "namingService")} adds its bean after the conditions have been evaluated. */
+    @Test
+    void aClientThatIsAddedLateUnderTheReleasedNameIsUsed() {
+        StubClient client = new StubClient().on("getAllInstances", arguments -> List.of(Instance.of("127.0.0.2", 1)));
+
+        ConfigurableApplicationContext context = start(own -> own.addBeanFactoryPostProcessor(
+                beans -> own.registerBean("namingService", NamingService.class, () -> client.naming)));
+
+        assertThat(context.getBean(DiscoveryClient.class).getInstances("stock")).hasSize(1);
     }
 
     @Test

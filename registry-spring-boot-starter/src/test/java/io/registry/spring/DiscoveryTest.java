@@ -26,6 +26,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
@@ -150,6 +152,19 @@ class DiscoveryTest {
         assertThat(discovery.getInstances("stock"))
                 .extracting(ServiceInstance::getPort)
                 .containsExactly(1, 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMockAnswersWithItsStubbedBlockingMethods(boolean completedStages) {
+        client.unstubbed(completedStages).on("getServicesOfServer", arguments -> new ServicePage(1, List.of("stock")));
+        DiscoveryClient discovery = blocking();
+
+        assertThat(discovery.getInstances("stock")).hasSize(2);
+        assertThat(discovery.getServices()).containsExactly("stock");
+        client.failing("getServicesOfServer", ErrorCode.UNREACHABLE);
+        assertThatThrownBy(discovery::probe).hasMessage("as scripted");
+        assertThat(discovery.getServices()).containsExactly("stock");
     }
 
     @Test

@@ -118,6 +118,16 @@ class RegistrationTest {
                 "logged", () -> !logs.with("ERROR registration rejected").isEmpty());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anApplicationStartsWithAMock(boolean completedStages) {
+        client.unstubbed(completedStages);
+
+        assertThat(instance(contexts.start(client, "local.server.port=8080", "server.address=127.0.0.1"))
+                        .port())
+                .isEqualTo(8080);
+    }
+
     @Test
     void aStatusThatThrowsDoesNotStopTheStart() {
         client.failing("status", ErrorCode.UNREACHABLE).failing("registerInstance", ErrorCode.UNREACHABLE);

@@ -11,6 +11,7 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,16 @@ final class StubClient {
         return on(method, arguments -> {
             throw new RegistryException(code, "as scripted");
         });
+    }
+
+    /** Answers as a Mockito mock does: with null, or in newer versions with a completed stage of null. */
+    StubClient unstubbed(boolean completedStages) {
+        for (Method method : NamingService.class.getMethods()) {
+            if (CompletionStage.class.isAssignableFrom(method.getReturnType())) {
+                on(method.getName(), arguments -> completedStages ? CompletableFuture.completedFuture(null) : null);
+            }
+        }
+        return on("status", arguments -> null);
     }
 
     private @Nullable Object invoke(Object self, Method method, Object[] arguments) throws Throwable {
