@@ -2,17 +2,18 @@ package io.registry.spring;
 
 import io.registry.api.NamingService;
 import io.registry.api.model.Instance;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
  * Looks up instances as Spring Cloud's types. The first lookup of a service subscribes to it; later lookups read the
- * client's cache, whose lists are converted once per change.
+ * client's cache, whose lists are converted once per change. Callers share the result until one of them modifies an
+ * instance; from then on, each lookup of that service gets instances of its own.
  *
  * <p><b>Threading</b>: any thread; never blocks.
  */
@@ -37,6 +38,9 @@ final class DiscoveredInstances {
     /** One entry for each list in the client's cache that the application has looked up. */
     private final Map<String, Conversion> conversions = new ConcurrentHashMap<>();
 
+    /** The services whose instances the application modifies. */
+    private final Set<String> modified = ConcurrentHashMap.newKeySet();
+
     DiscoveredInstances(NamingService naming, String group, Heartbeat heartbeat) {
         this.naming = naming;
         this.group = group;
@@ -59,6 +63,10 @@ final class DiscoveredInstances {
     /** Threads that race may store an outdated conversion, which the next lookup replaces. */
     @SuppressWarnings("ReferenceEquality") // the client returns the same object until the service changes
     private List<ServiceInstance> converted(String service, List<Instance> all) {
+        if (modified.contains(service)) {
+            conversions.remove(service);
+            return convert(service, all);
+        }
         Conversion known = conversions.get(service);
         if (known == null || known.source() != all) {
             known = new Conversion(all, convert(service, all));
@@ -67,7 +75,7 @@ final class DiscoveredInstances {
         return known.result();
     }
 
-    private static List<ServiceInstance> convert(String service, List<Instance> all) {
+    private List<ServiceInstance> convert(String service, List<Instance> all) {
         List<Instance> usable = all.stream()
                 .filter(instance -> instance.healthy() && instance.enabled() && instance.weight() > 0)
                 .toList();
@@ -77,17 +85,17 @@ final class DiscoveredInstances {
                 .toList();
     }
 
-    private static ServiceInstance shown(String service, Instance instance, int scale) {
+    private ServiceInstance shown(String service, Instance instance, int scale) {
         Map<String, String> metadata = new LinkedHashMap<>(instance.metadata());
         metadata.put(WEIGHT, Double.toString(instance.weight()));
         metadata.put(CLUSTER, instance.cluster());
         metadata.putIfAbsent(WHOLE_WEIGHT, Long.toString(Math.max(1, Math.round(instance.weight() * scale))));
-        return new KnownInstance(
+        return new ObservedInstance(
                 instance.id().isEmpty() ? instance.address() : instance.id(),
                 service,
                 instance.ip(),
                 instance.port(),
-                // All callers share it, and some load balancers write to it.
-                Collections.synchronizedMap(metadata));
+                metadata,
+                () -> modified.add(service));
     }
 }

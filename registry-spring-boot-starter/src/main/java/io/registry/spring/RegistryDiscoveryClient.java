@@ -6,7 +6,7 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 
 /**
  * Spring Cloud's view of the registry: healthy, enabled instances of the client's group. Callers may modify the lists
- * that they get, but share the instances in them. In an outage, only {@link #probe} and the lookup of a service that is
+ * that they get. They share the instances of a service until one of them modifies an instance. In an outage, only {@link #probe} and the lookup of a service that is
  * not cached throw.
  */
 public final class RegistryDiscoveryClient implements DiscoveryClient {

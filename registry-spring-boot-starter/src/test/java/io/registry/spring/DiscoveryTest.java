@@ -12,9 +12,12 @@ import io.registry.api.listen.ServiceListener;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.api.model.ServicePage;
+import java.net.URI;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
@@ -22,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,6 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.health.contributor.Health;
+import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
@@ -152,6 +157,58 @@ class DiscoveryTest {
         assertThat(discovery.getInstances("stock"))
                 .extracting(ServiceInstance::getPort)
                 .containsExactly(1, 2);
+    }
+
+    private static List<Consumer<DefaultServiceInstance>> modifications() {
+        return List.of(
+                instance -> instance.setPort(9),
+                instance -> instance.setHost("127.0.0.9"),
+                instance -> instance.setSecure(true),
+                instance -> instance.setServiceId("other"),
+                instance -> instance.setInstanceId("other"),
+                instance -> instance.setUri(URI.create("http://127.0.0.9:9")),
+                instance -> metadata(instance).put("tenant", "a"),
+                instance -> metadata(instance).remove("weight"),
+                instance -> metadata(instance).keySet().removeIf(key -> key.startsWith("registry.")),
+                instance -> metadata(instance).replaceAll((key, value) -> "x"),
+                instance -> metadata(instance).clear());
+    }
+
+    private static Map<String, String> metadata(ServiceInstance instance) {
+        return Objects.requireNonNull(instance.getMetadata());
+    }
+
+    @Test
+    void aModifiedInstanceDoesNotReachLaterLookups() {
+        client.on("getAllInstancesAsync", arguments -> completedFuture(TWO));
+        DiscoveryClient discovery = blocking();
+        int services = 0;
+        for (Consumer<DefaultServiceInstance> modification : modifications()) {
+            String service = "stock" + services++;
+            ServiceInstance mine = discovery.getInstances(service).get(0);
+            String original = mine.toString();
+
+            modification.accept((DefaultServiceInstance) mine);
+
+            assertThat(mine.toString()).isNotEqualTo(original);
+            ServiceInstance theirs = discovery.getInstances(service).get(0);
+            modification.accept(
+                    (DefaultServiceInstance) discovery.getInstances(service).get(0));
+            assertThat(theirs).hasToString(original);
+        }
+    }
+
+    @Test
+    void aWriteToSharedMetadataDoesNotBreakAnIteration() {
+        client.on("getAllInstancesAsync", arguments -> completedFuture(TWO));
+        DiscoveryClient discovery = blocking();
+        Map<String, String> mine = metadata(discovery.getInstances("stock").get(0));
+        Iterator<String> theirs =
+                metadata(discovery.getInstances("stock").get(0)).keySet().iterator();
+
+        mine.put("tenant", "a");
+
+        assertThat(theirs).toIterable().containsExactly("registry.weight", "registry.cluster", "weight");
     }
 
     @ParameterizedTest

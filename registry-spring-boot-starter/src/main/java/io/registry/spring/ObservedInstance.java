@@ -1,0 +1,52 @@
+package io.registry.spring;
+
+import java.net.URI;
+import java.util.Map;
+
+/** A discovered instance, which announces each write to itself or to its metadata before making it. */
+final class ObservedInstance extends KnownInstance {
+
+    private final Runnable beforeWrite;
+
+    ObservedInstance(
+            String id, String service, String ip, int port, Map<String, String> metadata, Runnable beforeWrite) {
+        super(id, service, ip, port, new ObservedMetadata(metadata, beforeWrite));
+        this.beforeWrite = beforeWrite;
+    }
+
+    @Override
+    public void setInstanceId(String id) {
+        beforeWrite.run();
+        super.setInstanceId(id);
+    }
+
+    @Override
+    public void setServiceId(String service) {
+        beforeWrite.run();
+        super.setServiceId(service);
+    }
+
+    @Override
+    public void setHost(String host) {
+        beforeWrite.run();
+        super.setHost(host);
+    }
+
+    @Override
+    public void setPort(int port) {
+        beforeWrite.run();
+        super.setPort(port);
+    }
+
+    @Override
+    public void setSecure(boolean secure) {
+        beforeWrite.run();
+        super.setSecure(secure);
+    }
+
+    @Override
+    public void setUri(URI uri) {
+        beforeWrite.run();
+        super.setUri(uri);
+    }
+}
