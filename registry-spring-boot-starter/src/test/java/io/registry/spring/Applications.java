@@ -2,6 +2,7 @@ package io.registry.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.api.NamingService;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -82,6 +83,12 @@ final class Applications {
                 .map(option -> option.getKey() + "=" + option.getValue())
                 .toArray(String[]::new));
         running.add(context);
+        // A start does not wait for a connection that is slow.
+        if (server.equals(all.get("--registry.client.server-addr"))) {
+            context.getBeanProvider(NamingService.class)
+                    .ifAvailable(
+                            naming -> await("accepted", () -> naming.status().healthy()));
+        }
         return context;
     }
 

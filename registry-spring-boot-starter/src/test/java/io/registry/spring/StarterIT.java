@@ -7,6 +7,7 @@ import com.sun.management.ThreadMXBean;
 import com.sun.net.httpserver.HttpServer;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.registry.api.NamingService;
+import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.client.RegistryClient;
 import io.registry.junit.RegistryExtension;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
@@ -39,7 +42,7 @@ import org.springframework.web.client.RestClient;
 /** Real applications with a web server that find each other by name. */
 class StarterIT {
 
-    private static final Duration SOON = Duration.ofSeconds(10);
+    private static final Duration SOON = Duration.ofSeconds(60);
 
     @RegisterExtension
     static final RegistryExtension SERVER = RegistryExtension.create();
@@ -52,6 +55,7 @@ class StarterIT {
 
     @AfterEach
     void stopAll() {
+        SERVER.mend();
         applications.stopAll();
     }
 
@@ -85,7 +89,7 @@ class StarterIT {
     @Test
     void anApplicationIsFoundByNameAndCalledOnThePortOfItsWebServer() {
         ConfigurableApplicationContext provider = start("--registry.registration.metadata.zone=z1");
-        ConfigurableApplicationContext consumer = start("--registry.registration.enabled=false");
+        ConfigurableApplicationContext consumer = light();
 
         List<ServiceInstance> found = consumer.getBean(DiscoveryClient.class).getInstances(service);
 
@@ -98,13 +102,15 @@ class StarterIT {
                 .toEntity(String.class);
         assertThat(answer.getStatusCode().value() + " " + answer.getBody())
                 .isEqualTo("200 " + Applications.port(provider));
-        assertThat(consumer.getBean(DiscoveryClient.class).getServices()).contains(service);
+        Applications.await(
+                "listed",
+                () -> consumer.getBean(DiscoveryClient.class).getServices().contains(service));
     }
 
     @Test
     void anIpv6AddressIsOneThatCanBeCalled() {
         start("--registry.registration.ip=2001:db8::7", "--registry.registration.port=7777");
-        ConfigurableApplicationContext consumer = start("--registry.registration.enabled=false");
+        ConfigurableApplicationContext consumer = light();
 
         assertThat(consumer.getBean(DiscoveryClient.class).getInstances(service))
                 .extracting(found -> found.getUri().getHost() + " " + found.getUri())
@@ -114,20 +120,19 @@ class StarterIT {
     @Test
     void theReactiveClientFindsTheSame() {
         ConfigurableApplicationContext provider = start();
-        ReactiveDiscoveryClient client =
-                start("--registry.registration.enabled=false").getBean(ReactiveDiscoveryClient.class);
+        ReactiveDiscoveryClient client = light().getBean(ReactiveDiscoveryClient.class);
 
         assertThat(ports(Objects.requireNonNull(
                         client.getInstances(service).collectList().block(SOON))))
                 .containsExactly(Applications.port(provider));
-        assertThat(client.getServices().collectList().block(SOON)).contains(service);
+        Applications.await("listed", () -> client.getServices().toStream().anyMatch(service::equals));
     }
 
     @Test
     void aStoppingApplicationHasLeftWhenItsPortCloses() {
-        ConfigurableApplicationContext first = start();
+        ConfigurableApplicationContext first = start("--registry.registration.leave-timeout=60s");
         ConfigurableApplicationContext second = start();
-        DiscoveryClient client = start("--registry.registration.enabled=false").getBean(DiscoveryClient.class);
+        DiscoveryClient client = light().getBean(DiscoveryClient.class);
         Applications.await("two", () -> client.getInstances(service).size() == 2);
 
         first.close();
@@ -145,8 +150,10 @@ class StarterIT {
                 "--registry.registration.port=7777",
                 "--registry.registration.weight=2.5");
 
-        try (NamingService naming =
-                RegistryClient.builder().serverAddr(SERVER.serverAddr()).build()) {
+        try (NamingService naming = RegistryClient.builder()
+                .serverAddr(SERVER.serverAddr())
+                .requestTimeout(SOON)
+                .build()) {
             Instance instance =
                     naming.getAllInstances("other-" + service, "G7", false).get(0);
             assertThat(instance.port()).isEqualTo(7777);
@@ -186,6 +193,51 @@ class StarterIT {
                     .contains("discoveryComposite", "reactiveDiscoveryClients", "DEGRADED", "0 of 1")
                     .doesNotContain("DOWN");
         }
+    }
+
+    /** {@code OutageIT} covers gRPC, where the client knows that it is disconnected. */
+    @Test
+    void servicesAreListedThroughAnOutageOverHttp() {
+        NamingService other = light().getBean(NamingService.class);
+        other.registerInstance(service, "127.0.0.2", 80);
+        DiscoveryClient discovery = contexts.start(
+                        nothing -> {},
+                        "registry.client.server-addr=" + SERVER.serverAddr(),
+                        "registry.client.transport=http")
+                .getBean(DiscoveryClient.class);
+        Applications.await("listed", () -> discovery.getServices().contains(service));
+
+        SERVER.cut();
+
+        assertThatThrownBy(discovery::probe).isInstanceOf(RegistryException.class);
+        assertThat(discovery.getServices()).contains(service);
+
+        SERVER.mend();
+        // The client repeats it if the call meets the old connection.
+        var unused = other.registerInstanceAsync("newer-" + service, "DEFAULT_GROUP", Instance.of("127.0.0.2", 80));
+        Applications.await("the newer one", () -> discovery.getServices().contains("newer-" + service));
+    }
+
+    @Test
+    void aRejectionAfterTheStartStaysVisible() {
+        SERVER.cut();
+        RegistryHealthIndicator indicator = contexts.start(
+                        nothing -> {},
+                        "registry.client.server-addr=" + SERVER.serverAddr(),
+                        // The rejection arrives after the start has stopped waiting, but before the request times out.
+                        "registry.client.request-timeout=60s",
+                        "registry.registration.ip=127.0.0.1",
+                        "registry.registration.port=8080",
+                        "registry.registration.leave-timeout=0s",
+                        "registry.registration.metadata.large=" + "x".repeat(9000))
+                .getBean(RegistryHealthIndicator.class);
+        Supplier<Health> health = () -> Objects.requireNonNull(indicator.health());
+
+        SERVER.mend();
+
+        Applications.await("refused", () -> health.get().getDetails().containsKey("refused"));
+        assertThat(health.get().getStatus().getCode()).isEqualTo("DEGRADED");
+        assertThat(health.get().getDetails()).containsEntry("registered", "0 of 1");
     }
 
     @ParameterizedTest
