@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * Validates each call and turns it into a task for the loop. A blocking method and its asynchronous twin start the same
@@ -75,11 +76,14 @@ final class DefaultNamingService implements NamingService {
 
     private CompletableFuture<Void> register(ServiceKey service, Instance instance, Duration max) {
         Instance checked = RequestValidator.registrable(instance);
-        return calls.start(
-                () -> checked.ephemeral()
-                        ? core.proxy().register(this, service, checked)
-                        : core.proxy().registerPersistent(service, checked),
-                max);
+        return checked.ephemeral()
+                ? calls.start(() -> core.proxy().register(this, service, checked), max)
+                : persistent(() -> core.proxy().registerPersistent(service, checked), max);
+    }
+
+    /** Nothing retries a persistent write, so it goes on until its timeout even if its caller is interrupted. */
+    private CompletableFuture<Void> persistent(Supplier<CompletableFuture<Void>> write, Duration max) {
+        return calls.start(write, max).copy();
     }
 
     @Override
@@ -109,7 +113,7 @@ final class DefaultNamingService implements NamingService {
             return deregisterEphemeral(service, List.of(instance));
         }
         Instance checked = RequestValidator.instance(instance);
-        return calls.start(() -> core.proxy().deregisterPersistent(service, checked));
+        return persistent(() -> core.proxy().deregisterPersistent(service, checked), core.callMax());
     }
 
     private CompletableFuture<Void> deregisterEphemeral(ServiceKey service, List<Instance> instances) {

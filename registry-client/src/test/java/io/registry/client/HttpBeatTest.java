@@ -3,6 +3,7 @@ package io.registry.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -271,6 +272,22 @@ class HttpBeatTest {
         assertThat(of("DELETE").stream().filter(call -> call.query().contains("ip=10.0.0.1")))
                 .singleElement()
                 .satisfies(call -> assertThat(call.query()).contains("ephemeral=false"));
+    }
+
+    @Test
+    void aPersistentInstanceIsDeregisteredAlthoughTheCallerIsInterrupted() {
+        try (NamingService naming = client()) {
+            for (int port = 1; port <= 20; port++) {
+                Instance persistent =
+                        Instance.builder("10.0.0.1", port).ephemeral(false).build();
+                Thread.currentThread().interrupt();
+                // The response may win the race against the interrupt.
+                var unused = catchThrowable(() -> naming.deregisterInstance("s", persistent));
+                assertThat(Thread.interrupted()).isTrue();
+                int sent = port;
+                Await.until("deregistered", () -> calls.size() == sent);
+            }
+        }
     }
 
     @Test
