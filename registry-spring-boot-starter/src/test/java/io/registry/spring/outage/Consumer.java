@@ -24,7 +24,7 @@ final class Consumer implements AutoCloseable {
     private final ConfigurableApplicationContext context;
     private final String base;
 
-    Consumer(Kind kind, String registry, Path cache) {
+    Consumer(Kind kind, String registry, Path cache, String... settings) {
         SpringApplication application = new SpringApplication(kind.main);
         application.setWebApplicationType(kind.type);
         List<String> common = List.of(
@@ -38,7 +38,8 @@ final class Consumer implements AutoCloseable {
                 "registry.client.server-addr=" + registry,
                 "registry.client.properties.namingLoadCacheAtStart=true",
                 "registry.client.properties.namingCacheRegistryDir=" + cache);
-        context = application.run(Stream.concat(common.stream(), kind.settings.stream())
+        context = application.run(Stream.of(common, kind.settings, List.of(settings))
+                .flatMap(List::stream)
                 .map(setting -> "--" + setting)
                 .toArray(String[]::new));
         base = "http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port");

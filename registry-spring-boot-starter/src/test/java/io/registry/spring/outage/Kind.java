@@ -27,9 +27,7 @@ enum Kind {
             "spring.cloud.gateway.server.webflux.routes[0].uri=lb://unused",
             "spring.cloud.gateway.server.webflux.routes[0].predicates[0]=Path=/unused/**"),
 
-    /** Has so few threads that lookups which wait for the registry would soon hold them all. */
-    OPEN_FEIGN(
-            Shop.class, WebApplicationType.SERVLET, "server.tomcat.threads.max=4", "server.tomcat.threads.min-spare=4");
+    OPEN_FEIGN(Shop.class, WebApplicationType.SERVLET);
 
     final Class<?> main;
     final WebApplicationType type;

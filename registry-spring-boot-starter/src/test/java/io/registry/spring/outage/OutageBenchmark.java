@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Prints the latency of a cached route before and during an outage in which an uncached route is called ten times a
- * second. It runs only by name, and needs the machine alone: {@code -Dit.test=OutageBenchmark -Dtest.jit=}.
+ * second. Before the outage, those calls go to the cached route. It runs only by name, and needs the machine alone: {@code -Dit.test=OutageBenchmark -Dtest.jit=}.
  */
 class OutageBenchmark {
 
@@ -36,11 +36,15 @@ class OutageBenchmark {
                 for (int i = 0; i < WARM_UP_CALLS; i++) {
                     consumer.get("/stock/");
                 }
-                List<Double> before = latencies(consumer);
+                List<Double> before;
+                try (SteadyCalls sameLoad = new SteadyCalls(consumer, "/stock/")) {
+                    before = latencies(consumer);
+                    assertThat(sameLoad.statuses()).containsOnly(200);
+                }
 
                 Runnable fault = outage.equals("silent") ? registry::silence : registry::cut;
                 fault.run();
-                try (UncachedCalls uncached = new UncachedCalls(consumer)) {
+                try (SteadyCalls uncached = new SteadyCalls(consumer, "/unused/")) {
                     List<Double> during = latencies(consumer);
                     System.out.printf(
                             "%s, %s, %d uncached calls: p50 %s, p99 %s, max %s%n",

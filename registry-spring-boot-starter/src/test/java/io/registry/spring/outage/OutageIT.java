@@ -20,6 +20,9 @@ class OutageIT {
     /** More than the calls of one request timeout, so that some come after it. */
     private static final int UNCACHED_CALLS = 50;
 
+    /** So few that lookups which wait for the registry would soon hold them all. */
+    private static final String[] FEW_THREADS = {"server.tomcat.threads.max=4", "server.tomcat.threads.min-spare=4"};
+
     private static final Registry REGISTRY = Registry.started();
 
     @BeforeEach
@@ -39,7 +42,7 @@ class OutageIT {
             provider.register("stock");
             REGISTRY.cut();
 
-            try (Consumer consumer = new Consumer(kind, REGISTRY.serverAddr(), cache)) {
+            try (Consumer consumer = new Consumer(kind, REGISTRY.serverAddr(), cache, FEW_THREADS)) {
                 assertHealthy(consumer);
                 REGISTRY.mend();
                 until("stock is routed", () -> consumer.get("/stock/").statusCode() == 200 && consumer.isConnected());
@@ -62,7 +65,7 @@ class OutageIT {
     }
 
     private static void assertServesDuringUncachedCalls(Consumer consumer) {
-        try (UncachedCalls uncached = new UncachedCalls(consumer)) {
+        try (SteadyCalls uncached = new SteadyCalls(consumer, "/unused/")) {
             until("the uncached calls are made", () -> {
                 assertThat(consumer.get("/stock/").statusCode()).isEqualTo(200);
                 return uncached.count() >= UNCACHED_CALLS;

@@ -8,16 +8,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Calls the route to {@code unused} ten times a second, whether or not earlier calls have ended. */
-final class UncachedCalls implements AutoCloseable {
+/** Calls a route ten times a second, whether or not earlier calls have ended. */
+final class SteadyCalls implements AutoCloseable {
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final List<CompletableFuture<Integer>> statuses = new CopyOnWriteArrayList<>();
 
     @SuppressWarnings("FutureReturnValueIgnored") // each call keeps its own failure
-    UncachedCalls(Consumer consumer) {
+    SteadyCalls(Consumer consumer, String path) {
         timer.scheduleAtFixedRate(
-                () -> statuses.add(consumer.send("/unused/").thenApply(HttpResponse::statusCode)),
+                () -> statuses.add(consumer.send(path).thenApply(HttpResponse::statusCode)),
                 0,
                 100,
                 TimeUnit.MILLISECONDS);
