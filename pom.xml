@@ -5,7 +5,7 @@
 
   <groupId>io.registry</groupId>
   <artifactId>registry</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>registry</name>
   <description>A service registry that speaks the Nacos naming protocols</description>
@@ -33,11 +33,14 @@
     <module>registry-spring-boot-starter</module>
     <module>registry-grpc-resolver</module>
     <module>registry-example-spring-boot</module>
+    <module>registry-benchmark</module>
     <module>registry-example</module>
   </modules>
 
   <!-- Every version of the project stands here, and nowhere else. -->
   <properties>
+    <revision>1.0.0</revision>
+
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.registry</groupId>
     <artifactId>registry</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>registry-distro</artifactId>
