@@ -99,6 +99,7 @@ final class NodeMeters {
                 c -> c.connections().size() + local.heartbeats().size());
         gauge("registry.subscribers", pushes, PushService::slots);
         gauge("registry.subscribers.bytes", pushes, PushService::subscriptionBytes);
+        gauge("registry.push.queued", pushes, PushService::queued);
         gauge("registry.push.outstanding", pushes, PushService::outstanding);
         counter("registry.push.failures", node.pushMetrics, PushMetrics::failed);
         counter("registry.push.empty", node.pushMetrics, PushMetrics::empty);

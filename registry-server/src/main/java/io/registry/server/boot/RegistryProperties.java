@@ -316,14 +316,16 @@ record RegistryProperties(
      * The timing of pushes.
      *
      * @param gather the minimum batching window; the first change after a quiet period is pushed at once
+     * @param maxDelay how long a change may wait while the member is busy
      * @param settle the delay between a response and a push, so that the push cannot overtake it
      * @param retryDelay the delay after a rejected push
      */
-    record Push(Duration gather, Duration settle, Duration ackTimeout, Duration retryDelay) {
+    record Push(Duration gather, Duration maxDelay, Duration settle, Duration ackTimeout, Duration retryDelay) {
 
         static Push read(Settings settings) {
             return new Push(
                     settings.duration("registry.push.gather", Duration.ofMillis(20), Duration.ZERO, MINUTE),
+                    settings.duration("registry.push.max-delay", Duration.ofSeconds(4), Duration.ZERO, MINUTE),
                     settings.duration("registry.push.settle", Duration.ofMillis(50), Duration.ZERO, SECOND),
                     settings.duration(
                             "registry.push.ack-timeout", Duration.ofSeconds(5), Duration.ofMillis(100), MINUTE),
@@ -334,7 +336,7 @@ record RegistryProperties(
         PushConfig config(Limits limits) {
             long heap = Runtime.getRuntime().maxMemory();
             return new PushConfig(
-                    gather, settle, ackTimeout, retryDelay, Math.min(limits.subscriptionBytes(), heap / 4));
+                    gather, maxDelay, settle, ackTimeout, retryDelay, Math.min(limits.subscriptionBytes(), heap / 4));
         }
     }
 

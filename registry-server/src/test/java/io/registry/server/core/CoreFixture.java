@@ -201,15 +201,10 @@ public final class CoreFixture {
         /** Whether what has changed is understood. */
         public boolean changes;
 
-        /** Whether what is pushed is written at once. */
-        public boolean writing = true;
-
         public MessageLimit limit = MessageLimit.NONE;
 
         /** How often it was told that a list is withheld. */
         public int notices;
-
-        private final List<Runnable> unwritten = new ArrayList<>();
 
         Receiver(ClientId client) {
             this.client = client;
@@ -240,17 +235,7 @@ public final class CoreFixture {
 
         @Override
         public void whenWritten(Runnable task) {
-            unwritten.add(task);
-            if (writing) {
-                write();
-            }
-        }
-
-        /** Signals that all pushes have been written. */
-        public void write() {
-            List<Runnable> tasks = List.copyOf(unwritten);
-            unwritten.clear();
-            tasks.forEach(Runnable::run);
+            task.run();
         }
 
         @Override

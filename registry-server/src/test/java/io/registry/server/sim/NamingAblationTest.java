@@ -63,7 +63,12 @@ class NamingAblationTest {
     void consumersGoBackInTimeWherePushesDoNotWait() {
         PushConfig usual = PushConfig.defaults();
         PushConfig hasty = new PushConfig(
-                usual.gather(), Duration.ZERO, usual.ackTimeout(), usual.retryDelay(), usual.subscriptionBytes());
+                usual.gather(),
+                usual.maxDelay(),
+                Duration.ZERO,
+                usual.ackTimeout(),
+                usual.retryDelay(),
+                usual.subscriptionBytes());
 
         assertThat(objections(Kind.GENTLE, NodeMake.REAL.withPush(hasty), 20))
                 .anyMatch(report -> report.contains("what is older"));
@@ -74,8 +79,8 @@ class NamingAblationTest {
     @ValueSource(longs = {91, 95, 97})
     void consumersStayBehindWherePushesAreNotRepeated(long seed) {
         PushConfig usual = PushConfig.defaults();
-        PushConfig careless =
-                new PushConfig(usual.gather(), usual.settle(), NEVER, usual.retryDelay(), usual.subscriptionBytes());
+        PushConfig careless = new PushConfig(
+                usual.gather(), usual.maxDelay(), usual.settle(), NEVER, usual.retryDelay(), usual.subscriptionBytes());
 
         assertThat(NamingTotals.of(new NamingSimulation(Kind.WILD, NodeMake.REAL.withPush(careless)), seed, 1)
                         .failures())

@@ -11,8 +11,12 @@ import org.jspecify.annotations.Nullable;
 /** An event on this node. The state change is visible before the event is published. */
 public sealed interface RegistryEvent {
 
-    /** A service has a new revision. */
-    record ServiceChanged(ServiceKey service, long revision) implements RegistryEvent {}
+    /**
+     * A service has a new revision.
+     *
+     * @param urgent whether it may take an instance out of traffic, or has the service's first instance
+     */
+    record ServiceChanged(ServiceKey service, long revision, boolean urgent) implements RegistryEvent {}
 
     /** A service gained its first instance ({@code present}) or lost its last. */
     record ServicePresence(ServiceKey service, boolean present) implements RegistryEvent {}

@@ -52,6 +52,7 @@ public final class RegistryLoop implements DistroTimer {
     private final LongAdder done = new LongAdder();
     private final LongAdder busyNanos = new LongAdder();
     private volatile @Nullable Thread runner;
+    private long commands;
     private Runnable afterTurn = () -> {};
     private Runnable end = () -> {};
 
@@ -103,6 +104,7 @@ public final class RegistryLoop implements DistroTimer {
             return answer;
         }
         submit(() -> {
+            commands++;
             T result;
             try {
                 result = command.get();
@@ -143,6 +145,11 @@ public final class RegistryLoop implements DistroTimer {
 
     public int waiting() {
         return waiting.get();
+    }
+
+    /** Returns how many commands have run. On the loop. */
+    public long commands() {
+        return commands;
     }
 
     public long turns() {

@@ -7,7 +7,6 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 
 /**
  * Holds the services that changed while an operator had disabled pushes, and schedules their pushes afterwards.
@@ -22,15 +21,15 @@ final class DeferredServices {
     private final DistroTimer timer;
     private final BooleanSupplier enabled;
     private final Map<ServiceKey, Topic> topics;
-    private final LongSupplier nanos;
+    private final PushQueue queue;
     private final Set<ServiceKey> deferred = new LinkedHashSet<>();
 
     /** {@code topics} is a live view of the services with subscribers. */
-    DeferredServices(DistroTimer timer, BooleanSupplier enabled, Map<ServiceKey, Topic> topics, LongSupplier nanos) {
+    DeferredServices(DistroTimer timer, BooleanSupplier enabled, Map<ServiceKey, Topic> topics, PushQueue queue) {
         this.timer = timer;
         this.enabled = enabled;
         this.topics = topics;
-        this.nanos = nanos;
+        this.queue = queue;
     }
 
     void add(ServiceKey service) {
@@ -50,7 +49,7 @@ final class DeferredServices {
         for (ServiceKey service : deferred) {
             Topic topic = topics.get(service);
             if (topic != null) {
-                topic.dirty(nanos.getAsLong());
+                queue.changed(topic, true);
             }
         }
         deferred.clear();

@@ -1,46 +1,53 @@
 package io.registry.server.core.push;
 
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /**
- * Times one round of pushes for a service, to pace the next. Other threads write to the sockets, so the duration is
- * known only when they finish.
+ * An entry of the {@link PushQueue}: the latest state of a service for all its slots, or for one. It holds no state
+ * itself, so any number of changes merge while it waits.
  *
  * <p><b>Threading</b>: on the loop only.
  */
 final class PushBatch {
 
-    /** Batches start at least this many batch durations apart, so pushing uses at most half the time. */
-    private static final int PAUSE = 2;
+    final Topic topic;
 
-    /** A transport that closes may never report that the batch was written. */
-    private static final long WRITE_TIMEOUT_MILLIS = 1_000;
+    /** The time of the oldest change. */
+    final long sinceNanos;
 
-    /** Stands in for the previous batch before the first. */
-    static final PushBatch NONE = new PushBatch(Long.MIN_VALUE / 2, 0);
+    boolean urgent;
 
-    private final long begunMillis;
+    /** When the batch stops waiting for the budget. Set when it enters the queue. */
+    long dueNanos;
 
-    /** Negative until the whole batch is written. */
-    private long tookMillis;
+    private final @Nullable PushSlot only;
+    private Iterator<PushSlot> left = Collections.emptyIterator();
 
-    private PushBatch(long begunMillis, long tookMillis) {
-        this.begunMillis = begunMillis;
-        this.tookMillis = tookMillis;
+    /** {@code only} is null for all slots. */
+    PushBatch(Topic topic, @Nullable PushSlot only, long sinceNanos) {
+        this.topic = topic;
+        this.only = only;
+        this.sinceNanos = sinceNanos;
     }
 
-    static PushBatch begin(long nowMillis) {
-        return new PushBatch(nowMillis, -1);
+    /** Fixes the slots. Those that subscribe later get the state in their response. */
+    void begin() {
+        left = (only == null ? List.copyOf(topic.slots) : List.of(only)).iterator();
     }
 
-    void written(long nowMillis) {
-        tookMillis = nowMillis - begunMillis;
+    /** Returns whether the batch has begun and has slots left. */
+    boolean isRunning() {
+        return left.hasNext();
     }
 
-    /** Returns the milliseconds until the next batch may start, or 0. */
-    long wait(long nowMillis, long gatherMillis) {
-        long since = nowMillis - begunMillis;
-        if (tookMillis >= 0) {
-            return Math.max(0, Math.max(gatherMillis, PAUSE * tookMillis) - since);
-        }
-        return since >= WRITE_TIMEOUT_MILLIS ? 0 : Math.max(1, gatherMillis);
+    PushSlot next() {
+        return left.next();
+    }
+
+    boolean isOverdue(long nowNanos) {
+        return nowNanos - dueNanos >= 0;
     }
 }

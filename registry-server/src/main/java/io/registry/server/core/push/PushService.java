@@ -1,5 +1,7 @@
 package io.registry.server.core.push;
 
+import static io.registry.server.core.push.PushQueue.Sender.NOT_SENT;
+
 import io.registry.api.check.Names;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
@@ -33,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * Pushes the latest state of services to their subscribers.
  *
  * <p>Each subscriber, service and filter has one slot, which is either current or behind; states are never queued. The
- * first change after a quiet period is pushed at once, and changes during a batch go into the next batch. A blocked
+ * {@link PushQueue} decides when the slots of a service are served. A blocked
  * subscriber gets the latest state when its stream becomes writable. A push is delayed briefly after a response to the
  * same subscriber, because the two use different streams and the client keeps whichever arrives last. A push that fails
  * locally is retried and does not affect other subscribers. A list above a subscriber's {@link MessageLimit} is withheld,
@@ -42,9 +44,6 @@ import org.slf4j.LoggerFactory;
  * <p><b>Threading</b>: on the loop, unless a method states otherwise.
  */
 public final class PushService implements Consumer<RegistryEvent> {
-
-    /** Keeps turns short, so a large batch does not delay registrations. */
-    private static final int PUSHES_PER_TURN = 64;
 
     /** Delay before an empty list is pushed to a new subscriber. Providers re-register within 3 s of reconnecting. */
     private static final Duration EMPTY_AFTER = Duration.ofSeconds(6);
@@ -70,6 +69,7 @@ public final class PushService implements Consumer<RegistryEvent> {
     private final SubscriptionBytes bytes;
     final Map<ClientId, Subscriber> subscribers = new ConcurrentHashMap<>();
     private final Map<ServiceKey, Topic> topics = new LinkedHashMap<>();
+    private final PushQueue queue;
     private final DeferredServices deferred;
 
     private volatile int slots;
@@ -82,7 +82,7 @@ public final class PushService implements Consumer<RegistryEvent> {
     /**
      * Creates the service.
      *
-     * @param nanos a monotonic clock, for metrics only
+     * @param nanos a monotonic clock
      * @param enabled the operator's push switch
      * @param paused whether pushes are deferred until {@link #resume}
      */
@@ -108,7 +108,8 @@ public final class PushService implements Consumer<RegistryEvent> {
         this.waits = new PendingAcks(loop);
         this.failedPushes = new FailedPushes(clock);
         this.withheld = new WithheldLists(loop, clock, waits, this::remove);
-        this.deferred = new DeferredServices(loop, enabled, topics, nanos);
+        this.queue = new PushQueue(loop, nanos, config, this::pushQueued);
+        this.deferred = new DeferredServices(loop, enabled, topics, queue);
         this.bytes = new SubscriptionBytes(config.subscriptionBytes());
         this.acknowledgements = new Acknowledgements(loop, clock, config.ackTimeout());
     }
@@ -212,10 +213,10 @@ public final class PushService implements Consumer<RegistryEvent> {
         bytes.check(subscriber, SubscriptionBytes.of(service, clusters));
         Topic topic = topics.get(service);
         if (topic == null) {
-            topic = new Topic(services.known(service), loop, clock::monotonicMillis, config.gather(), this::begin);
+            topic = new Topic(services.known(service), nanos.getAsLong());
             topics.put(topic.service, topic);
         }
-        PushSlot slot = new PushSlot(subscriber, topic.service, clusters);
+        PushSlot slot = new PushSlot(subscriber, topic, clusters);
         topic.slots.add(slot);
         subscriber.add(slot);
         bytes.add(subscriber, SubscriptionBytes.of(service, clusters));
@@ -259,7 +260,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         loop.post(() -> {
             for (PushSlot slot : ofService) {
                 slot.sentRevision = Math.min(slot.sentRevision, revision);
-                later(slot);
+                whenDue(slot, this::tryPush);
             }
         });
     }
@@ -267,6 +268,10 @@ public final class PushService implements Consumer<RegistryEvent> {
     /** Calls back when the current subscribers have acknowledged the current revision or the timeout expires. */
     public void awaitAcks(ServiceKey service, Duration timeout, Consumer<AckStatus> then) {
         Topic topic = topics.get(service);
+        if (topic != null && topic.pending != null) {
+            // The caller is held up until the change is out.
+            queue.changed(topic, true);
+        }
         waits.await(service, services.revision(service), topic == null ? Set.of() : topic.slots, timeout, then);
     }
 
@@ -289,7 +294,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         if (subscriber == null) {
             return;
         }
-        int left = pushWaiting(subscriber, subscriber.blocked, 0, PUSHES_PER_TURN);
+        int left = pushWaiting(subscriber, subscriber.blocked, 0, PushQueue.SLICE_PUSHES);
         left = pushWaiting(subscriber, subscriber.awaitingBudget, Long.MAX_VALUE, left);
         if (left == 0) {
             loop.post(() -> ready(client));
@@ -303,7 +308,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         while (left > 0 && !waiting.isEmpty() && canPush(subscriber.pusher) && subscriber.pusher.hasRoom(bytesOfOne)) {
             PushSlot next = waiting.iterator().next();
             waiting.remove(next);
-            if (tryPush(next)) {
+            if (tryPush(next) != NOT_SENT) {
                 left--;
             }
         }
@@ -315,7 +320,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         if (event instanceof RegistryEvent.ServiceChanged changed) {
             Topic topic = topics.get(changed.service());
             if (topic != null) {
-                topic.dirty(nanos.getAsLong());
+                queue.changed(topic, changed.urgent());
             }
         }
     }
@@ -328,6 +333,11 @@ public final class PushService implements Consumer<RegistryEvent> {
     /** Returns the estimated memory of subscriptions and watches. From any thread. */
     public long subscriptionBytes() {
         return bytes.held();
+    }
+
+    /** Returns how many batches wait in the queue. From any thread. */
+    public int queued() {
+        return queue.size();
     }
 
     /** Returns how many pushes wait for their acknowledgement. */
@@ -376,60 +386,39 @@ public final class PushService implements Consumer<RegistryEvent> {
     private void repeat(PushSlot slot, ServiceView view) {
         if (view.hasInstances()) {
             slot.sentRevision = view.revision() - 1;
-            later(slot);
+            // A pending batch will include the slot, which saves a timer for each subscription of a busy service.
+            if (slot.topic.pending == null) {
+                whenDue(slot, queue::behind);
+            }
             return;
         }
         loop.after(EMPTY_AFTER, () -> {
             if (slot.sentRevision == view.revision()) {
                 slot.sentRevision = view.revision() - 1;
-                tryPush(slot);
+                queue.behind(slot);
             }
         });
     }
 
-    private void begin(Topic topic, PushBatch batch, long dirtySince) {
+    /** Serves a slot whose turn in the queue has come. */
+    private long pushQueued(PushSlot slot) {
         if (enabled.getAsBoolean()) {
-            sendBatch(batch, topic.slots.toArray(new PushSlot[0]), 0, null, dirtySince);
-        } else {
-            batch.written(clock.monotonicMillis());
-            deferred.add(topic.service);
+            return tryPush(slot);
         }
+        deferred.add(slot.service);
+        return NOT_SENT;
     }
 
-    /** Pushes to some slots and posts the rest as another turn, so other work can run in between. */
-    private void sendBatch(PushBatch batch, PushSlot[] all, int from, @Nullable PushSlot lastBefore, long dirtySince) {
-        PushSlot lastSent = lastBefore;
-        int sent = 0;
-        int i = from;
-        for (; i < all.length && sent < PUSHES_PER_TURN; i++) {
-            PushSlot slot = all[i];
-            slot.changed(dirtySince);
-            if (tryPush(slot)) {
-                lastSent = slot;
-                sent++;
-            }
-        }
-        PushSlot last = lastSent;
-        if (i < all.length) {
-            int next = i;
-            loop.post(() -> sendBatch(batch, all, next, last, dirtySince));
-        } else if (last == null) {
-            batch.written(clock.monotonicMillis());
-        } else {
-            // The last write stands for all, because the transport threads have similar loads.
-            last.subscriber.pusher.whenWritten(() -> loop.post(() -> batch.written(clock.monotonicMillis())));
-        }
-    }
-
-    /** Pushes the latest state to a slot, or defers the push. Returns true if it was sent now. */
-    private boolean tryPush(PushSlot slot) {
-        if (!current(slot) || !isBehind(slot)) {
+    /** Pushes the latest state to a slot, or defers the push. Returns the same as {@link PushQueue.Sender}. */
+    private long tryPush(PushSlot slot) {
+        if (slot.dropped || !isBehind(slot)) {
             slot.dirtySinceNanos = 0;
-            return false;
+            return NOT_SENT;
         }
         if (slot.dueMillis() > clock.monotonicMillis()) {
-            later(slot);
-            return false;
+            // The slot has had its turn, so it does not queue again.
+            whenDue(slot, this::tryPush);
+            return NOT_SENT;
         }
         Subscriber subscriber = slot.subscriber;
         try {
@@ -442,9 +431,9 @@ public final class PushService implements Consumer<RegistryEvent> {
             failed(subscriber.client, slot.service, e);
             slot.lastSent = null;
             slot.retryAtMillis = clock.monotonicMillis() + config.retryDelay().toMillis();
-            later(slot);
+            whenDue(slot, this::tryPush);
         }
-        return false;
+        return NOT_SENT;
     }
 
     /** Counts and logs a local push failure, which is a bug. The caller retries. */
@@ -465,14 +454,14 @@ public final class PushService implements Consumer<RegistryEvent> {
         return revision == 0 ? slot.sentRevision != 0 : slot.sentRevision < revision;
     }
 
-    /** Sends the latest state. Returns false if it is too large, or must wait for the outbound budget. */
-    private boolean send(PushSlot slot) {
+    /** Sends the latest state. Returns {@code NOT_SENT} if it is too large, or must wait for the outbound budget. */
+    private long send(PushSlot slot) {
         ServiceView view = services.viewOrAbsent(slot.service);
         ServiceAnswer answer = view.answer(slot.clusters, false, time);
         if (!slot.subscriber.pusher.limit().admits(answer)) {
             failedPushes.gone(slot);
             withheld.withhold(slot, answer);
-            return false;
+            return NOT_SENT;
         }
         withheld.fits(slot);
         ServiceDelta delta = delta(slot, answer);
@@ -480,7 +469,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         if (!slot.subscriber.pusher.hasRoom(length)) {
             slot.subscriber.awaitingBudget.add(slot);
             slot.lastSent = null;
-            return false;
+            return NOT_SENT;
         }
         long id = acknowledgements.nextId();
         long dirtySince = slot.dirtySinceNanos == 0 ? nanos.getAsLong() : slot.dirtySinceNanos;
@@ -493,18 +482,17 @@ public final class PushService implements Consumer<RegistryEvent> {
         if (!slot.subscriber.pusher.acknowledges()) {
             slot.acknowledged(sent);
             waits.acknowledged(slot);
-            return true;
+            return length;
         }
         slot.outstanding = id;
         acknowledgements.await(id, slot.subscriber.client, outcome -> over(slot, push, sent, dirtySince, outcome));
-        return true;
+        return length;
     }
 
     /** Returns the delta since the last push, or null if the full list must be sent. */
     private @Nullable ServiceDelta delta(PushSlot slot, ServiceAnswer answer) {
         InstanceSnapshot lastSent = slot.lastSent;
-        Topic topic = topics.get(slot.service);
-        return lastSent == null || topic == null ? null : topic.deltas.between(lastSent, answer.payload());
+        return lastSent == null ? null : slot.topic.deltas.between(lastSent, answer.payload());
     }
 
     private static Push push(PushSlot slot, long id, ServiceAnswer answer, @Nullable ServiceDelta delta) {
@@ -521,7 +509,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         boolean acknowledged = outcome == Acknowledgements.Outcome.ACKNOWLEDGED;
         observer.over(nanos.getAsLong() - dirtySince, acknowledged);
         // If nothing is outstanding, a newer push has completed, and this older failure no longer matters.
-        if (acknowledged || (slot.outstanding != 0 && current(slot))) {
+        if (acknowledged || (slot.outstanding != 0 && !slot.dropped)) {
             failedPushes.over(slot, acknowledged);
         }
         if (acknowledged) {
@@ -535,36 +523,31 @@ public final class PushService implements Consumer<RegistryEvent> {
             return;
         }
         slot.outstanding = 0;
-        if (!acknowledged && current(slot)) {
+        if (!acknowledged && !slot.dropped) {
             slot.lastSent = null;
             slot.sentRevision = Math.min(slot.acknowledgedRevision, sent.revision() - 1);
             if (outcome == Acknowledgements.Outcome.REFUSED && !change) {
                 slot.retryAtMillis =
                         clock.monotonicMillis() + config.retryDelay().toMillis();
             }
-            later(slot);
+            whenDue(slot, this::tryPush);
         }
     }
 
-    private void later(PushSlot slot) {
+    private void whenDue(PushSlot slot, Consumer<PushSlot> then) {
         long delay = slot.dueMillis() - clock.monotonicMillis();
         if (delay <= 0) {
-            loop.post(() -> tryPush(slot));
+            loop.post(() -> then.accept(slot));
         } else {
-            loop.after(Duration.ofMillis(delay), () -> tryPush(slot));
+            loop.after(Duration.ofMillis(delay), () -> then.accept(slot));
         }
-    }
-
-    private boolean current(PushSlot slot) {
-        Topic topic = topics.get(slot.service);
-        return topic != null && topic.slots.contains(slot);
     }
 
     private void drop(PushSlot slot) {
-        Topic topic = topics.get(slot.service);
-        if (topic != null && topic.slots.remove(slot)) {
+        slot.dropped = true;
+        if (slot.topic.slots.remove(slot)) {
             slots = slots() - 1;
-            if (topic.slots.isEmpty()) {
+            if (slot.topic.slots.isEmpty()) {
                 topics.remove(slot.service);
             }
         }

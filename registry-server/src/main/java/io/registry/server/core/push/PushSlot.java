@@ -15,8 +15,12 @@ import org.jspecify.annotations.Nullable;
 final class PushSlot {
 
     final Subscriber subscriber;
+    final Topic topic;
     final ServiceKey service;
     final String clusters;
+
+    /** Whether the subscription has ended. */
+    boolean dropped;
 
     /** The last revision sent in a response or push. */
     long sentRevision;
@@ -47,7 +51,7 @@ final class PushSlot {
     long retryAtMillis;
 
     /** Time of the oldest change not yet pushed, or 0. */
-    long dirtySinceNanos;
+    volatile long dirtySinceNanos;
 
     /** The list that the subscriber is known to have; null until the subscribe response is built. */
     volatile @Nullable PastView acknowledgedView;
@@ -59,11 +63,12 @@ final class PushSlot {
     volatile long pushedRevision;
 
     /** Time of the first change after the subscriber was last current. */
-    volatile long behindSinceNanos;
+    private volatile long behindSinceNanos;
 
-    PushSlot(Subscriber subscriber, ServiceKey service, String clusters) {
+    PushSlot(Subscriber subscriber, Topic topic, String clusters) {
         this.subscriber = subscriber;
-        this.service = service;
+        this.topic = topic;
+        this.service = topic.service;
         this.clusters = clusters;
     }
 
@@ -105,6 +110,14 @@ final class PushSlot {
             acknowledgedView = view;
         }
         acknowledgedRevision = Math.max(acknowledgedRevision, view.revision());
+    }
+
+    /** Returns the time of the oldest unacknowledged change, if there is one. From any thread. */
+    long behindSinceNanos() {
+        PastView acknowledged = acknowledgedView;
+        boolean offered = dirtySinceNanos != 0 || acknowledged == null || acknowledged.revision() < pushedRevision;
+        long queuedSince = topic.changedSinceNanos();
+        return offered || queuedSince == 0 ? behindSinceNanos : queuedSince;
     }
 
     long dueMillis() {

@@ -44,7 +44,7 @@ public record SubscriptionState(
                         sent,
                         acknowledged,
                         slot.lastNonEmpty,
-                        slot.behindSinceNanos));
+                        slot.behindSinceNanos()));
             }
         }
     }

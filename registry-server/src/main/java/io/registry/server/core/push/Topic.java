@@ -1,76 +1,39 @@
 package io.registry.server.core.push;
 
 import io.registry.api.model.ServiceKey;
-import io.registry.server.core.event.RegistryLoop;
-import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A service with subscribers. Schedules its push batches: at once after a quiet period, otherwise after the batching
- * window.
+ * A service with subscribers.
  *
- * <p><b>Threading</b>: on the loop only.
+ * <p><b>Threading</b>: on the loop; {@link #changedSinceNanos} may be called from any thread.
  */
 final class Topic {
-
-    interface BatchSender {
-        /** Starts a batch; {@code dirtySinceNanos} is the time of its oldest change. */
-        void begin(Topic topic, PushBatch batch, long dirtySinceNanos);
-    }
 
     final ServiceKey service;
     final Set<PushSlot> slots = new LinkedHashSet<>();
     final Deltas deltas = new Deltas();
 
-    private final RegistryLoop loop;
-    private final LongSupplier millis;
-    private final long gatherMillis;
-    private final BatchSender sender;
-    private boolean scheduled;
-    private PushBatch last = PushBatch.NONE;
-    private long dirtySinceNanos;
+    /** The batch that collects the changes until it begins; null if there are none. */
+    volatile @Nullable PushBatch pending;
 
-    Topic(ServiceKey service, RegistryLoop loop, LongSupplier millis, Duration gather, BatchSender sender) {
+    /** The batch that began last, until it has visited all its slots. */
+    volatile @Nullable PushBatch running;
+
+    /** The earliest start of the next batch. */
+    long gatherUntilNanos;
+
+    Topic(ServiceKey service, long nowNanos) {
         this.service = service;
-        this.loop = loop;
-        this.millis = millis;
-        this.gatherMillis = gather.toMillis();
-        this.sender = sender;
+        this.gatherUntilNanos = nowNanos;
     }
 
-    /** Records a change and schedules a batch. */
-    void dirty(long nowNanos) {
-        if (dirtySinceNanos == 0) {
-            dirtySinceNanos = nowNanos;
-        }
-        if (!scheduled) {
-            scheduled = true;
-            schedule();
-        }
-    }
-
-    private void schedule() {
-        long wait = last.wait(millis.getAsLong(), gatherMillis);
-        if (wait == 0) {
-            loop.post(this::begin);
-        } else {
-            loop.after(Duration.ofMillis(wait), this::begin);
-        }
-    }
-
-    private void begin() {
-        long now = millis.getAsLong();
-        if (last.wait(now, gatherMillis) > 0) {
-            // The previous batch took longer than expected.
-            schedule();
-            return;
-        }
-        scheduled = false;
-        last = PushBatch.begin(now);
-        long since = dirtySinceNanos;
-        dirtySinceNanos = 0;
-        sender.begin(this, last, since);
+    /** Returns the time of the oldest change that has not been offered to all slots, or 0. */
+    long changedSinceNanos() {
+        PushBatch begun = running;
+        PushBatch oldest = begun == null ? pending : begun;
+        return oldest == null ? 0 : oldest.sinceNanos;
     }
 }

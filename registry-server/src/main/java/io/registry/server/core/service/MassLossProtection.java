@@ -68,8 +68,11 @@ public final class MassLossProtection {
      *
      * @param held the retained publications, to be listed with the live ones
      * @param visible whether the list changed; false if every lost instance is retained
+     * @param released whether a retained instance left the list
      */
-    public record Verdict(TreePMap<ClientId, Published> held, boolean visible) {}
+    public record Verdict(TreePMap<ClientId, Published> held, boolean visible, boolean released) {
+        private static final Verdict NOTHING_HELD = new Verdict(TreePMap.empty(), true, false);
+    }
 
     public MassLossProtection(MassLossConfig config, DistroTimer timer, DistroClock clock, EventBus events) {
         this.config = config;
@@ -108,12 +111,12 @@ public final class MassLossProtection {
         ServiceLosses losses = watched.get(service);
         if (losses == null) {
             if (old == null || now != null) {
-                return new Verdict(TreePMap.empty(), true);
+                return Verdict.NOTHING_HELD;
             }
             losses = new ServiceLosses(before, clock.monotonicMillis());
             // Track a small service too if it has many publishers, to avoid recounting them at every loss.
             if (losses.living() < config.instances() && before.size() < config.instances()) {
-                return new Verdict(TreePMap.empty(), true);
+                return Verdict.NOTHING_HELD;
             }
             watched.put(service, losses);
         }
@@ -128,9 +131,11 @@ public final class MassLossProtection {
             losses.leaves(old.publication());
         }
         String why = now == null ? "more is lost than is remembered" : "its client is back without it";
-        publishReleased(service, losses, why, null);
+        boolean released = publishReleased(service, losses, why, null);
+        boolean missing = losses.lost() > 0;
         check(service, losses, now == null && LOSSES.contains(cause) ? cause : null);
-        return new Verdict(losses.held(), visible || wasHeld != (losses.active != null));
+        boolean isHeld = losses.active != null;
+        return new Verdict(losses.held(), visible || wasHeld != isHeld, released || (missing && wasHeld && !isHeld));
     }
 
     /**
@@ -204,12 +209,13 @@ public final class MassLossProtection {
         drop(service, losses);
     }
 
-    /** Publishes an event for instances that were released while protection continues. */
-    private void publishReleased(ServiceKey service, ServiceLosses losses, String why, @Nullable Origin origin) {
+    /** Publishes an event for instances that were released while protection continues, and returns whether there are any. */
+    private boolean publishReleased(ServiceKey service, ServiceLosses losses, String why, @Nullable Origin origin) {
         List<Instance> gone = losses.takeReleased();
         if (!gone.isEmpty()) {
             events.publish(new RegistryEvent.LossReleased(service, gone, why, origin));
         }
+        return !gone.isEmpty();
     }
 
     private void drop(ServiceKey service, ServiceLosses losses) {

@@ -1,7 +1,6 @@
 package io.registry.server.core.service;
 
 import io.registry.api.model.Instance;
-import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.DistroChange;
 import io.registry.distro.DistroListener;
@@ -34,6 +33,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -57,6 +57,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     private final MassLossProtection protection;
     private final Origins origins;
     private final OverridesInForce overrides;
+    private final InstanceEvents instanceEvents;
     private final Map<ServiceKey, ServiceEntry> byKey = new ConcurrentHashMap<>();
     private final ConcurrentSkipListMap<ServiceKey, ServiceEntry> inOrder = new ConcurrentSkipListMap<>();
     private final AtomicInteger instances = new AtomicInteger();
@@ -77,6 +78,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         this.protection = protection;
         this.origins = origins;
         this.overrides = new OverridesInForce(events, clock);
+        this.instanceEvents = new InstanceEvents(events);
         protection.onChange(this::hold);
     }
 
@@ -231,17 +233,18 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         ServiceState state = entry.state();
         ClientId client = change.client();
         TreePMap<ClientId, Published> publications = with(state.publications(), client, change.after(), now);
-        moved(key, source(change), instances(old), instances(now));
+        boolean urgent = instanceEvents.publish(key, state, source(change), instances(old), instances(now));
         boolean onPurpose = now == null ? onPurpose(change.cause()) : state.leftOnPurpose();
         if (!protection.concerns(key, change.cause())) {
             count(state.publications().get(client), now);
-            publish(entry, state.withEphemeral(++revision, publications, state.held(), onPurpose));
+            publish(entry, state.withEphemeral(++revision, publications, state.held(), onPurpose), urgent);
             return;
         }
         MassLossProtection.Verdict verdict = protection.changed(key, state.publications(), client, now, change.cause());
         count(state.publications().get(client), now);
         if (verdict.visible()) {
-            publish(entry, state.withEphemeral(++revision, publications, verdict.held(), onPurpose));
+            ServiceState next = state.withEphemeral(++revision, publications, verdict.held(), onPurpose);
+            publish(entry, next, urgent || verdict.released());
         } else {
             // All lost instances are retained, so the list is unchanged and needs no push.
             entry.publish(state.withEphemeral(state.revision(), publications, verdict.held(), onPurpose));
@@ -368,9 +371,18 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
                 all.withOverrides(overrides.updated(key, state.stored().overrides(), targets, all.overrides()));
         TreePMap<String, InstanceBytes> persistent = state.persistent();
         int before = persistent.size();
+        // Overrides and the settings of a service can take instances out of traffic too.
+        boolean urgent = change.address() == null || !targets.isEmpty();
         for (String address :
                 addresses(change, persistent.keySet(), stored.instances().keySet())) {
-            persistent = instance(key, address, persistent, stored.instances().get(address), change.restored());
+            InstanceBytes old = persistent.get(address);
+            Instance now = stored.instances().get(address);
+            if (!Objects.equals(old == null ? null : old.instance(), now)) {
+                InstanceBytes bytes = now == null ? null : InstanceBytes.of(now, key);
+                Source source = logged(key, address, now == null ? "deregistered" : "registered", change.restored());
+                urgent |= instanceEvents.publish(key, state, source, listOf(old), listOf(bytes));
+                persistent = bytes == null ? persistent.minus(address) : persistent.plus(address, bytes);
+            }
         }
         instances.addAndGet(persistent.size() - before);
         boolean onPurpose = persistent.size() < before || state.leftOnPurpose();
@@ -378,7 +390,8 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         publish(
                 entry,
                 new ServiceState(
-                        ++revision, kind, state.publications(), state.held(), persistent, stored, drains, onPurpose));
+                        ++revision, kind, state.publications(), state.held(), persistent, stored, drains, onPurpose),
+                urgent);
         if (change.after() == null && change.address() == null && entry.state().isBare()) {
             // The service was deleted.
             remove(key);
@@ -459,30 +472,8 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         return all;
     }
 
-    /** Updates one persistent instance, or removes it if {@code now} is null. */
-    private TreePMap<String, InstanceBytes> instance(
-            ServiceKey key,
-            String address,
-            TreePMap<String, InstanceBytes> persistent,
-            @Nullable Instance now,
-            boolean restored) {
-        InstanceBytes old = persistent.get(address);
-        if (now == null) {
-            if (old != null) {
-                moved(key, logged(key, address, "deregistered", restored), List.of(old), List.of());
-            }
-            return persistent.minus(address);
-        }
-        if (old != null && old.instance().equals(now)) {
-            return persistent;
-        }
-        InstanceBytes bytes = InstanceBytes.of(now, key);
-        moved(
-                key,
-                logged(key, address, "registered", restored),
-                old == null ? List.of() : List.of(old),
-                List.of(bytes));
-        return persistent.plus(address, bytes);
+    private static List<InstanceBytes> listOf(@Nullable InstanceBytes instance) {
+        return instance == null ? List.of() : List.of(instance);
     }
 
     /** Returns the source of a persistent change. A change with a waiting caller never counts as restored. */
@@ -543,7 +534,12 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         return entry;
     }
 
+    /** Publishes a revision that may take instances out of traffic. */
     private void publish(ServiceEntry entry, ServiceState next) {
+        publish(entry, next, true);
+    }
+
+    private void publish(ServiceEntry entry, ServiceState next, boolean outOfTraffic) {
         boolean had = entry.state().hasInstances();
         boolean has = next.hasInstances();
         if (!has) {
@@ -552,38 +548,11 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         } else if (!had) {
             withoutInstances.remove(entry);
         }
+        boolean urgent = outOfTraffic || had != has || entry.state().ephemeral() != next.ephemeral();
         entry.publish(next);
-        events.publish(new RegistryEvent.ServiceChanged(entry.key(), next.revision()));
+        events.publish(new RegistryEvent.ServiceChanged(entry.key(), next.revision(), urgent));
         if (had != has) {
             events.publish(new RegistryEvent.ServicePresence(entry.key(), has));
-        }
-    }
-
-    private void moved(ServiceKey key, Source source, List<InstanceBytes> old, List<InstanceBytes> now) {
-        Map<InstanceKey, InstanceBytes> stay = Map.of();
-        if (!old.isEmpty() && !now.isEmpty()) {
-            stay = new LinkedHashMap<>();
-            for (InstanceBytes instance : old) {
-                stay.put(instance.instance().key(), instance);
-            }
-            Set<InstanceKey> current = new LinkedHashSet<>();
-            for (InstanceBytes instance : now) {
-                current.add(instance.instance().key());
-            }
-            stay.keySet().retainAll(current);
-        }
-        for (InstanceBytes instance : old) {
-            if (!stay.containsKey(instance.instance().key())) {
-                events.publish(new RegistryEvent.InstanceMoved(key, instance.instance(), false, source));
-            }
-        }
-        for (InstanceBytes instance : now) {
-            InstanceBytes before = stay.get(instance.instance().key());
-            if (before == null) {
-                events.publish(new RegistryEvent.InstanceMoved(key, instance.instance(), true, source));
-            } else if (!before.equals(instance)) {
-                events.publish(new RegistryEvent.InstanceChanged(key, before.instance(), instance.instance(), source));
-            }
         }
     }
 }

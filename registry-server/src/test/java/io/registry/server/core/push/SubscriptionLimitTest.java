@@ -30,7 +30,13 @@ class SubscriptionLimitTest {
             new ReferenceTime(core.time),
             core.time,
             () -> 0,
-            new PushConfig(Duration.ZERO, Duration.ZERO, Duration.ofSeconds(5), Duration.ofSeconds(1), BYTES_MAX),
+            new PushConfig(
+                    Duration.ZERO,
+                    Duration.ZERO,
+                    Duration.ZERO,
+                    Duration.ofSeconds(5),
+                    Duration.ofSeconds(1),
+                    BYTES_MAX),
             () -> true,
             () -> false,
             new PushMetrics(new SimpleMeterRegistry()));
