@@ -53,8 +53,6 @@ record JavaBlock(String page, long line, String code) {
             + " io.micrometer.core.instrument.MeterRegistry meterRegistry;"
             + " io.grpc.ChannelCredentials credentials;";
 
-    private static final Pattern FENCED =
-            Pattern.compile("^ *```java *\\R(.*?)^ *```", Pattern.DOTALL | Pattern.MULTILINE);
     private static final Pattern LEADING_IMPORTS = Pattern.compile("(\\s*import [^;]+;)*");
     private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
 
@@ -62,11 +60,9 @@ record JavaBlock(String page, long line, String code) {
     private static final StandardJavaFileManager FILES =
             COMPILER.getStandardFileManager(null, Locale.ROOT, StandardCharsets.UTF_8);
 
-    static List<JavaBlock> in(String page, String markdown) {
-        return FENCED.matcher(markdown)
-                .results()
-                .map(block -> new JavaBlock(
-                        page, markdown.substring(0, block.start(1)).lines().count() + 1, block.group(1)))
+    static List<JavaBlock> in(Page page) {
+        return page.blocks("java").stream()
+                .map(block -> new JavaBlock(page.name(), block.line(), block.content()))
                 .toList();
     }
 

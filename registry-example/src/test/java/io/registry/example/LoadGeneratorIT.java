@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** The load generator, by the command of the README and with another port. */
+/** The load generator, by the command of the manual and with another port. */
 class LoadGeneratorIT extends WithServer {
 
     @Test

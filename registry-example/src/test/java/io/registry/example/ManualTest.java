@@ -1,33 +1,33 @@
 package io.registry.example;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The Java examples of the manual compile, by the rules of {@link JavaBlock}. */
+/** What can be checked of the manual without a server: Java examples, by the rules of {@link JavaBlock}, and links. */
 class ManualTest {
 
+    private static final Set<String> FOR_CONTRIBUTORS =
+            Set.of("docs/contributing.md", "docs/architecture.md", "docs/replication.md", "docs/decisions.md");
+
     static List<JavaBlock> examples() throws IOException {
-        Path root = Repository.root();
-        List<JavaBlock> blocks = new ArrayList<>();
-        for (Path directory : List.of(root, root.resolve("docs"))) {
-            try (Stream<Path> files = Files.list(directory)) {
-                for (Path page : files.filter(each -> each.toString().endsWith(".md"))
-                        .sorted()
-                        .toList()) {
-                    blocks.addAll(JavaBlock.in(root.relativize(page).toString(), Files.readString(page)));
-                }
-            }
-        }
-        return blocks;
+        return Page.all().stream().flatMap(page -> JavaBlock.in(page).stream()).toList();
+    }
+
+    static List<Page> pagesForUsers() throws IOException {
+        return Page.all().stream()
+                .filter(page -> !FOR_CONTRIBUTORS.contains(page.name()))
+                .toList();
     }
 
     @ParameterizedTest
@@ -45,9 +45,79 @@ class ManualTest {
             naming.close()                                      | neither types, statements nor members
             """)
     void aMistakeIsReportedWithItsLine(String code, String error) throws IOException {
-        JavaBlock block =
-                JavaBlock.in("page.md", "Text\n\n```java\n" + code + "\n```\n").get(0);
+        JavaBlock block = JavaBlock.in(new Page("page.md", "Text\n\n```java\n" + code + "\n```\n"))
+                .get(0);
 
         assertThat(block.errors()).first().asString().contains("page.md:4", error);
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.registry.example.Page#all")
+    void linksLeadToAFileAndAHeading(Page page) {
+        assertThat(page.brokenLinks()).as(page.name()).isEmpty();
+    }
+
+    @Test
+    void aBrokenLinkIsReported() {
+        Page page = new Page("docs/page.md", """
+                ## From 0.1 to `1.0`
+                [a](#from-01-to-10) [b](#comment) [c](api.md#heartbeats) [d](api.md#absent) [e](absent.md)
+                ```properties
+                # Comment
+                ```
+                """);
+
+        assertThat(page.brokenLinks()).containsExactly("#comment", "api.md#absent", "absent.md");
+    }
+
+    @ParameterizedTest
+    @MethodSource("pagesForUsers")
+    void aPageForUsersNamesNoCommit(Page page) {
+        assertThat(page.commitHashes()).as(page.name()).isEmpty();
+    }
+
+    @Test
+    void onlyCommitHashesAreReported() {
+        Page page = new Page("page.md", "`85e8ea5d` and f81950e, not 1000000, defaced or 120000Z-1a2b3c4d.backup");
+
+        assertThat(page.commitHashes()).containsExactly("85e8ea5d", "f81950e");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "$ curl http://127.0.0.2:8848/nacos",
+                "$ curl http://127.0.0.1:8848/nacos 127.0.0.2",
+                "$ curl -L http://127.0.0.1:8848/nacos",
+                "$ curl http://127.0.0.1:8848/nacos?a=1&b=2",
+                "$ java Hello.java"
+            })
+    void anExampleThatIsNoPlainCallOfTheServerIsNotRun(String command) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new CurlExample("page.md:1", command, "").commandFor("127.0.0.1:1"))
+                .withMessageStartingWith("page.md:1: ");
+    }
+
+    @Test
+    void outputMayDifferOnlyInOmissionsTimesAndWhiteSpace() {
+        CurlExample example = new CurlExample("page.md:1", "$ curl", "{a:1,…,\n at:1798278569401}");
+
+        assertThat(example.shows("{a:1,b:2,at:1800000000000}\n")).isTrue();
+        assertThat(example.shows("{a:2,b:2,at:1800000000000}")).isFalse();
+        assertThat(example.shows("{a:1,b:2,at:1800000000000} more")).isFalse();
+    }
+
+    @Test
+    void theReadmesShowTheSameCommandsAndLinks() {
+        assertThat(untranslated("README.zh.md")).isNotEmpty().isEqualTo(untranslated("README.md"));
+    }
+
+    private static List<String> untranslated(String page) {
+        return Pattern.compile("(?m)^(    |\\$ ).*|\\(docs/[^)]+\\)")
+                .matcher(Page.read(page).text())
+                .results()
+                .map(MatchResult::group)
+                .sorted()
+                .toList();
     }
 }

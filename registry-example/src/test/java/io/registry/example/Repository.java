@@ -1,14 +1,12 @@
 package io.registry.example;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What the tests read of the repository: where it is, and which commands its README shows. */
+/** What the tests read of the repository: where it is, and which commands its manual shows. */
 final class Repository {
 
     /** The plain programs. */
@@ -19,7 +17,7 @@ final class Repository {
 
     private Repository() {}
 
-    /** Returns the directory of the README, where its commands are to be typed. */
+    /** Returns the directory of the README, where the commands of the manual are to be typed. */
     static Path root() {
         Path directory = Path.of("").toAbsolutePath();
         while (!Files.isDirectory(directory.resolve("registry-example"))) {
@@ -33,24 +31,20 @@ final class Repository {
         return directory;
     }
 
-    /** Returns the commands of the section "Examples" that begin like this, by the program they run. */
+    /** Returns the commands of the section "Example programs" that begin like this, by the program they run. */
     static Map<String, List<String>> commands(String run) {
-        try {
-            String readme = Files.readString(root().resolve("README.md"));
-            int start = readme.indexOf("\n## Examples\n");
-            String section = readme.substring(start, readme.indexOf("\n## ", start + 1));
-            Map<String, List<String>> commands = new LinkedHashMap<>();
-            for (String line : section.lines().map(String::strip).toList()) {
-                if (line.startsWith(run)) {
-                    List<String> words = List.of(line.split(" +"));
-                    if (commands.put(words.get(3), words) != null) {
-                        throw new IllegalStateException("shown twice: " + words.get(3));
-                    }
+        String page = Page.read("docs/client.md").text();
+        int start = page.indexOf("\n## Example programs\n");
+        String section = page.substring(start, page.indexOf("\n## ", start + 1));
+        Map<String, List<String>> commands = new LinkedHashMap<>();
+        for (String line : section.lines().map(String::strip).toList()) {
+            if (line.startsWith(run)) {
+                List<String> words = List.of(line.split(" +"));
+                if (commands.put(words.get(3), words) != null) {
+                    throw new IllegalStateException("shown twice: " + words.get(3));
                 }
             }
-            return commands;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
+        return commands;
     }
 }

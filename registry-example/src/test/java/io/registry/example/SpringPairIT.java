@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The two applications of Spring Boot as processes, by the commands of the README and with another registry. */
+/** The two applications of Spring Boot as processes, by the commands of the manual and with another registry. */
 class SpringPairIT {
 
     private static final Pattern GREETING = Pattern.compile("greeting on port (\\d+);");

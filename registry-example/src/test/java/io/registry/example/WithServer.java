@@ -35,7 +35,7 @@ abstract class WithServer {
         }
     }
 
-    /** Starts a program by the command of the README; without options, against the test's SERVER. */
+    /** Starts a program by the command of the manual; without options, against the test's SERVER. */
     static Child start(String program, String... options) {
         List<String> shown =
                 Objects.requireNonNull(Repository.commands(Repository.PROGRAMS).get(program), program);

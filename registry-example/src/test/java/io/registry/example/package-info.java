@@ -1,4 +1,4 @@
-/** The programs as processes, against a server that is a process too, by the commands that the README shows. */
+/** The programs as processes, against a server that is a process too, by the commands that the manual shows. */
 @NullMarked
 package io.registry.example;
 

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class ReadmeTest {
+/** The manual shows a valid command for every example program. */
+class ExampleCommandsTest {
 
     private final Map<String, List<String>> commands = Repository.commands(Repository.PROGRAMS);
 
@@ -27,7 +28,7 @@ class ReadmeTest {
     void showsOptionsThatTheProgramsHave() {
         commands.forEach((program, words) -> assertThatCode(() -> Examples.commands()
                         .parseArgs(words.subList(3, words.size()).toArray(String[]::new)))
-                .as("README: %s", String.join(" ", words))
+                .as("shown: %s", String.join(" ", words))
                 .doesNotThrowAnyException());
     }
 }

@@ -1,0 +1,79 @@
+package io.registry.example;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.registry.junit.RegistryExtension;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The {@code curl} examples of the manual print what it shows, by the rules of {@link CurlExample}. */
+class ManualIT {
+
+    /** The mode {@code report} answers like {@code open}, and the guide to access control needs it. */
+    @RegisterExtension
+    static final RegistryExtension SERVER =
+            RegistryExtension.create("--registry.access.mode=report", "--registry.access.admin-password=PASSWORD");
+
+    /** The pages share the server. The guide to access control comes first, while the access report is empty. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "docs/security.md",
+                "README.md",
+                "README.zh.md",
+                "docs/api.md",
+                "docs/configuration.md",
+                "docs/nacos.md",
+                "docs/operations.md"
+            })
+    void theExamplesPrintWhatThePageShows(String page, @TempDir Path directory) throws Exception {
+        List<CurlExample> examples = CurlExample.in(Page.read(page));
+
+        assertThat(examples).isNotEmpty();
+        for (CurlExample example : examples) {
+            List<String> command = example.commandFor(SERVER.serverAddr());
+            if (example.reads()) {
+                // The history, for one, learns of a write after its response.
+                await().pollDelay(Duration.ZERO)
+                        .atMost(Duration.ofSeconds(60))
+                        .untilAsserted(() -> check(example, run(command, directory)));
+            } else {
+                check(example, run(command, directory));
+            }
+        }
+    }
+
+    private static void check(CurlExample example, String printed) {
+        assertThat(example.shows(printed))
+                .withFailMessage(
+                        "%s: %s%nshown:   %s%nprinted: %s",
+                        example.place(), example.command(), example.output(), printed)
+                .isTrue();
+    }
+
+    private static String run(List<String> command, Path directory) throws IOException, InterruptedException {
+        Path output = directory.resolve("output");
+        Process curl = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            assertThat(curl.waitFor(60, TimeUnit.SECONDS))
+                    .as("%s ends", command)
+                    .isTrue();
+            return Files.readString(output);
+        } finally {
+            curl.destroyForcibly();
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package io.registry.example;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A Markdown page of the manual.
+ *
+ * @param name its path from the root of the repository
+ */
+record Page(String name, String text) {
+
+    /** The content of a fenced block, and the line of the page on which it begins. */
+    record Block(long line, String content) {}
+
+    private static final Pattern FENCED =
+            Pattern.compile("^ *```(\\w*) *\\R(.*?)^ *```", Pattern.DOTALL | Pattern.MULTILINE);
+    private static final Pattern HEADING = Pattern.compile("^#+ +(.+?) *$", Pattern.MULTILINE);
+    private static final Pattern RELATIVE_LINK = Pattern.compile("\\]\\(([^):]+)\\)");
+
+    /** Hexadecimal words with a digit and a letter, except parts of longer names, and MD5 and SHA-256 sums. */
+    private static final Pattern COMMIT_HASH =
+            Pattern.compile("(?<![\\w-])(?=\\d*[a-f])(?=[a-f]*\\d)([0-9a-f]{7,12}|[0-9a-f]{40})(?![\\w-])");
+
+    /** Returns the READMEs and the pages in {@code docs}. */
+    static List<Page> all() throws IOException {
+        Path root = Repository.root();
+        List<Page> pages = new ArrayList<>();
+        for (String directory : List.of("", "docs/")) {
+            try (Stream<Path> files = Files.list(root.resolve(directory))) {
+                files.map(file -> directory + file.getFileName())
+                        .filter(name -> name.endsWith(".md"))
+                        .sorted()
+                        .forEach(name -> pages.add(read(name)));
+            }
+        }
+        return pages;
+    }
+
+    static Page read(String name) {
+        try {
+            return new Page(name, Files.readString(Repository.root().resolve(name)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    List<Block> blocks(String language) {
+        return FENCED.matcher(text)
+                .results()
+                .filter(block -> block.group(1).equals(language))
+                .map(block ->
+                        new Block(text.substring(0, block.start(2)).lines().count() + 1, block.group(2)))
+                .toList();
+    }
+
+    /** Returns the relative links that lead to no file, or to no heading in it. */
+    List<String> brokenLinks() {
+        return RELATIVE_LINK
+                .matcher(prose())
+                .results()
+                .map(link -> link.group(1))
+                .filter(link -> !resolves(link))
+                .toList();
+    }
+
+    List<String> commitHashes() {
+        return COMMIT_HASH.matcher(text).results().map(MatchResult::group).toList();
+    }
+
+    private boolean resolves(String link) {
+        String[] parts = link.split("#", 2);
+        if (parts[0].isEmpty()) {
+            return anchors().contains(parts[1]);
+        }
+        Path target = Path.of(name).resolveSibling(parts[0]);
+        return Files.exists(Repository.root().resolve(target))
+                && (parts.length == 1 || read(target.toString()).anchors().contains(parts[1]));
+    }
+
+    /** Derives them from the headings as GitHub does, without the numbers that it gives to repeated ones. */
+    private Set<String> anchors() {
+        Set<String> anchors = new HashSet<>();
+        HEADING.matcher(prose())
+                .results()
+                .forEach(heading -> anchors.add(heading.group(1)
+                        .toLowerCase(Locale.ROOT)
+                        .replaceAll("[^\\p{L}\\p{N} _-]", "")
+                        .replace(' ', '-')));
+        return anchors;
+    }
+
+    private String prose() {
+        return FENCED.matcher(text).replaceAll("");
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}
