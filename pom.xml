@@ -89,6 +89,8 @@
     <enforcer-plugin.version>3.6.2</enforcer-plugin.version>
     <dependency-plugin.version>3.8.1</dependency-plugin.version>
     <build-helper-plugin.version>3.6.1</build-helper-plugin.version>
+    <flatten-plugin.version>1.7.3</flatten-plugin.version>
+    <templating-plugin.version>3.0.0</templating-plugin.version>
     <install-plugin.version>3.1.4</install-plugin.version>
     <deploy-plugin.version>3.1.4</deploy-plugin.version>
     <source-plugin.version>3.3.1</source-plugin.version>
@@ -294,6 +296,26 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
         <version>${resources-plugin.version}</version>
+      </plugin>
+      <plugin>
+        <!-- Maven 3 would install the poms with the property in place of the version, where nobody can resolve it. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>${flatten-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>version-in-pom</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+            <configuration>
+              <flattenMode>resolveCiFriendliesOnly</flattenMode>
+              <updatePomFile>true</updatePomFile>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -76,11 +76,27 @@
               <include>io/registry/client/*.java</include>
               <include>io/registry/client/metrics/*.java</include>
             </sourceFileIncludes>
-            <additionalOptions>-sourcepath "${project.build.sourceDirectory}"</additionalOptions>
+            <additionalOptions>-sourcepath "${project.build.sourceDirectory}${path.separator}${project.build.directory}/generated-sources/java-templates"</additionalOptions>
           </configuration>
         </plugin>
       </plugins>
     </pluginManagement>
+    <plugins>
+      <plugin>
+        <!-- Writes the version into src/main/java-templates. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>templating-maven-plugin</artifactId>
+        <version>${templating-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>version</id>
+            <goals>
+              <goal>filter-sources</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 
   <profiles>
