@@ -1,0 +1,220 @@
+package io.registry.server.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What {@code bin/registry} decides, with a stand-in for the JVM. {@link ReleaseArchiveIT} runs the real one. */
+class StartScriptTest {
+
+    /** In place of a server, it prints its directory, its arguments and its settings from the environment. */
+    private static final String JAVA = """
+            #!/bin/sh
+            case "$*" in
+                -version) echo 'openjdk version "17.0.15"' >&2 ;;
+                *jarmode=tools*) mkdir app ;;
+                *ArchiveClassesAtExit*)
+                    env >>"$JAVA_HOME/training"
+                    [ -z "$TRAINING_FAILS" ] || { echo "$TRAINING_FAILS"; exit 1; }
+                    : >../making.aot ;;
+                *) pwd -P; echo "$*"; env | grep ^REGISTRY_; exit 0 ;;
+            esac
+            """;
+
+    private static final String FROM_ARCHIVE = "-XX:SharedArchiveFile=";
+
+    private final Map<String, String> variables = new HashMap<>();
+
+    @TempDir
+    private Path directory;
+
+    private Path installed;
+    private Path bin;
+    private Path caller;
+
+    private record Run(int status, List<String> out, List<String> err) {
+
+        Path directory() {
+            return Path.of(out.get(0));
+        }
+
+        String arguments() {
+            return out.get(1);
+        }
+
+        List<String> settings() {
+            return out.subList(2, out.size());
+        }
+    }
+
+    @BeforeEach
+    void install() throws IOException {
+        directory = directory.toRealPath();
+        installed = directory.resolve("with blank");
+        bin = Files.createDirectories(installed.resolve("bin"));
+        caller = Files.createDirectory(directory.resolve("caller"));
+        Files.copy(Path.of("src/main/scripts/registry"), bin.resolve("registry"));
+        Files.writeString(installed.resolve("registry-server.jar"), "a jar");
+        Path java = Files.createDirectories(directory.resolve("jdk/bin")).resolve("java");
+        Files.setPosixFilePermissions(Files.writeString(java, JAVA), PosixFilePermissions.fromString("rwx------"));
+    }
+
+    @Test
+    void theClassArchiveIsAnnouncedAndMadeOnce() throws Exception {
+        Run first = run();
+        Run second = run();
+
+        assertThat(first.err()).singleElement().asString().contains("making a class archive in " + bin);
+        assertThat(first.arguments()).contains(FROM_ARCHIVE + cache(bin));
+        assertThat(second.err()).isEmpty();
+        assertThat(second.arguments()).isEqualTo(first.arguments());
+        assertThat(bin.toFile().list())
+                .containsExactlyInAnyOrder("registry", cache(bin).getFileName().toString());
+    }
+
+    @Test
+    void aFailedTrainingIsReportedAndTheServerStartsWithout() throws Exception {
+        variables.put("TRAINING_FAILS", "no space left");
+
+        Run run = run();
+
+        Path log = bin.resolve("class-archive.log");
+        assertThat(run.err())
+                .hasSize(2)
+                .endsWith("registry: starting without a class archive: making it failed, see " + log);
+        assertThat(log).hasContent("no space left");
+        assertThat(run.arguments()).doesNotContain(FROM_ARCHIVE);
+    }
+
+    @Test
+    void aTrainingThatWasBrokenOffIsRepeatedOnceItIsOld() throws Exception {
+        run();
+        Files.delete(cache(bin).resolve("classes.aot"));
+        Path work = Files.createDirectory(bin.resolve("making-broken"));
+
+        Run soon = run();
+        FileTime anHourAgo = FileTime.from(Instant.now().minus(Duration.ofHours(1)));
+        Files.setLastModifiedTime(cache(bin), anHourAgo);
+        Files.setLastModifiedTime(work, anHourAgo);
+        Run later = run();
+
+        assertThat(soon.err()).singleElement().asString().contains("is unfinished");
+        assertThat(soon.arguments()).doesNotContain(FROM_ARCHIVE);
+        assertThat(later.arguments()).contains(FROM_ARCHIVE);
+        assertThat(work).doesNotExist();
+    }
+
+    @Test
+    void theTrainingDoesNotGetTheServersSettings() throws Exception {
+        variables.put("REGISTRY_CLUSTER_MEMBERS", "127.0.0.1:1,127.0.0.1:2");
+
+        Run run = run();
+
+        assertThat(Files.readAllLines(directory.resolve("jdk/training")))
+                .filteredOn(line -> line.startsWith("REGISTRY_"))
+                .isEmpty();
+        assertThat(run.settings()).containsExactly("REGISTRY_CLUSTER_MEMBERS=127.0.0.1:1,127.0.0.1:2");
+    }
+
+    @Test
+    void classArchivesCanBeKeptElsewhere() throws Exception {
+        variables.put("REGISTRY_CLASS_CACHE", "classes");
+
+        Run run = run();
+
+        assertThat(run.arguments()).contains(FROM_ARCHIVE + cache(caller.resolve("classes")));
+        assertThat(run.settings()).isEmpty();
+        assertThat(bin.toFile().list()).containsExactly("registry");
+    }
+
+    @Test
+    void aPlaceThatCannotBeWrittenIsReportedAndTheServerStartsWithout() throws Exception {
+        // Below a file, which stops root too.
+        Path place = installed.resolve("registry-server.jar/classes");
+        variables.put("REGISTRY_CLASS_CACHE", place.toString());
+
+        Run run = run();
+
+        assertThat(run.err()).singleElement().asString().contains("cannot write to " + place);
+        assertThat(run.arguments()).doesNotContain(FROM_ARCHIVE);
+    }
+
+    @Test
+    void onlyTheReleaseArchiveRunsInItsHome() throws Exception {
+        assertThat(run().directory()).isEqualTo(caller);
+
+        Files.createDirectory(installed.resolve("config"));
+        assertThat(run("--server.port=0").directory()).isEqualTo(installed);
+
+        variables.put("REGISTRY_HOME", directory.toString());
+        Run elsewhere = run();
+        assertThat(elsewhere.directory()).isEqualTo(directory);
+        assertThat(elsewhere.settings()).isEmpty();
+    }
+
+    @Test
+    void aHomeThatDoesNotExistFailsTheStart() throws Exception {
+        Files.createDirectory(installed.resolve("config"));
+        variables.put("REGISTRY_HOME", "nowhere");
+
+        Run run = run();
+
+        assertThat(run.status()).isOne();
+        assertThat(run.err()).singleElement().asString().contains("REGISTRY_HOME: nowhere (expected: ");
+        assertThat(run.out()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--help", "-?", "--version", "status", "backup"})
+    void aCommandStaysInTheCallersDirectoryAndMakesNoClassArchive(String command) throws Exception {
+        Files.createDirectory(installed.resolve("config"));
+
+        Run run = run(command);
+
+        assertThat(run.directory()).isEqualTo(caller);
+        assertThat(run.arguments()).endsWith(" " + command);
+        assertThat(run.err()).isEmpty();
+        assertThat(bin.toFile().list()).containsExactly("registry");
+    }
+
+    private Run run(String... arguments) throws IOException, InterruptedException {
+        List<String> command =
+                new ArrayList<>(List.of("sh", bin.resolve("registry").toString()));
+        command.addAll(List.of(arguments));
+        Path out = directory.resolve("out");
+        Path err = directory.resolve("err");
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(caller.toFile())
+                .redirectOutput(out.toFile())
+                .redirectError(err.toFile());
+        builder.environment().keySet().removeIf(name -> name.startsWith("REGISTRY_"));
+        builder.environment().putAll(variables);
+        builder.environment().put("JAVA_HOME", directory.resolve("jdk").toString());
+        int status = builder.start().waitFor();
+        return new Run(status, Files.readAllLines(out), Files.readAllLines(err));
+    }
+
+    private static Path cache(Path parent) throws IOException {
+        try (Stream<Path> files = Files.list(parent)) {
+            return files.filter(file -> file.getFileName().toString().startsWith("cache-"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+}
