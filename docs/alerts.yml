@@ -1,5 +1,5 @@
 # Alert rules for Prometheus. Load them with rule_files; each server is a target of the job "registry" at /nacos/actuator/prometheus.
-# For details and remedies, run `java -jar registry-server.jar status`.
+# For details and remedies, run `bin/registry status`.
 groups:
   - name: registry
     rules:

@@ -1,0 +1,185 @@
+package io.registry.server.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.SharedServer;
+import io.registry.server.testkit.TestServer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The dashboard and the alert rules use only metrics, labels and label values that a server reports. */
+@ExtendWith(SharedServer.class)
+class MonitoringFilesTest {
+
+    private static final JsonMapper JSON = new JsonMapper();
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+    /** Prometheus adds them to every series. */
+    private static final Set<String> TARGET_LABELS = Set.of("job", "instance");
+
+    private static final Set<String> OPERATORS = Set.of("and", "or", "unless");
+    private static final Pattern GROUPING = Pattern.compile("\\b(?:by|on) \\(([^)]*)\\)");
+    private static final Pattern SELECTOR = Pattern.compile("\\b([a-z]\\w*+)(?!\\s*\\()(?:\\{([^}]*)})?");
+    private static final Pattern LABEL = Pattern.compile("(\\w+)(?:[=!][=~]?\"([^\"]*)\")?");
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{\\s*(?:\\$labels\\.)?(\\w+)\\s*}}");
+
+    /** By metric: its labels, each as "name" and as "name=value". */
+    private static final Map<String, Set<String>> REPORTED = new HashMap<>();
+
+    @BeforeAll
+    static void scrape(TestServer server) throws IOException {
+        Await.until("a pause of the collector is reported", Duration.ofSeconds(60), () -> {
+            System.gc();
+            metrics(server).lines().filter(line -> !line.startsWith("#")).forEach(MonitoringFilesTest::report);
+            return REPORTED.containsKey("jvm_gc_pause_seconds_sum");
+        });
+        // A standalone server has no peers. RegistryNodeTest finds each of these series in a real cluster.
+        Files.readAllLines(Path.of("src/test/resources/released-metrics.txt")).stream()
+                .filter(series -> series.matches(".*[{,]peer[,}].*"))
+                .forEach(MonitoringFilesTest::report);
+        report("up");
+    }
+
+    @Test
+    void theDashboardUsesWhatIsReported() {
+        JsonNode dashboard = JSON.readTree(Path.of("../docs/dashboard.json"));
+
+        assertThat(dashboard.findParents("expr"))
+                .isNotEmpty()
+                .flatMap(target -> missing(
+                        target.get("expr").asString(),
+                        target.get("legendFormat").asString()))
+                .isEmpty();
+    }
+
+    @Test
+    void everyPanelFollowsBothVariables() {
+        JsonNode panels = JSON.readTree(Path.of("../docs/dashboard.json")).get("panels");
+
+        assertThat(panels.findParents("targets"))
+                .isNotEmpty()
+                .allMatch(panel -> panel.at("/datasource/uid").asString().equals("${datasource}"));
+        assertThat(panels.findValuesAsString("expr"))
+                .flatMap(expression ->
+                        selectors(expression).stream().map(MatchResult::group).toList())
+                .allMatch(selector -> selector.contains("instance=~\"$instance\""));
+    }
+
+    @Test
+    void theAlertsUseWhatIsReported() throws IOException {
+        Object alerts = new Yaml(new SafeConstructor(new LoaderOptions()))
+                .load(Files.readString(Path.of("../docs/alerts.yml")));
+        JsonNode groups = JSON.valueToTree(alerts);
+
+        assertThat(groups.findParents("expr"))
+                .isNotEmpty()
+                .flatMap(rule -> missing(
+                        rule.get("expr").asString(),
+                        rule.at("/annotations/summary").asString()))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            rate(registry_redy[5m]) > 0; ''; registry_redy
+            registry_problems{kind=~"clock|clocks"}; ''; registry_problems{kind=clocks}
+            sum by (peer) (registry_ready); ''; label peer of sum by (peer) (registry_ready)
+            registry_ready; {{ $labels.kind }}; label kind of registry_ready
+            """)
+    void aWrongNameIsFound(String expression, String text, String found) {
+        assertThat(missing(expression, text)).containsExactly(found);
+    }
+
+    /** Returns what a PromQL expression, or the text that shows its labels, names and no server reports. */
+    private static List<String> missing(String expression, String text) {
+        List<String> missing = new ArrayList<>();
+        Set<String> available = new HashSet<>(TARGET_LABELS);
+        for (MatchResult selector : selectors(expression)) {
+            String metric = selector.group(1);
+            Set<String> reported = REPORTED.get(metric);
+            if (reported == null) {
+                missing.add(metric);
+                continue;
+            }
+            available.addAll(reported);
+            for (MatchResult label : labels(selector)) {
+                for (String value : label.group(2).split("\\|", -1)) {
+                    String pair = label.group(1) + "=" + value;
+                    if (!TARGET_LABELS.contains(label.group(1)) && !reported.contains(pair)) {
+                        missing.add(metric + "{" + pair + "}");
+                    }
+                }
+            }
+        }
+        List<String> named = new ArrayList<>();
+        all(GROUPING, expression).forEach(by -> named.addAll(List.of(by.group(1).split(", *", -1))));
+        all(PLACEHOLDER, text).forEach(placeholder -> named.add(placeholder.group(1)));
+        named.removeAll(available);
+        named.forEach(label -> missing.add("label " + label + " of " + expression));
+        return missing;
+    }
+
+    private static List<MatchResult> selectors(String expression) {
+        String bare = expression.replaceAll(GROUPING.pattern() + "|\\[[^]]*]", "");
+        return all(SELECTOR, bare).stream()
+                .filter(selector -> !OPERATORS.contains(selector.group()))
+                .toList();
+    }
+
+    private static void report(String series) {
+        MatchResult selector = all(SELECTOR, series).get(0);
+        Set<String> labels = REPORTED.computeIfAbsent(selector.group(1), any -> new HashSet<>());
+        for (MatchResult label : labels(selector)) {
+            labels.add(label.group(1));
+            labels.add(label.group(1) + "=" + label.group(2));
+        }
+    }
+
+    private static List<MatchResult> labels(MatchResult selector) {
+        return selector.group(2) == null ? List.of() : all(LABEL, selector.group(2));
+    }
+
+    private static List<MatchResult> all(Pattern pattern, String text) {
+        return pattern.matcher(text).results().toList();
+    }
+
+    private static String metrics(TestServer server) {
+        try {
+            HttpResponse<String> response = HTTP.send(
+                    Administrator.request(server.url("/actuator/prometheus")).build(),
+                    HttpResponse.BodyHandlers.ofString());
+            assertThat(response.statusCode()).isEqualTo(200);
+            return response.body();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        }
+    }
+}
