@@ -24,7 +24,6 @@
     <nacos-client.version>3.2.1-2026.03.30</nacos-client.version>
     <lit-html.version>3.3.2</lit-html.version>
     <uplot.version>1.6.30</uplot.version>
-    <dependency-plugin.version>3.8.1</dependency-plugin.version>
   </properties>
 
   <dependencies>
@@ -223,6 +222,23 @@
               <target>
                 <copy file="src/main/scripts/registry" tofile="${project.build.directory}/bin/registry"/>
                 <chmod file="${project.build.directory}/bin/registry" perm="755"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <id>release-archive</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <ant antfile="src/release/archive.xml" inheritRefs="true">
+                  <property name="version" value="${project.version}"/>
+                  <property name="timestamp" value="${project.build.outputTimestamp}"/>
+                  <property name="module" value="${project.basedir}"/>
+                  <property name="target" value="${project.build.directory}"/>
+                </ant>
               </target>
             </configuration>
           </execution>

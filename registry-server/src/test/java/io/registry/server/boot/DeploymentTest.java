@@ -21,14 +21,39 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
-/** The files in {@code docker/}, held against the settings that the server takes, its ports and its paths. */
+/** The files in {@code docker/} and {@code src/release}, held against the server's settings, ports and paths. */
 class DeploymentTest {
 
     private static final Path DIRECTORY = Path.of("..", "docker");
+    private static final String RELEASE = "../registry-server/src/release/";
     private static final String SECRET = "a secret of the tests";
     private static final String IMAGE = "registry.invalid/registry-server";
     private static final String READINESS = "/nacos/actuator/health/readiness";
     private static final String LIVENESS = "/nacos/actuator/health/liveness";
+
+    @Test
+    void theSampleSettingsExistAndShowTheirDefaults() {
+        Settings settings = Settings.of(Map.of());
+        RegistryProperties.read(settings);
+        List<String> defaults = settings.standards().entrySet().stream()
+                .map(each -> "#" + each.getKey() + "=" + each.getValue().replace("not set", ""))
+                .toList();
+
+        assertThat(read(RELEASE + "application.properties").lines())
+                .filteredOn(line -> !line.isEmpty() && !line.matches("#+ .*"))
+                .isNotEmpty()
+                .doesNotHaveDuplicates()
+                .isSubsetOf(defaults);
+    }
+
+    /** The JVM's options stand in the script alone. */
+    @Test
+    void systemdAndTheImageRunTheStartScript() {
+        assertThat(read(RELEASE + "registry.service"))
+                .contains("\nExecStart=/opt/registry/bin/registry ")
+                .doesNotContain("-XX:");
+        assertThat(instruction("ENTRYPOINT")).isEqualTo("[\"bin/registry\"]");
+    }
 
     @Test
     void composeStartsThreeMembersThatKnowEachOther() {

@@ -1,0 +1,40 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- Makes the release archive and its checksum. The pom sets version, timestamp, module and target. -->
+<project default="archive">
+  <target name="archive">
+    <property name="name" value="registry-${version}"/>
+    <property name="archive" value="${target}/${name}.tar.gz"/>
+    <property name="stage" value="${target}/release"/>
+    <delete dir="${stage}"/>
+    <!-- Ant would keep one that is newer than the fixed time of its files. -->
+    <delete file="${archive}"/>
+
+    <copy file="${target}/registry-server.jar" todir="${stage}"/>
+    <copy file="${target}/bin/registry" todir="${stage}/bin"/>
+    <copy file="${module}/src/release/application.properties" todir="${stage}/config"/>
+    <copy file="${module}/src/release/registry.service" todir="${stage}/systemd"/>
+    <copy file="${module}/../docs/alerts.yml" todir="${stage}/monitoring"/>
+    <copy file="${module}/../docs/dashboard.json" todir="${stage}/monitoring"/>
+    <copy file="${module}/../LICENSE" todir="${stage}"/>
+    <!-- A checkout on Windows may have other line ends. -->
+    <fixcrlf srcdir="${stage}" excludes="*.jar" eol="lf" encoding="UTF-8"/>
+    <java sourcefile="${module}/src/release/ThirdPartyNotices.java" fork="true" failonerror="true">
+      <jvmarg line="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"/>
+      <arg file="${stage}/registry-server.jar"/>
+      <arg pathref="maven.runtime.classpath"/>
+      <arg file="${stage}/THIRD-PARTY-NOTICES.txt"/>
+    </java>
+
+    <!-- Fixed times, modes and owners: the same sources give the same bytes. -->
+    <touch datetime="${timestamp}" pattern="yyyy-MM-dd'T'HH:mm:ssX">
+      <fileset dir="${stage}"/>
+    </touch>
+    <tar destfile="${archive}" compression="gzip">
+      <tarfileset dir="${stage}" prefix="${name}" includes="bin/*" filemode="755"/>
+      <tarfileset dir="${stage}" prefix="${name}" excludes="bin/**" filemode="644"/>
+    </tar>
+    <checksum file="${archive}" algorithm="SHA-256" property="sha256"/>
+    <echo file="${archive}.sha256" message="${sha256}  ${name}.tar.gz&#10;"/>
+    <delete dir="${stage}"/>
+  </target>
+</project>

@@ -1,0 +1,136 @@
+package io.registry.server.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.testkit.TestServer;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The release archive, unpacked outside the checkout. */
+class ReleaseArchiveIT {
+
+    private static final String NAME = "registry-" + VersionTest.VERSION;
+    private static final Path ARCHIVE = Path.of("target", NAME + ".tar.gz").toAbsolutePath();
+
+    /** The build has made a class archive there, for the same jar; another would take as long as several starts. */
+    private static final Path BUILT_CLASSES = Path.of("target", "bin").toAbsolutePath();
+
+    @TempDir
+    private static Path directory;
+
+    @BeforeAll
+    static void unpack() throws Exception {
+        run("tar", "-xzf", ARCHIVE.toString());
+    }
+
+    @Test
+    void itMatchesItsChecksum() throws Exception {
+        byte[] sum = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(ARCHIVE));
+
+        assertThat(Files.readString(Path.of(ARCHIVE + ".sha256")))
+                .isEqualTo(HexFormat.of().formatHex(sum) + "  " + NAME + ".tar.gz\n");
+    }
+
+    @Test
+    void itHoldsOneDirectoryWithAllParts() throws Exception {
+        assertThat(run("tar", "-tzf", ARCHIVE.toString()).lines())
+                .filteredOn(entry -> !entry.endsWith("/"))
+                .containsExactlyInAnyOrderElementsOf(Stream.of(
+                                "bin/registry",
+                                "registry-server.jar",
+                                "config/application.properties",
+                                "systemd/registry.service",
+                                "monitoring/alerts.yml",
+                                "monitoring/dashboard.json",
+                                "LICENSE",
+                                "THIRD-PARTY-NOTICES.txt")
+                        .map(file -> NAME + "/" + file)
+                        .toList());
+    }
+
+    @Test
+    void theNoticesNameEveryLibraryAndQuoteTheirFiles() throws IOException {
+        String notices = Files.readString(unpacked("THIRD-PARTY-NOTICES.txt"));
+
+        try (ZipFile jar = new ZipFile(unpacked("registry-server.jar").toFile())) {
+            List<String> libraries = jar.stream()
+                    .map(ZipEntry::getName)
+                    .filter(name -> name.matches("BOOT-INF/lib/(?!registry-).+"))
+                    .map(name -> name.substring("BOOT-INF/lib/".length()))
+                    .toList();
+            assertThat(libraries).isNotEmpty().isSubsetOf(notices.lines().toList());
+        }
+        assertThat(notices).contains("lit-html (console): LICENSE", "uplot (console): LICENSE", "Apache Tomcat");
+    }
+
+    @Test
+    void itPrintsTheVersionOfThePom() throws Exception {
+        assertThat(run(unpacked("bin/registry").toString(), "--version").lines())
+                .contains("registry-server " + VersionTest.VERSION);
+    }
+
+    @Test
+    void itServesWithItsSettingsFromAnyDirectoryAndAlsoWithABrokenClassArchive() throws IOException {
+        Files.writeString(
+                unpacked("config/application.properties"), "logging.file.name=home.log\n", StandardOpenOption.APPEND);
+
+        Path classes;
+        try (TestServer server = serve(BUILT_CLASSES)) {
+            classes = classArchiveOf(server);
+            assertThat(classes).startsWith(BUILT_CLASSES);
+            assertThat(unpacked("home.log")).isRegularFile();
+            assertThat(server.log()).doesNotContain("[error]", "[warning]", "not used: REGISTRY_CLASS_CACHE");
+        }
+
+        Path caches = directory.resolve("caches");
+        Path broken = caches.resolve(classes.getName(classes.getNameCount() - 2));
+        Files.createDirectories(broken);
+        Files.createSymbolicLink(broken.resolve("app"), classes.resolveSibling("app"));
+        Files.write(broken.resolve("classes.aot"), new byte[100]);
+        try (TestServer server = serve(caches)) {
+            assertThat(classArchiveOf(server)).isEqualTo(broken.resolve("classes.aot"));
+        }
+    }
+
+    private static TestServer serve(Path caches) {
+        return TestServer.forkBy(List.of(
+                "env",
+                "REGISTRY_CLASS_CACHE=" + caches,
+                unpacked("bin/registry").toString()));
+    }
+
+    private static Path classArchiveOf(TestServer server) throws IOException {
+        String command = Files.readString(Path.of("/proc/" + server.pid() + "/cmdline"));
+        return Stream.of(command.split("\0", -1))
+                .filter(argument -> argument.endsWith("/classes.aot"))
+                .map(argument -> Path.of(argument.substring(argument.indexOf('=') + 1)))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no class archive: " + server.log()));
+    }
+
+    private static Path unpacked(String file) {
+        return directory.resolve(NAME).resolve(file);
+    }
+
+    private static String run(String... command) throws IOException, InterruptedException {
+        ProcessBuilder builder =
+                new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
+    }
+}
