@@ -1,0 +1,159 @@
+package io.registry.benchmark;
+
+import io.registry.proto.envelope.Envelope;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
+
+/**
+ * Applications that each connect, subscribe to some services one after the other, and then register.
+ *
+ * <p><b>Threading</b>: any thread starts applications and announces changes.
+ */
+final class Estate {
+
+    /**
+     * @param follows subscriptions of each application
+     * @param instances registrations of each application, each in another service
+     */
+    record Shape(int apps, int services, int follows, int instances) {}
+
+    private static final Needle NAME = new Needle("\"name\":\"");
+
+    private final String prefix;
+    private final Shape shape;
+    private final Clients clients;
+    private final List<String> names;
+    private final AtomicReferenceArray<Application> running;
+    private final LongAdder pushes = new LongAdder();
+    private final LongAdder pushedBytes = new LongAdder();
+
+    Estate(String prefix, Shape shape, Clients clients) {
+        this.prefix = prefix;
+        this.shape = shape;
+        this.clients = clients;
+        this.names = IntStream.range(0, shape.services()).mapToObj(i -> prefix + i).toList();
+        this.running = new AtomicReferenceArray<>(shape.apps());
+    }
+
+    String name(int service) {
+        return names.get(service);
+    }
+
+    /** Starts an application. If it was running, the new one has new addresses, and the old one then stops. */
+    CompletableFuture<?> start(int app) {
+        Application old = running.get(app);
+        Application started = new Application(app, old == null ? 0 : old.generation + 1);
+        running.set(app, started);
+        CompletableFuture<?> registered = started.start();
+        return old == null ? registered : registered.thenCompose(done -> old.connection.thenAccept(Connection::close));
+    }
+
+    /** Lets the present subscribers of a service time a change that is about to be sent. */
+    void announce(int service, Change change) {
+        for (int app = 0; app < shape.apps(); app++) {
+            Application application = running.get(app);
+            Subscription subscription = application == null ? null : application.subscriptions.get(service);
+            if (subscription != null) {
+                subscription.await(change);
+            }
+        }
+    }
+
+    /** Returns the instances of each service, once all applications have started. */
+    Fingerprint[] registered() {
+        Fingerprint[] lists = new Fingerprint[shape.services()];
+        Arrays.fill(lists, Fingerprint.EMPTY);
+        for (int app = 0; app < shape.apps(); app++) {
+            Application application = running.get(app);
+            for (int i = 0; i < shape.instances(); i++) {
+                lists[application.service(i)] = lists[application.service(i)].with(application.instance(i));
+            }
+        }
+        return lists;
+    }
+
+    /** Returns the first list of a subscriber that is not as expected. */
+    Optional<String> problem(Fingerprint[] expected) {
+        for (int app = 0; app < shape.apps(); app++) {
+            for (var each : running.get(app).subscriptions.entrySet()) {
+                Optional<String> problem = each.getValue().problem(name(each.getKey()), expected[each.getKey()]);
+                if (problem.isPresent()) {
+                    return problem;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    long pushes() {
+        return pushes.sum();
+    }
+
+    long pushedBytes() {
+        return pushedBytes.sum();
+    }
+
+    private final class Application {
+
+        private final int app;
+        private final int generation;
+        private final Map<Integer, Subscription> subscriptions = new LinkedHashMap<>();
+        private final CompletableFuture<Connection> connection = new CompletableFuture<>();
+
+        Application(int app, int generation) {
+            this.app = app;
+            this.generation = generation;
+            SplittableRandom random = new SplittableRandom(app);
+            while (subscriptions.size() < shape.follows()) {
+                // The square makes services with low numbers popular.
+                double x = random.nextDouble();
+                subscriptions.putIfAbsent((int) (x * x * shape.services()), new Subscription());
+            }
+        }
+
+        CompletableFuture<?> start() {
+            return clients.connect(app, this::onPush).thenCompose(opened -> {
+                connection.complete(opened);
+                CompletableFuture<?> steps = connection;
+                for (var each : subscriptions.entrySet()) {
+                    steps = steps.thenCompose(done -> opened.call(Requests.subscribe(name(each.getKey()))))
+                            .thenAccept(response -> each.getValue().accept(InstanceList.scan(response)));
+                }
+                for (int i = 0; i < shape.instances(); i++) {
+                    var request = Requests.register(name(service(i)), instance(i));
+                    steps = steps.thenCompose(done -> opened.call(request));
+                }
+                return steps;
+            });
+        }
+
+        int service(int registration) {
+            return (app * shape.instances() + registration) % shape.services();
+        }
+
+        int instance(int registration) {
+            return (generation * shape.apps() + app) * shape.instances() + registration;
+        }
+
+        private void onPush(Envelope push) {
+            pushes.increment();
+            pushedBytes.add(push.length());
+            String name = NAME.stringIn(push);
+            int at = name.indexOf(prefix);
+            Subscription subscription =
+                    at < 0 ? null : subscriptions.get(Integer.parseInt(name, at + prefix.length(), name.length(), 10));
+            if (subscription == null) {
+                throw new BenchmarkException("a client got a push for " + name + " without subscribing to it");
+            }
+            subscription.accept(InstanceList.scan(push));
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package io.registry.benchmark;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+
+/** Takes one server through the life of an estate: its cold start, a redeployment, and a time of rest. */
+final class EstateRun {
+
+    private static final double MB = 1e6;
+
+    /** Starts the applications of a phase, and passes the number of each to the callback first. */
+    private interface Starts {
+        void run(IntConsumer onStart) throws InterruptedException;
+    }
+
+    private final Target target;
+    private final Options options;
+    private final Estate.Shape shape;
+    private final Clients clients;
+    private final Estate estate;
+    private final Probes probes;
+
+    private EstateRun(Target target, Options options, String kind, Estate.Shape shape, Clients clients) {
+        this.target = target;
+        this.options = options;
+        this.shape = shape;
+        this.clients = clients;
+        this.estate = new Estate(target.prefix() + kind, shape, clients);
+        this.probes = new Probes(estate, clients, shape.services());
+    }
+
+    /** Starts a smaller estate, so that both sides have compiled their code for connections and pushes. */
+    static void warmUp(Target target, Options options) throws InterruptedException {
+        Estate.Shape shape = options.warmUpShape();
+        target.show("warm-up with " + shape.apps() + " applications");
+        try (Clients clients = new Clients(target, "naming")) {
+            EstateRun run = new EstateRun(target, options, "w", shape, clients);
+            target.step("warm-up", () -> {
+                run.startAll(app -> {});
+                run.untilAllAreRight();
+            });
+        }
+        target.letSettle();
+    }
+
+    static void measure(Target target, Options options) throws InterruptedException {
+        try (Clients clients = new Clients(target, "naming")) {
+            EstateRun run = new EstateRun(target, options, "e", options.shape(), clients);
+            target.step("estate", run::measure);
+        }
+        target.letSettle();
+    }
+
+    private void measure() throws InterruptedException {
+        if (options.runs(Scenario.ESTATE)) {
+            probes.prepare(options.probes, clients.connect(target.server().members().size()));
+            phase("Cold start", shape.apps(), this::startAll);
+            phase("Redeployment", options.redeployed(), this::redeploy);
+        } else {
+            target.show("starting " + shape.apps() + " applications");
+            startAll(app -> {});
+            untilAllAreRight();
+        }
+        if (options.runs(Scenario.MEMORY)) {
+            rest();
+        }
+    }
+
+    private void phase(String name, int apps, Starts starts) throws InterruptedException {
+        target.letSettle();
+        target.show(name + " of " + apps + " applications");
+        Latencies additions = new Latencies();
+        Latencies removals = new Latencies();
+        long pushesBefore = estate.pushes();
+        long bytesBefore = estate.pushedBytes();
+        Target.Cost cost = target.measure(() -> {
+            starts.run(number -> probes.onStart(number, apps, additions, removals));
+            probes.swap();
+            untilAllAreRight();
+        });
+        target.report(name + ": until every list is right (s)", cost.seconds());
+        target.report(name + ": CPU (s)", cost.cpuSeconds());
+        target.report(name + ": pushes", (double) (estate.pushes() - pushesBefore));
+        target.report(name + ": pushed (MB)", (estate.pushedBytes() - bytesBefore) / MB);
+        if (options.probes > 0) {
+            removals.report(target, name + ": a removal arrives");
+            additions.report(target, name + ": an addition arrives");
+        }
+    }
+
+    private void startAll(IntConsumer onStart) throws InterruptedException {
+        clients.run(shape.apps(), options.starting, app -> {
+            onStart.accept(app);
+            return estate.start(app);
+        });
+    }
+
+    private void redeploy(IntConsumer onStart) throws InterruptedException {
+        List<Integer> apps = new ArrayList<>(IntStream.range(0, shape.apps()).boxed().toList());
+        Collections.shuffle(apps, new Random(0));
+        int count = options.redeployed();
+        long intervalNanos = TimeUnit.SECONDS.toNanos(options.redeploySeconds) / count;
+        long start = System.nanoTime();
+        List<CompletableFuture<?>> started = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            TimeUnit.NANOSECONDS.sleep(start + (i + 1) * intervalNanos - System.nanoTime());
+            clients.throwIfFailed();
+            onStart.accept(i);
+            started.add(estate.start(apps.get(i)));
+        }
+        clients.run(count, count, started::get);
+    }
+
+    private void rest() throws InterruptedException {
+        target.letSettle();
+        target.show("idle for " + options.idleSeconds + " s");
+        Target.Cost idle = target.measure(() -> TimeUnit.SECONDS.sleep(options.idleSeconds));
+        double resident = target.processes().residentBytes();
+        double heap = target.processes().liveHeapBytes(target.timeout());
+        untilAllAreRight();
+        target.report("Idle estate: CPU (ms/s)", idle.cpuSeconds() * 1000 / idle.seconds());
+        target.report("Idle estate: heap after a collection (MB)", heap / MB);
+        target.report("Idle estate: resident memory (MB)", resident / MB);
+    }
+
+    private void untilAllAreRight() throws InterruptedException {
+        Fingerprint[] expected = estate.registered();
+        for (int service = 0; service < expected.length; service++) {
+            expected[service] = probes.with(expected[service], service);
+        }
+        clients.until(() -> estate.problem(expected));
+    }
+}

@@ -1,0 +1,92 @@
+package io.registry.benchmark;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** The calls of the v1 HTTP API, over connections that are kept alive. */
+final class HttpApi {
+
+    private static final String METADATA = URLEncoder.encode(Requests.METADATA, UTF_8);
+
+    private final Server server;
+    private final Executor threads;
+    private final int timeoutMillis;
+
+    HttpApi(Server server, Executor threads, Duration timeout) {
+        this.server = server;
+        this.threads = threads;
+        this.timeoutMillis = Math.toIntExact(timeout.toMillis());
+    }
+
+    CompletableFuture<InstanceList> query(int member, String service) {
+        return call(member, "GET", "/list" + of(service)).thenApply(json -> InstanceList.scan(json, 0, json.length));
+    }
+
+    CompletableFuture<?> register(int member, String service, int instance) {
+        return call(member, "POST", of(service, instance) + "&weight=1.0&metadata=" + METADATA);
+    }
+
+    CompletableFuture<?> deregister(int member, String service, int instance) {
+        return call(member, "DELETE", of(service, instance));
+    }
+
+    /** Sends a light beat, which names the instance without describing it. */
+    CompletableFuture<?> heartbeat(int member, String service, int instance) {
+        return call(member, "PUT", "/beat" + of(service, instance)).thenAccept(body -> {
+            String json = new String(body, UTF_8);
+            if (!json.contains("\"code\":10200")) {
+                throw new BenchmarkException("the heartbeat of a registered instance was rejected: " + json);
+            }
+        });
+    }
+
+    private static String of(String service) {
+        return "?namespaceId=public&serviceName=" + Requests.GROUP + "%40%40" + service;
+    }
+
+    private static String of(String service, int instance) {
+        return of(service) + "&clusterName=DEFAULT&ephemeral=true&ip=" + InstanceList.address(instance) + "&port="
+                + Requests.PORT;
+    }
+
+    private CompletableFuture<byte[]> call(int member, String method, String rest) {
+        String url = "http://" + server.member(member).authority() + "/nacos/v1/ns/instance" + rest;
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return send(method, url);
+                    } catch (IOException e) {
+                        throw new BenchmarkException(method + " " + url + " failed: " + e.getMessage(), e);
+                    }
+                },
+                threads);
+    }
+
+    private byte[] send(String method, String url) throws IOException {
+        HttpURLConnection http = (HttpURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
+        http.setRequestMethod(method);
+        http.setRequestProperty("User-Agent", "Nacos-Java-Client:v2.5.1");
+        http.setRequestProperty("Accept", "*/*");
+        http.setInstanceFollowRedirects(false);
+        http.setConnectTimeout(timeoutMillis);
+        http.setReadTimeout(timeoutMillis);
+        int status = http.getResponseCode();
+        boolean ok = status == HttpURLConnection.HTTP_OK;
+        try (InputStream in = ok ? http.getInputStream() : http.getErrorStream()) {
+            byte[] body = in == null ? new byte[0] : in.readAllBytes();
+            if (!ok) {
+                throw new IOException("status " + status + ", " + new String(body, UTF_8));
+            }
+            return body;
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package io.registry.benchmark;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+
+import io.registry.proto.envelope.OutboundEnvelope;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/** The gRPC messages that the Nacos SDK 2.5.1 sends. No argument may need escaping in JSON. */
+final class Requests {
+
+    static final String GROUP = "DEFAULT_GROUP";
+    static final int PORT = 10_000;
+    static final String METADATA = "{\"version\":\"1.0.0\",\"zone\":\"z1\"}";
+
+    static final OutboundEnvelope SERVER_CHECK = request("ServerCheckRequest", "internal", "");
+    static final OutboundEnvelope HEALTH_CHECK = request("HealthCheckRequest", "internal", "");
+
+    private Requests() {}
+
+    /** @param module {@code naming} or {@code config} */
+    static OutboundEnvelope setup(String module) {
+        return request(
+                "ConnectionSetupRequest",
+                "internal",
+                "\"clientVersion\":\"Nacos-Java-Client:v2.5.1\",\"tenant\":\"\","
+                        + "\"labels\":{\"source\":\"sdk\",\"module\":\"" + module + "\",\"AppName\":\"unknown\"},"
+                        + "\"abilityTable\":{\"supportPersistentInstanceByGrpc\":true},");
+    }
+
+    static OutboundEnvelope acknowledge(String pushType, String requestId) {
+        String json = "{\"resultCode\":200,\"errorCode\":0,\"requestId\":\"" + requestId + "\",\"success\":true}";
+        return OutboundEnvelope.answer(pushType.replace("Request", "Response"), json.getBytes(UTF_8));
+    }
+
+    static OutboundEnvelope register(String service, int instance) {
+        return naming("InstanceRequest", service, "\"type\":\"registerInstance\",\"instance\":" + instance(instance));
+    }
+
+    static OutboundEnvelope deregister(String service, int instance) {
+        return naming("InstanceRequest", service, "\"type\":\"deregisterInstance\",\"instance\":" + instance(instance));
+    }
+
+    /** Registers the instances from 0 up to, but without, {@code count}. */
+    static OutboundEnvelope registerBatch(String service, int count) {
+        String instances = IntStream.range(0, count).mapToObj(Requests::instance).collect(joining(",", "[", "]"));
+        return naming("BatchInstanceRequest", service, "\"type\":\"batchRegisterInstance\",\"instances\":" + instances);
+    }
+
+    static OutboundEnvelope query(String service) {
+        return naming("ServiceQueryRequest", service, "\"cluster\":\"\",\"healthyOnly\":false,\"udpPort\":0");
+    }
+
+    static OutboundEnvelope subscribe(String service) {
+        return naming("SubscribeServiceRequest", service, "\"subscribe\":true,\"clusters\":\"\"");
+    }
+
+    static OutboundEnvelope publishConfig(String dataId, String content) {
+        return request(
+                "ConfigPublishRequest",
+                "config",
+                entry(dataId) + "\"content\":\"" + content + "\",\"additionMap\":{\"type\":\"text\"},");
+    }
+
+    static OutboundEnvelope queryConfig(String dataId) {
+        return request("ConfigQueryRequest", "config", entry(dataId));
+    }
+
+    static OutboundEnvelope removeConfig(String dataId) {
+        return request("ConfigRemoveRequest", "config", entry(dataId));
+    }
+
+    static OutboundEnvelope listen(String dataId, String md5) {
+        return request(
+                "ConfigBatchListenRequest",
+                "config",
+                "\"listen\":true,\"configListenContexts\":[{" + entry(dataId) + "\"md5\":\"" + md5 + "\"}],");
+    }
+
+    private static String entry(String dataId) {
+        return "\"dataId\":\"" + dataId + "\",\"group\":\"" + GROUP + "\",\"tenant\":\"\",";
+    }
+
+    private static String instance(int instance) {
+        return "{\"ip\":\"" + InstanceList.address(instance) + "\",\"port\":" + PORT
+                + ",\"weight\":1.0,\"healthy\":true,\"enabled\":true,\"ephemeral\":true,\"clusterName\":\"DEFAULT\","
+                + "\"metadata\":" + METADATA
+                + ",\"instanceHeartBeatInterval\":5000,\"instanceHeartBeatTimeOut\":15000,\"ipDeleteTimeout\":30000}";
+    }
+
+    private static OutboundEnvelope naming(String type, String service, String properties) {
+        return request(
+                type,
+                "naming",
+                "\"namespace\":\"public\",\"serviceName\":\"" + service + "\",\"groupName\":\"" + GROUP + "\","
+                        + properties + ",");
+    }
+
+    /** @param properties each followed by a comma */
+    private static OutboundEnvelope request(String type, String module, String properties) {
+        String json = "{\"headers\":{}," + properties + "\"module\":\"" + module + "\"}";
+        Map<String, String> headers = module.equals("naming") ? Map.of("app", "unknown") : Map.of();
+        return OutboundEnvelope.request(type, headers, "127.0.0.1", json.getBytes(UTF_8));
+    }
+}

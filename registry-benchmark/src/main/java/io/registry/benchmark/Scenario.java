@@ -1,0 +1,17 @@
+package io.registry.benchmark;
+
+import java.util.Locale;
+
+/** The parts of a run, in their order. */
+enum Scenario {
+    CALLS,
+    PUSH,
+    CONFIGURATION,
+    ESTATE,
+    MEMORY;
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}
