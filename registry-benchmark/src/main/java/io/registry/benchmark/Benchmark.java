@@ -165,7 +165,9 @@ public final class Benchmark implements Callable<Integer> {
     private void run(List<Target> targets) throws InterruptedException {
         for (Target target : targets) {
             try (Clients clients = new Clients(target, "naming")) {
-                target.step("connecting", () -> clients.connect(target.server().members().size()));
+                target.step(
+                        "connecting",
+                        () -> clients.connect(target.server().members().size()));
             }
         }
         int warmUp = options.warmUp;
@@ -179,14 +181,19 @@ public final class Benchmark implements Callable<Integer> {
         }
         if (options.runs(Scenario.PUSH)) {
             for (int size : List.of(10, 100)) {
-                Trial.inTurns("push to " + size, targets, target -> new PushTrial(target, size), warmUp, options.changes);
+                Trial.inTurns(
+                        "push to " + size, targets, target -> new PushTrial(target, size), warmUp, options.changes);
             }
         }
         if (options.runs(Scenario.CONFIGURATION)) {
             Trial.inTurns(
                     "configuration", targets, target -> new ConfigTrial(target, options.calls), warmUp, options.rounds);
             Trial.inTurns(
-                    "listeners", targets, target -> new ListenersTrial(target, options.listeners), warmUp, options.changes);
+                    "listeners",
+                    targets,
+                    target -> new ListenersTrial(target, options.listeners),
+                    warmUp,
+                    options.changes);
         }
         if (options.runs(Scenario.ESTATE, Scenario.MEMORY)) {
             for (Target target : targets) {

@@ -21,6 +21,8 @@ final class BenchmarkException extends RuntimeException {
         if (cause != null && (failure instanceof CompletionException || failure instanceof ExecutionException)) {
             return of(cause);
         }
-        return failure instanceof BenchmarkException known ? known : new BenchmarkException(failure.toString(), failure);
+        return failure instanceof BenchmarkException known
+                ? known
+                : new BenchmarkException(failure.toString(), failure);
     }
 }

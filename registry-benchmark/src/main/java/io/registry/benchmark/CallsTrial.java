@@ -48,7 +48,9 @@ final class CallsTrial implements Trial {
 
         Fingerprint small = Fingerprint.ofRange(0, SMALL);
         throughput.measure(
-                "HTTP query of 10", calls / 2, i -> http.query(i, queried(SMALL)).thenAccept(list -> check(list, small)));
+                "HTTP query of 10",
+                calls / 2,
+                i -> http.query(i, queried(SMALL)).thenAccept(list -> check(list, small)));
         int instances = httpInstances();
         httpInstancesRemain = true;
         throughput.measure(
@@ -76,7 +78,10 @@ final class CallsTrial implements Trial {
     private void write(Throughput throughput, String row, boolean listed, IntFunction<OutboundEnvelope> request)
             throws InterruptedException {
         throughput.measure(
-                row, calls, i -> connection(i).call(request.apply(i)), () -> untilListed("g", calls - 1, calls, listed));
+                row,
+                calls,
+                i -> connection(i).call(request.apply(i)),
+                () -> untilListed("g", calls - 1, calls, listed));
         untilListed("g", 0, calls, listed);
     }
 
@@ -84,7 +89,9 @@ final class CallsTrial implements Trial {
         OutboundEnvelope request = Requests.query(queried(size));
         Fingerprint expected = Fingerprint.ofRange(0, size);
         throughput.measure(
-                row, count, i -> connection(i).call(request).thenAccept(list -> check(InstanceList.scan(list), expected)));
+                row,
+                count,
+                i -> connection(i).call(request).thenAccept(list -> check(InstanceList.scan(list), expected)));
     }
 
     private void deregisterOverHttp(Clients waiting) throws InterruptedException {
@@ -102,7 +109,8 @@ final class CallsTrial implements Trial {
 
     private static void check(InstanceList list, Fingerprint expected) {
         if (!list.fingerprint().equals(expected)) {
-            throw new BenchmarkException("a query returned " + list.fingerprint().insteadOf(expected));
+            throw new BenchmarkException(
+                    "a query returned " + list.fingerprint().insteadOf(expected));
         }
     }
 

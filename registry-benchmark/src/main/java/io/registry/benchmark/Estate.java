@@ -39,7 +39,8 @@ final class Estate {
         this.prefix = prefix;
         this.shape = shape;
         this.clients = clients;
-        this.names = IntStream.range(0, shape.services()).mapToObj(i -> prefix + i).toList();
+        this.names =
+                IntStream.range(0, shape.services()).mapToObj(i -> prefix + i).toList();
         this.running = new AtomicReferenceArray<>(shape.apps());
     }
 

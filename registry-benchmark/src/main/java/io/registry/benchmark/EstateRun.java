@@ -59,7 +59,8 @@ final class EstateRun {
 
     private void measure() throws InterruptedException {
         if (options.runs(Scenario.ESTATE)) {
-            probes.prepare(options.probes, clients.connect(target.server().members().size()));
+            probes.prepare(
+                    options.probes, clients.connect(target.server().members().size()));
             phase("Cold start", shape.apps(), this::startAll);
             phase("Redeployment", options.redeployed(), this::redeploy);
         } else {
@@ -102,7 +103,8 @@ final class EstateRun {
     }
 
     private void redeploy(IntConsumer onStart) throws InterruptedException {
-        List<Integer> apps = new ArrayList<>(IntStream.range(0, shape.apps()).boxed().toList());
+        List<Integer> apps =
+                new ArrayList<>(IntStream.range(0, shape.apps()).boxed().toList());
         Collections.shuffle(apps, new Random(0));
         int count = options.redeployed();
         long intervalNanos = TimeUnit.SECONDS.toNanos(options.redeploySeconds) / count;

@@ -123,7 +123,8 @@ final class Options {
                 throw new IllegalArgumentException(shown + " (expected: " + rule.min() + ".." + rule.max() + ")");
             }
             if (given.test(rule.option()) && rule.usedBy().stream().noneMatch(this::runs)) {
-                throw new IllegalArgumentException(shown + " (expected: only with a scenario of " + rule.usedBy() + ")");
+                throw new IllegalArgumentException(
+                        shown + " (expected: only with a scenario of " + rule.usedBy() + ")");
             }
         }
     }
@@ -153,7 +154,9 @@ final class Options {
     int connectionsMax(int servers) {
         int estate = runs(ESTATE) ? apps + 2 * probes + Math.min(redeployed(), starting) : runs(MEMORY) ? apps : 0;
         int rounds = Math.max(runs(CONFIGURATION) ? listeners : 0, runs(CALLS, PUSH) ? 100 : 0);
-        return Math.max(Math.max(estate, rounds * servers), warmsUpEstate() ? warmUpShape().apps() : 0);
+        return Math.max(
+                Math.max(estate, rounds * servers),
+                warmsUpEstate() ? warmUpShape().apps() : 0);
     }
 
     /** Returns the sizes that the chosen scenarios use. */

@@ -36,7 +36,8 @@ final class PushTrial implements Trial {
         clients.await(publishers.get(1).call(Requests.registerBatch(service, size)));
         clients.run(size, Clients.IN_FLIGHT, i -> {
             Subscription subscription = subscriptions.get(i);
-            return clients.connect(target.server().otherThanFirst(i), push -> subscription.accept(InstanceList.scan(push)))
+            return clients.connect(
+                            target.server().otherThanFirst(i), push -> subscription.accept(InstanceList.scan(push)))
                     .thenCompose(connection -> connection.call(Requests.subscribe(service)))
                     .thenAccept(response -> subscription.accept(InstanceList.scan(response)));
         });

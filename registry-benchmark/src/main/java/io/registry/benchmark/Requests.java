@@ -44,7 +44,8 @@ final class Requests {
 
     /** Registers the instances from 0 up to, but without, {@code count}. */
     static OutboundEnvelope registerBatch(String service, int count) {
-        String instances = IntStream.range(0, count).mapToObj(Requests::instance).collect(joining(",", "[", "]"));
+        String instances =
+                IntStream.range(0, count).mapToObj(Requests::instance).collect(joining(",", "[", "]"));
         return naming("BatchInstanceRequest", service, "\"type\":\"batchRegisterInstance\",\"instances\":" + instances);
     }
 

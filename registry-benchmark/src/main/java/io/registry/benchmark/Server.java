@@ -46,7 +46,8 @@ record Server(String name, List<Member> members) {
             Matcher parts = ADDRESS.matcher(address);
             int port = parts.matches() ? Integer.parseInt(parts.group(2)) : 0;
             if (port < 1 || port > PORT_MAX) {
-                throw new IllegalArgumentException(shown + " (expected: HOST:PORT, with a port of 1.." + PORT_MAX + ")");
+                throw new IllegalArgumentException(
+                        shown + " (expected: HOST:PORT, with a port of 1.." + PORT_MAX + ")");
             }
             Member member;
             try {

@@ -1,0 +1,64 @@
+package io.registry.benchmark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.junit.Registry;
+import java.io.IOException;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The built jar against a real server. Only on Linux does every row have a figure. */
+@EnabledOnOs(OS.LINUX)
+class BenchmarkIT {
+
+    private static final String JAVA_AND_SIZES = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
+            + " -jar target/registry-benchmark.jar --warm-up 1 --rounds 1 --calls 40 --changes 1 --listeners 3"
+            + " --apps 12 --services 3 --follows 3 --instances 2 --starting 1 --probes 2 --redeploy-percent 25"
+            + " --redeploy-seconds 0 --idle-seconds 1";
+
+    @Test
+    void everyScenarioGivesFiguresAndRemovesItsEntries(@TempDir Path directory) throws Exception {
+        try (Registry registry = Registry.started()) {
+            Path out = directory.resolve("out");
+            Path err = directory.resolve("err");
+            String arguments = JAVA_AND_SIZES + " --pids ours=" + registry.pid() + " ours=" + registry.serverAddr();
+            ProcessBuilder command = new ProcessBuilder(
+                    Path.of(System.getProperty("java.home"), "bin", "java").toString());
+            command.command().addAll(List.of(arguments.split(" ", -1)));
+            Process process = command.redirectOutput(out.toFile())
+                    .redirectError(err.toFile())
+                    .start();
+            try {
+                assertThat(process.waitFor(5, TimeUnit.MINUTES)).isTrue();
+            } finally {
+                process.destroyForcibly();
+            }
+
+            assertThat(process.exitValue()).as(Files.readString(err)).isZero();
+            assertThat(Files.readString(err)).contains("ours: Cold start of 12 applications");
+            List<String> lines = Files.readAllLines(out);
+            assertThat(lines.get(0)).contains(" cores, JDK ", "12 applications, 24 instances");
+            assertThat(lines.subList(4, lines.size()))
+                    .hasSize(43)
+                    .allMatch(row -> row.matches("\\| .+ \\| +[\\d,.]+ \\|"));
+            assertThat(configurationEntries(registry)).contains("\"totalCount\":0");
+        }
+    }
+
+    private static String configurationEntries(Registry registry) throws IOException {
+        URI search = URI.create("http://" + registry.serverAddr()
+                + "/nacos/v1/cs/configs?search=blur&dataId=&group=&pageNo=1&pageSize=10");
+        try (var in = search.toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+}

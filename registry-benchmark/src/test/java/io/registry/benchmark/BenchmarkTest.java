@@ -1,0 +1,78 @@
+package io.registry.benchmark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.benchmark.FaultyServer.Fault;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** How the command ends when its arguments or the server's results are wrong. */
+class BenchmarkTest {
+
+    private static final String ESTATE = "--scenarios memory --warm-up 0 --apps 1 --services 1 --follows 1 ";
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --apps 0                  | --apps: 0 (expected: 1..100000)
+            --services 5 --follows 6  | --follows: 6 (expected: 0..5)
+            --scenarios calls --apps 7 | --apps: 7 (expected: only with a scenario of [estate, memory])
+            --scenarios all           | --scenarios
+            --pids other=1            | --pids: other=1 (expected: NAME=PID[,PID...] with the name of a server)
+            --pids faulty=999999999   | --pids: faulty=999999999 (expected: running processes, each once)
+            """)
+    void wrongOptionsAreRejectedBeforeAnyCall(String options, String message) throws IOException {
+        try (FaultyServer server = new FaultyServer(Fault.FORGETS)) {
+            Outcome outcome = Outcome.of(options + " " + server.argument());
+
+            assertThat(outcome.err()).contains(message);
+            assertThat(outcome.exitCode()).isEqualTo(2);
+            assertThat(server.count("ServerCheckRequest")).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            REJECTS_REGISTRATIONS | InstanceRequest was rejected: {"resultCode":500,"message":"full"}
+            DROPS_CONNECTIONS     | a connection was lost
+            """)
+    void aFailedCallOrALostConnectionEndsTheRun(Fault fault, String message) throws IOException {
+        try (FaultyServer server = new FaultyServer(fault)) {
+            Outcome outcome = Outcome.of(ESTATE + server.argument());
+
+            assertThat(outcome.err()).contains("The benchmark failed. faulty, estate: " + message);
+            assertThat(outcome.exitCode()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aWrongListEndsTheRun() throws IOException {
+        try (FaultyServer server = new FaultyServer(Fault.FORGETS)) {
+            Outcome outcome = timedOut(ESTATE + server.argument());
+
+            assertThat(outcome.err())
+                    .containsPattern("faulty, estate: after \\d+ s, a subscriber of bench\\S+ holds 0 instances"
+                            + " \\(expected: 1\\)");
+            assertThat(outcome.exitCode()).isEqualTo(1);
+            assertThat(outcome.out()).isEmpty();
+        }
+    }
+
+    @Test
+    void wrongContentEndsTheRunAndTheEntriesAreRemoved() throws IOException {
+        try (FaultyServer server = new FaultyServer(Fault.FORGETS)) {
+            Outcome outcome = timedOut("--scenarios configuration --calls 60 " + server.argument());
+
+            assertThat(outcome.err()).contains("does not return the content that was published last");
+            assertThat(outcome.exitCode()).isEqualTo(1);
+            assertThat(server.count("ConfigRemoveRequest")).isGreaterThanOrEqualTo(3);
+        }
+    }
+
+    /** A wrong result shows only at the timeout. A short one is tried first, which a busy machine may itself miss. */
+    private static Outcome timedOut(String arguments) {
+        Outcome outcome = Outcome.of("--timeout-seconds 1 " + arguments);
+        return outcome.err().contains("no response") ? Outcome.of("--timeout-seconds 20 " + arguments) : outcome;
+    }
+}

@@ -1,0 +1,95 @@
+package io.registry.benchmark;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.registry.proto.envelope.Envelope;
+import io.registry.proto.envelope.Methods;
+import io.registry.proto.envelope.OutboundEnvelope;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiConsumer;
+
+/** A gRPC server that reports success and stores nothing. */
+final class FaultyServer implements AutoCloseable {
+
+    enum Fault {
+        FORGETS,
+        REJECTS_REGISTRATIONS,
+        DROPS_CONNECTIONS
+    }
+
+    private final Queue<ServerCall<Envelope, OutboundEnvelope>> streams = new ConcurrentLinkedQueue<>();
+    private final Queue<String> received = new ConcurrentLinkedQueue<>();
+    private final Fault fault;
+    private final io.grpc.Server server;
+
+    FaultyServer(Fault fault) throws IOException {
+        this.fault = fault;
+        this.server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0))
+                .directExecutor()
+                .addService(ServerServiceDefinition.builder(Methods.UNARY_SERVICE)
+                        .addMethod(Methods.SERVER_UNARY, (call, headers) -> onFirst(call, this::respond))
+                        .build())
+                .addService(ServerServiceDefinition.builder(Methods.STREAM_SERVICE)
+                        .addMethod(Methods.SERVER_STREAM, (call, headers) -> onFirst(call, this::setUp))
+                        .build())
+                .build()
+                .start();
+    }
+
+    /** Only the gRPC port is open, so this serves no scenario that uses HTTP. */
+    String argument() {
+        return "faulty=127.0.0.1:" + (server.getPort() - 1000);
+    }
+
+    long count(String requestType) {
+        return received.stream().filter(requestType::equals).count();
+    }
+
+    private static ServerCall.Listener<Envelope> onFirst(
+            ServerCall<Envelope, OutboundEnvelope> call,
+            BiConsumer<ServerCall<Envelope, OutboundEnvelope>, Envelope> handler) {
+        call.request(1);
+        call.sendHeaders(new Metadata());
+        return new ServerCall.Listener<>() {
+            @Override
+            public void onMessage(Envelope message) {
+                handler.accept(call, message);
+            }
+        };
+    }
+
+    private void setUp(ServerCall<Envelope, OutboundEnvelope> stream, Envelope setup) {
+        received.add(setup.type());
+        stream.sendMessage(OutboundEnvelope.answer("SetupAckRequest", "{}".getBytes(UTF_8)));
+        streams.add(stream);
+    }
+
+    private void respond(ServerCall<Envelope, OutboundEnvelope> call, Envelope request) {
+        received.add(request.type());
+        boolean registration = request.type().equals("InstanceRequest");
+        String json = registration && fault == Fault.REJECTS_REGISTRATIONS
+                ? "{\"resultCode\":500,\"message\":\"full\"}"
+                : "{\"resultCode\":200,\"serviceInfo\":{\"hosts\":[],\"lastRefTime\":1}}";
+        call.sendMessage(OutboundEnvelope.answer("Response", json.getBytes(UTF_8)));
+        call.close(Status.OK, new Metadata());
+        if (registration && fault == Fault.DROPS_CONNECTIONS) {
+            for (var stream = streams.poll(); stream != null; stream = streams.poll()) {
+                stream.close(Status.UNAVAILABLE, new Metadata());
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        server.shutdownNow();
+    }
+}
