@@ -33,7 +33,7 @@ final class FaultyServer implements AutoCloseable {
 
     FaultyServer(Fault fault) throws IOException {
         this.fault = fault;
-        this.server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0))
+        this.server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getAllByName("127.0.0.1")[0], 0))
                 .directExecutor()
                 .addService(ServerServiceDefinition.builder(Methods.UNARY_SERVICE)
                         .addMethod(Methods.SERVER_UNARY, (call, headers) -> onFirst(call, this::respond))

@@ -19,7 +19,7 @@ class ServerProcessesTest {
 
     @Test
     void theJvmAtTheGrpcPortIsFound() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getAllByName("127.0.0.1")[0])) {
             ServerProcesses processes = find("127.0.0.1", socket);
 
             assertThat(processes.pids()).containsExactly(ProcessHandle.current().pid());
@@ -31,7 +31,7 @@ class ServerProcessesTest {
 
     @Test
     void withoutAProcessThereAreNoFiguresButAReason() throws IOException, InterruptedException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getAllByName("127.0.0.1")[0])) {
             ServerProcesses processes = find("127.0.0.2", socket);
 
             assertThat(processes.cpuSeconds()).isNaN();
