@@ -2,11 +2,10 @@ package io.registry.server.http;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -152,7 +151,9 @@ public final class HttpParams {
             if (b == '%') {
                 int escape = escape(bytes, i, to);
                 if (escape < 0) {
-                    throw malformed(name, bytes, from, to, "two hex digits after each percent sign");
+                    // Without the value: it may hold secrets, and proxies and logs may store the response.
+                    throw Values.refusal(
+                            name, "unreadable at byte " + (i - 1 - from), "two hex digits after each percent sign");
                 }
                 b = (byte) escape;
                 i += 2;
@@ -162,16 +163,8 @@ public final class HttpParams {
             decoded[length++] = b;
         }
         String text = new String(decoded, first, length, StandardCharsets.UTF_8);
-        // Reject invalid UTF-8 instead of storing replacement characters.
-        if (text.indexOf('\ufffd') >= 0 && !isText(text.getBytes(StandardCharsets.UTF_8), decoded, first, length)) {
-            throw malformed(name, bytes, from, to, "text in UTF-8");
-        }
-        return text;
-    }
-
-    /** Distinguishes a U+FFFD that the caller sent from one that decoding inserted. */
-    private static boolean isText(byte[] again, byte[] sent, int from, int length) {
-        return Arrays.equals(again, 0, again.length, sent, from, from + length);
+        // The strict decoder is slower. It tells a U+FFFD that the caller sent from one that decoding inserted.
+        return text.indexOf('\ufffd') < 0 ? text : Utf8Text.decode(name, ByteBuffer.wrap(decoded, first, length));
     }
 
     /** Returns the value of two hex digits, or -1 if they are malformed. */
@@ -179,14 +172,6 @@ public final class HttpParams {
         int high = at + 1 < to ? Character.digit(bytes[at], 16) : -1;
         int low = at + 1 < to ? Character.digit(bytes[at + 1], 16) : -1;
         return high < 0 || low < 0 ? -1 : high << 4 | low;
-    }
-
-    private static RegistryException malformed(String name, byte[] bytes, int from, int to, String expected) {
-        // Proxies and logs may store the response.
-        boolean secret =
-                name.equals("accessToken") || name.toLowerCase(Locale.ROOT).endsWith("password");
-        String shown = secret ? "***" : new String(bytes, from, to - from, StandardCharsets.US_ASCII);
-        return Values.refusal(name, shown, expected);
     }
 
     /** Decodes percent escapes in one segment of a path, where {@code +} is itself. */

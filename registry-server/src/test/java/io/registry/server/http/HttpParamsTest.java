@@ -52,18 +52,20 @@ class HttpParamsTest {
     }
 
     @Test
-    void whatIsNoTextIsNamedAndShownAsItWasSent() {
+    void whatIsNoTextIsNamedWithItsOffset() {
         assertThatThrownBy(() -> parse("a=1&ip=x%ED%A0%BD", ""))
-                .hasMessage("Parameter 'ip': x%ED%A0%BD (expected: text in UTF-8)");
+                .hasMessage("Parameter 'ip': unreadable at byte 1 (expected: text in UTF-8)");
         assertThatThrownBy(() -> parse("", "weight=100%"))
-                .hasMessage("Parameter 'weight': 100% (expected: two hex digits after each percent sign)");
+                .hasMessage(
+                        "Parameter 'weight': unreadable at byte 3 (expected: two hex digits after each percent sign)");
     }
 
     @Test
     void aPasswordIsNotRepeated() {
         for (String name : new String[] {"password", "newPassword", "accessToken"}) {
             assertThatThrownBy(() -> parse("", name + "=secret%"))
-                    .hasMessage("Parameter '" + name + "': *** (expected: two hex digits after each percent sign)");
+                    .hasMessage("Parameter '" + name
+                            + "': unreadable at byte 6 (expected: two hex digits after each percent sign)");
         }
     }
 

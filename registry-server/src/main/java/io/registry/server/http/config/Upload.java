@@ -5,6 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.core.event.LogSanitizer;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.HttpParams;
+import io.registry.server.http.Utf8Text;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -64,9 +65,7 @@ final class Upload {
     /** Returns a parameter of the query or else a field of the form; blank counts as absent. */
     String text(String name, String otherwise) {
         ByteBuffer part = parts.get(name);
-        String field = part == null
-                ? ""
-                : StandardCharsets.UTF_8.decode(part.duplicate()).toString().trim();
+        String field = part == null ? "" : Utf8Text.decode(name, part).trim();
         return query.text(name, field.isEmpty() ? otherwise : field);
     }
 

@@ -151,6 +151,12 @@ class ConfigArchiveTest {
                     .contains(bad[2]);
         }
         assertThat(upload("MERGE", zip("G/a", "new"))).startsWith("400 caused: policy: MERGE");
+        String field = "--x\r\nContent-Disposition: form-data; name=policy\r\n\r\ngrün\r\n--x--";
+        assertThat(post(
+                        "/v1/cs/configs?import=true",
+                        "multipart/form-data; boundary=x",
+                        field.getBytes(StandardCharsets.ISO_8859_1)))
+                .contains("'policy': unreadable at byte 2");
         assertThat(upload("", new byte[0])).startsWith("400 caused: file: missing");
         assertThat(post("/v1/cs/configs?import=true", "multipart/form-data; boundary=x", new byte[9]))
                 .startsWith("400 caused: body: unreadable");
