@@ -21,6 +21,7 @@ import java.util.Locale;
  * @param adminPassword the administrator's first password; empty to generate one
  * @param resetAdmin whether this start replaces the administrator's password
  * @param keys signing keys that replace the generated ones; the first signs, all verify
+ * @param chosen whether the operator has set who must log in
  * @param hosts names by which browsers may reach the node without a login
  * @param trustedProxies networks whose forwarding headers are trusted
  */
@@ -30,6 +31,7 @@ record AccessSettings(
         List<SigningKey> keys,
         Duration tokenLife,
         AccessConfig config,
+        boolean chosen,
         List<String> hosts,
         List<String> trustedProxies) {
 
@@ -51,7 +53,7 @@ record AccessSettings(
     private static final String SAMPLE = "SecretKey0123456789";
 
     static AccessSettings read(Settings settings, InetAddress address) {
-        String password = settings.text(ADMIN_PASSWORD, "");
+        String password = settings.password(ADMIN_PASSWORD);
         if (!password.isEmpty()) {
             if (password.length() < ADMIN_PASSWORD_MIN) {
                 throw settings.refusal(ADMIN_PASSWORD, "***", "at least " + ADMIN_PASSWORD_MIN + " characters");
@@ -70,8 +72,9 @@ record AccessSettings(
         Duration life = settings.duration(
                 "registry.access.session-life", Duration.ofHours(5), Duration.ofSeconds(10), Duration.ofDays(30));
         AccessConfig config = config(settings, address);
+        boolean chosen = settings.isSet(MODE) || settings.isSet(CLIENTS);
         return new AccessSettings(
-                password, reset, keys, life, config, hosts(settings, address), trustedProxies(settings));
+                password, reset, keys, life, config, chosen, hosts(settings, address), trustedProxies(settings));
     }
 
     private static List<String> hosts(Settings settings, InetAddress address) {

@@ -1,7 +1,6 @@
 package io.registry.server.boot;
 
 import io.registry.server.storage.BackupSchedule;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -15,17 +14,10 @@ final class BackupSettings {
 
     /** Returns null unless a directory is set. */
     static @Nullable BackupSchedule read(Settings settings, int diskReserve) {
-        String directory = settings.text(DIRECTORY, "");
+        Path directory = settings.optionalPath(DIRECTORY, "a directory");
         Duration interval = settings.duration(
                 "registry.backup.interval", Duration.ofHours(1), Duration.ofSeconds(1), Duration.ofDays(30));
         int keep = settings.integer("registry.backup.keep", 24, 1, 10_000);
-        if (directory.isEmpty()) {
-            return null;
-        }
-        try {
-            return new BackupSchedule(Path.of(directory), interval, keep, diskReserve);
-        } catch (InvalidPathException e) {
-            throw settings.refusal(DIRECTORY, directory, "a directory");
-        }
+        return directory == null ? null : new BackupSchedule(directory, interval, keep, diskReserve);
     }
 }

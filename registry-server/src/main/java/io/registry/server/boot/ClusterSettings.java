@@ -14,11 +14,11 @@ import io.registry.server.raft.GroupConfig;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,13 +39,13 @@ record ClusterSettings(String name, @Nullable MemberLookup lookup, String advert
     private static final String ADVERTISE = "registry.cluster.advertise";
 
     static ClusterSettings read(Settings settings, InetAddress address, int port, Path dataDir) {
-        String name = settings.text("registry.cluster.name", "registry");
+        String name = settings.shared("registry.cluster.name", "registry");
         String members = settings.text(MEMBERS, "");
-        String file = settings.text(FILE, "");
+        String file = Objects.toString(settings.optionalPath(FILE, "a file"), "");
         String dns = settings.text(DNS, "");
         int expect = settings.integer(EXPECT, 0, 0, MEMBERS_MAX);
         String advertise = settings.text(ADVERTISE, "");
-        String secret = settings.text("registry.cluster.secret", "");
+        String secret = settings.shared("registry.cluster.secret", "");
         if (name.isBlank()) {
             throw settings.refusal("registry.cluster.name", name, "a name");
         }
@@ -83,7 +83,8 @@ record ClusterSettings(String name, @Nullable MemberLookup lookup, String advert
         }
     }
 
-    private static String hostOf(InetAddress address) {
+    /** Returns the address as the host of a URL. */
+    static String hostOf(InetAddress address) {
         String host = address.getHostAddress();
         return host.contains(":") ? "[" + host + "]" : host;
     }
@@ -100,7 +101,7 @@ record ClusterSettings(String name, @Nullable MemberLookup lookup, String advert
         List<String> members = new ArrayList<>();
         for (String part : list.split(",", -1)) {
             try {
-                members.add(MemberAddress.read(part.trim()));
+                members.add(MemberAddress.read(Settings.strip(part)));
             } catch (IllegalArgumentException e) {
                 throw settings.refusal(MEMBERS, list, "host:port,host:port,... without gaps");
             }
@@ -117,8 +118,6 @@ record ClusterSettings(String name, @Nullable MemberLookup lookup, String advert
             MemberFile lookup = new MemberFile(Path.of(file), RegistryProperties.PORT);
             checkOwn(settings, own, lookup.read(), file);
             return lookup;
-        } catch (InvalidPathException e) {
-            throw settings.refusal(FILE, file, "a file");
         } catch (IllegalArgumentException e) {
             throw new StartupException(FILE + ": " + e.getMessage());
         }

@@ -19,6 +19,7 @@ import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The parts of a node that authenticate and authorize callers. */
 record NodeAuth(
@@ -35,7 +36,8 @@ record NodeAuth(
             LocalState local,
             PersistentLog log,
             SystemClock clock,
-            Consumer<? super RegistryEvent> audit) {
+            Consumer<? super RegistryEvent> audit,
+            Supplier<String> startProgress) {
         AccessSettings settings = properties.access();
         PersistentStore store = local.store();
         Secrets secrets = new Secrets();
@@ -47,7 +49,8 @@ record NodeAuth(
             Authenticator.Identity identity = logins.identify(credentials);
             if (identity.problem() != null && local.readiness().phase() == Readiness.Phase.STARTING) {
                 // Users and keys may not be loaded yet, and clients take a 403 as final.
-                throw new RegistryException(ErrorCode.NOT_READY, "server is starting, please try again later!");
+                throw new RegistryException(
+                        ErrorCode.NOT_READY, "server is starting, please try again later! " + startProgress.get());
             }
             return identity;
         };

@@ -126,7 +126,7 @@ final class NodeRoutes {
                 .addTo(routes);
         new ClientRoutes(clients, node.subscribers, core.time()).addTo(routes);
         new AuditRoutes(node.audit).addTo(routes);
-        new ProblemRoutes(problems).addTo(routes);
+        new ProblemRoutes(problems, () -> StartProgress.problem(node)).addTo(routes);
         new ServerStateRoutes(
                         node.info, loginRequired, node.properties.cluster().alone())
                 .addTo(routes);

@@ -293,7 +293,12 @@ final class RegistryNode {
         RecentChanges recent = new RecentChanges(systemClock::wallMillis);
         DeniedCalls denied = new DeniedCalls(clock);
         auth = NodeAuth.create(
-                properties, local, log, systemClock, audit.andThen(denied).andThen(recent));
+                properties,
+                local,
+                log,
+                systemClock,
+                audit.andThen(denied).andThen(recent),
+                () -> StartProgress.describe(this));
         problems = ProblemSources.watch(
                 core, threads, membership, unhealthy, denied, raft, backups, tls, audit, info, capacity);
 
@@ -418,13 +423,10 @@ final class RegistryNode {
         try {
             grpc.start();
         } catch (IOException e) {
-            throw portTaken("registry.grpc.sdk-port", e);
+            throw StartupException.cannotOpen(
+                    "registry.grpc.sdk-port", properties.grpc().sdkPort(), e);
         }
         closers.push(() -> grpc.stop(DRAIN_TIMEOUT));
-    }
-
-    private static StartupException portTaken(String setting, IOException cause) {
-        return new StartupException(setting + ": cannot be opened: " + cause.getMessage() + " (expected: a free port)");
     }
 
     private void openPeers() {
@@ -441,7 +443,8 @@ final class RegistryNode {
             try {
                 peers.start(new CoreReceiver(core), requests);
             } catch (IOException e) {
-                throw portTaken("registry.grpc.cluster-port", e);
+                throw StartupException.cannotOpen(
+                        "registry.grpc.cluster-port", properties.grpc().clusterPort(), e);
             }
             closers.push(this::flushReplication);
         }
@@ -489,17 +492,6 @@ final class RegistryNode {
         }
         membership.listen(members -> leaveIfRemoved());
         leaveIfRemoved();
-        String host = properties.address().getHostAddress();
-        LOG.info(
-                "serving: http={}:{} grpc={}:{} data={}",
-                host,
-                properties.port(),
-                host,
-                properties.grpc().sdkPort(),
-                properties.dataDir());
-        if (properties.address().isLoopbackAddress()) {
-            LOG.info("this machine only; to serve a network: --server.address=0.0.0.0 --registry.access.mode=open");
-        }
     }
 
     private void setUpAdministrator() {

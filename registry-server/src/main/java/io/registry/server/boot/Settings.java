@@ -1,8 +1,8 @@
 package io.registry.server.boot;
 
+import java.io.File;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,6 +23,7 @@ import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.env.CommandLinePropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.PropertyResolver;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.util.unit.DataSize;
@@ -33,9 +35,13 @@ import org.springframework.util.unit.DataSize;
  * <p>Names are compared ignoring case and dashes, and for environment variables also dots: {@code
  * REGISTRY_GRPC_SDK_PORT} and {@code REGISTRY_GRPC_SDKPORT} both mean {@code registry.grpc.sdk-port}.
  *
+ * <p>White space around a value is no part of it, and choices ignore case.
+ *
  * <p><b>Threading</b>: one thread, at the start.
  */
 final class Settings {
+
+    static final String OWN_ADDRESS = "an address of this machine, such as 127.0.0.1 or 0.0.0.0";
 
     private static final String PREFIX = "registry.";
 
@@ -47,8 +53,19 @@ final class Settings {
     /** The properties that Spring reads. */
     private static final Pattern OF_SPRING = Pattern.compile("(spring|server|management|logging)\\..*|debug|trace");
 
-    /** One value. A lower precedence number wins. */
-    private record Given(String name, String value, String origin, int precedence) {
+    /** Includes the no-break, full-width and zero-width spaces that come with pasted text. */
+    private static final Pattern PADDING = Pattern.compile("^[\\p{Z}\\p{Cc}\\p{Cf}]+|[\\p{Z}\\p{Cc}\\p{Cf}]+\\z");
+
+    /**
+     * One value. A lower precedence number wins.
+     *
+     * @param latin1 the value as version 0.1 read it; see {@link PropertyFiles#asLatin1}
+     */
+    private record Given(String name, String value, String latin1, String origin, int precedence) {
+
+        String stripped() {
+            return strip(value);
+        }
 
         /** The value for a log line: shortened, without control characters, secrets masked. */
         String shown() {
@@ -65,9 +82,12 @@ final class Settings {
     private final Map<String, Given> others = new TreeMap<>();
     private final Set<String> arguments = new HashSet<>();
     private final Map<String, String> read = new LinkedHashMap<>();
+    private final NacosSettings nacos = new NacosSettings();
+    private final Set<String> doubts = new LinkedHashSet<>();
 
     static Settings of(ConfigurableEnvironment environment) {
         Settings settings = new Settings();
+        PropertyResolver earlier = PropertyFiles.asLatin1(environment);
         int precedence = 0;
         for (PropertySource<?> source : environment.getPropertySources()) {
             precedence++;
@@ -81,12 +101,18 @@ final class Settings {
                     settings.arguments.add(dots(name));
                 }
                 if (value != null) {
+                    String text = environment.resolvePlaceholders(value.toString());
+                    Object before = PropertyFiles.asLatin1(listed).getProperty(name);
+                    boolean same = before == null || text.chars().allMatch(c -> c < 0x80);
+                    String latin1 = same ? text : earlier.resolvePlaceholders(String.valueOf(before));
                     settings.add(
-                            name,
-                            environment.resolvePlaceholders(value.toString()),
-                            variables,
-                            listed.getName(),
-                            precedence);
+                            new Given(
+                                    name,
+                                    unmarked(text),
+                                    unmarked(latin1),
+                                    variables ? "environment variable " + name : listed.getName(),
+                                    precedence),
+                            variables);
                 }
             }
         }
@@ -96,24 +122,37 @@ final class Settings {
     /** Collects the given properties, as if from one file. */
     static Settings of(Map<String, String> properties) {
         Settings settings = new Settings();
-        properties.forEach((name, value) -> settings.add(name, value, false, "properties", 0));
+        properties.forEach((name, value) -> settings.add(new Given(name, value, value, "properties", 0), false));
         return settings;
     }
 
-    private void add(String name, String given, boolean variable, String source, int precedence) {
-        String value = given.startsWith(MARK) ? given.substring(MARK.length()) : given;
-        String lower = name.toLowerCase(Locale.ROOT);
+    private static String unmarked(String value) {
+        return value.startsWith(MARK) ? value.substring(MARK.length()) : value;
+    }
+
+    static String strip(String value) {
+        return PADDING.matcher(value).replaceAll("");
+    }
+
+    private void add(Given given, boolean variable) {
+        String lower = given.name().toLowerCase(Locale.ROOT);
+        // Nacos's own MYSQL_SERVICE_HOST has the form of a service link.
+        if (variable && isServiceLink(lower, given.value()) && !lower.startsWith("mysql_service_")) {
+            return;
+        }
+        if (nacos.note(given.name(), given.value(), variable ? "the environment" : given.origin(), variable)) {
+            return;
+        }
         if (variable) {
             boolean ours =
                     lower.startsWith("registry_") || lower.equals("server_port") || lower.equals("server_address");
-            if (ours && !isServiceLink(lower, value)) {
-                byLetters.putIfAbsent(
-                        letters(lower), new Given(name, value, "environment variable " + name, precedence));
+            if (ours) {
+                byLetters.putIfAbsent(letters(lower), given);
             }
         } else if (lower.startsWith(PREFIX) || lower.equals("server.port") || lower.equals("server.address")) {
-            byDots.putIfAbsent(dots(lower), new Given(name, value, source, precedence));
+            byDots.putIfAbsent(dots(lower), given);
         } else {
-            others.putIfAbsent(dots(lower), new Given(name, value, source, precedence));
+            others.putIfAbsent(dots(lower), given);
         }
     }
 
@@ -141,7 +180,7 @@ final class Settings {
             return fallback;
         }
         try {
-            int value = Integer.parseInt(given.value().trim());
+            int value = Integer.parseInt(given.stripped());
             if (inside(value, min, max)) {
                 return value;
             }
@@ -158,7 +197,7 @@ final class Settings {
             return fallback;
         }
         try {
-            Duration value = DurationStyle.detectAndParse(given.value().trim());
+            Duration value = DurationStyle.detectAndParse(given.stripped());
             if (value.compareTo(min) >= 0 && value.compareTo(max) <= 0) {
                 return value;
             }
@@ -179,7 +218,7 @@ final class Settings {
             return Math.toIntExact(fallback.toBytes());
         }
         try {
-            DataSize value = DataSize.parse(given.value().trim().toUpperCase(Locale.ROOT));
+            DataSize value = DataSize.parse(given.stripped().toUpperCase(Locale.ROOT));
             if (value.compareTo(min) >= 0 && value.compareTo(max) <= 0) {
                 return Math.toIntExact(value.toBytes());
             }
@@ -203,7 +242,7 @@ final class Settings {
         if (given == null) {
             return fallback;
         }
-        String value = given.value().trim();
+        String value = given.stripped().toLowerCase(Locale.ROOT);
         if (!choices.contains(value)) {
             throw refusal(name, given.value(), String.join(" or ", choices), given);
         }
@@ -217,33 +256,94 @@ final class Settings {
             return fallback;
         }
         return Arrays.stream(given.value().split(",", -1))
-                .map(String::trim)
+                .map(Settings::strip)
                 .filter(item -> !item.isEmpty())
                 .toList();
     }
 
     String text(String name, String fallback) {
         Given given = take(name, fallback);
-        return given == null ? fallback : given.value().trim();
+        return given == null ? fallback : given.stripped();
+    }
+
+    /** Returns an empty string if it is not set. Other white space than that of ASCII is part of a password. */
+    String password(String name) {
+        Given given = take(name, "");
+        return given == null ? "" : literal(name, given);
+    }
+
+    /**
+     * Returns a text that must be equal on all members. It is read as version 0.1 read it: otherwise an upgraded member
+     * would be locked out of its cluster and its Raft log.
+     */
+    String shared(String name, String fallback) {
+        Given given = take(name, fallback);
+        if (given == null) {
+            return fallback;
+        }
+        if (given.latin1().equals(given.value())) {
+            return literal(name, given);
+        }
+        doubts.add(name + ": UTF-8, read as ISO-8859-1 so that existing clusters keep it (expected: the same file on"
+                + " all members; in a new cluster, \\u escapes or a byte-order mark; from " + given.origin() + ")");
+        return given.latin1().trim();
+    }
+
+    private String literal(String name, Given given) {
+        String value = given.value().trim();
+        if (!value.equals(given.stripped())) {
+            doubts.add(name + ": begins or ends with an invisible character, which counts (expected: none; from "
+                    + given.origin() + ")");
+        }
+        return value;
+    }
+
+    boolean isSet(String name) {
+        return find(name) != null;
     }
 
     /** Returns a directory, not necessarily an existing one. */
     Path directory(String name, String fallback) {
         Given given = take(name, fallback);
-        String value = given == null ? fallback : given.value();
-        try {
-            if (!value.isBlank()) {
-                return Path.of(value);
-            }
-        } catch (InvalidPathException e) {
-            // refused below, like a blank
+        if (given != null && given.stripped().isEmpty()) {
+            throw refusal(name, given.value(), "a directory", given);
         }
-        throw refusal(name, value, "a directory", given);
+        return given == null ? Path.of(fallback) : path(name, given, "a directory");
+    }
+
+    /** Returns null if the setting is absent or blank. */
+    @Nullable
+    Path optionalPath(String name, String rule) {
+        Given given = take(name, "");
+        return given == null || given.stripped().isEmpty() ? null : path(name, given, rule);
+    }
+
+    /** Version 0.1 kept white space and misread UTF-8. What exists under such a name holds data, and stays in use. */
+    private Path path(String name, Given given, String rule) {
+        String meant = given.stripped();
+        for (String earlier : List.of(given.latin1(), given.latin1().trim())) {
+            // File, unlike Path, takes a name that the locale cannot encode.
+            if (!earlier.equals(meant) && new File(earlier).exists()) {
+                doubts.add(name + ": using \"" + earlier.replaceAll("\\p{Cc}", "?") + "\", which exists (expected: \""
+                        + meant + "\"; stop the server and rename it; from " + given.origin() + ")");
+                return path(name, earlier, given, rule);
+            }
+        }
+        return path(name, meant, given, rule);
+    }
+
+    private static Path path(String name, String text, Given given, String rule) {
+        try {
+            return Path.of(text);
+        } catch (InvalidPathException e) {
+            boolean ascii = text.chars().allMatch(c -> c < 0x80);
+            throw refusal(name, text, ascii ? rule : rule + " that the locale can name, as with LC_ALL=C.UTF-8", given);
+        }
     }
 
     InetAddress address(String name, String fallback) {
         Given given = take(name, fallback);
-        String value = given == null ? fallback : given.value().trim();
+        String value = given == null ? fallback : given.stripped();
         try {
             if (!value.isEmpty()) {
                 return InetAddress.getByName(value);
@@ -251,7 +351,7 @@ final class Settings {
         } catch (UnknownHostException e) {
             // refused below, like a blank
         }
-        throw refusal(name, value, "an address of this machine, such as 127.0.0.1 or 0.0.0.0", given);
+        throw refusal(name, value, OWN_ADDRESS, given);
     }
 
     /** The error for a value that is valid by itself but conflicts with another. */
@@ -271,16 +371,10 @@ final class Settings {
         });
     }
 
-    /** Warnings about unused properties that look like typos, and about values in the wrong encoding. Call it last. */
+    /** Warnings about doubtful values, the settings of Nacos, and unused properties that look like typos. Call it last. */
     List<String> warnings() {
-        List<String> lines = new ArrayList<>();
-        byDots.forEach((key, given) -> {
-            if (isMisread(given.value())) {
-                lines.add(given.name()
-                        + ": UTF-8, read as ISO-8859-1 like every file of properties (expected: \\u escapes,"
-                        + " or a file with a byte-order mark; from " + given.origin() + ")");
-            }
-        });
+        List<String> lines = new ArrayList<>(doubts);
+        lines.addAll(nacos.warnings());
         byLetters.forEach((key, given) -> {
             // Without its value: it may be the password of something else.
             if (isUnread(key)) {
@@ -295,13 +389,6 @@ final class Settings {
             }
         });
         return lines;
-    }
-
-    private static boolean isMisread(String value) {
-        return value.chars().anyMatch(c -> c > 0x7F)
-                && value.chars().allMatch(c -> c <= 0xFF)
-                && new String(value.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8).indexOf('\ufffd')
-                        < 0;
     }
 
     private boolean isUnread(String key) {

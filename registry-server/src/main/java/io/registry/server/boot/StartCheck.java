@@ -1,5 +1,9 @@
 package io.registry.server.boot;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -15,6 +19,8 @@ final class StartCheck implements ApplicationListener<ApplicationEnvironmentPrep
 
     private static final Logger LOG = LoggerFactory.getLogger(RegistryServer.class);
 
+    private static final String CONTEXT_PATH = "server.servlet.context-path";
+
     private final String[] args;
 
     StartCheck(String[] args) {
@@ -23,21 +29,54 @@ final class StartCheck implements ApplicationListener<ApplicationEnvironmentPrep
 
     @Override
     public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
-        for (String arg : args) {
-            if (!arg.startsWith("--")) {
-                throw new StartupException("argument: " + arg + " (expected: --name=value)");
-            }
-        }
+        checkArguments();
         ConfigurableEnvironment environment = event.getEnvironment();
         Settings settings = Settings.of(environment);
         RegistryProperties properties = RegistryProperties.read(settings);
+        checkBindable(settings, properties.address());
+        StartLines.starting();
         settings.warnings().forEach(LOG::warn);
+        if (!RegistryNode.CONTEXT_PATH.equals(environment.getProperty(CONTEXT_PATH))) {
+            LOG.warn(
+                    "{}: {} (expected: {}, which members and the commands of the jar call)",
+                    CONTEXT_PATH,
+                    environment.getProperty(CONTEXT_PATH),
+                    RegistryNode.CONTEXT_PATH);
+        }
         Map<String, Object> derived = new HashMap<>();
         derived.put("server.port", properties.port());
         derived.put("server.address", properties.address().getHostAddress());
         derived.put("server.tomcat.max-http-form-post-size", properties.limits().httpBodyBytes());
         derived.put("server.tomcat.max-swallow-size", properties.limits().httpBodyBytes());
         environment.getPropertySources().addFirst(new MapPropertySource("derived from the settings", derived));
+    }
+
+    private void checkArguments() {
+        for (int i = 0; i < args.length; i++) {
+            if (args[i].startsWith("--")) {
+                continue;
+            }
+            if (i > 0 && !args[i - 1].contains("=")) {
+                // Without the value, which may be a secret.
+                throw new StartupException(
+                        "argument: " + args[i - 1] + " and a space (expected: " + args[i - 1] + "=VALUE)");
+            }
+            throw new StartupException("argument: " + args[i].replaceFirst("(?s)=.*", "=...")
+                    + " (expected: --name=value, or first of all a command that --help lists)");
+        }
+    }
+
+    /** All ports share the address, so a failure at any one of them would name the wrong setting. */
+    private static void checkBindable(Settings settings, InetAddress address) {
+        if (address.isMulticastAddress()) {
+            throw settings.refusal("server.address", address.getHostAddress(), Settings.OWN_ADDRESS);
+        }
+        try (Socket probe = new Socket()) {
+            probe.bind(new InetSocketAddress(address, 0));
+        } catch (IOException e) {
+            throw settings.refusal(
+                    "server.address", address.getHostAddress(), Settings.OWN_ADDRESS + "; " + e.getMessage());
+        }
     }
 
     @Override

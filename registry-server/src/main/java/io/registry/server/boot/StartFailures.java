@@ -1,9 +1,9 @@
 package io.registry.server.boot;
 
+import java.net.UnknownHostException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringBootExceptionReporter;
-import org.springframework.boot.web.server.PortInUseException;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
@@ -20,10 +20,11 @@ final class StartFailures implements SpringBootExceptionReporter {
                 LOG.error("not started: {}", cause.getMessage());
                 return true;
             }
-            if (cause instanceof PortInUseException used) {
+            if (cause instanceof UnknownHostException) {
                 LOG.error(
-                        "not started: port {} is in use (expected: a free port, or another --server.port)",
-                        used.getPort());
+                        "not started: the name of this machine has no address: {} (expected: the name in DNS or the"
+                                + " hosts file, or one address in server.address)",
+                        cause.getMessage());
                 return true;
             }
         }

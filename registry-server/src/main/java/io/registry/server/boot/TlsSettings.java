@@ -69,10 +69,10 @@ record TlsSettings(
         Cluster cluster =
                 Cluster.valueOf(settings.choice(CLUSTER, "off", List.of("off", "optional", "preferred", "required"))
                         .toUpperCase(Locale.ROOT));
-        Path certificate = file(settings, CERTIFICATE);
-        Path key = file(settings, PRIVATE_KEY);
-        String password = settings.text("registry.tls.private-key-password", "");
-        Path trust = file(settings, TRUST_CERTIFICATE);
+        Path certificate = settings.optionalPath(CERTIFICATE, "a file");
+        Path key = settings.optionalPath(PRIVATE_KEY, "a file");
+        String password = settings.password("registry.tls.private-key-password");
+        Path trust = settings.optionalPath(TRUST_CERTIFICATE, "a file");
         boolean needed = settings.choice("registry.tls.client-auth", "none", List.of("none", "need"))
                 .equals("need");
         Duration reload = settings.duration(
@@ -95,9 +95,5 @@ record TlsSettings(
         }
         return new TlsSettings(
                 http, grpc, cluster, certificate, key, password.isEmpty() ? null : password, trust, needed, reload);
-    }
-
-    private static @Nullable Path file(Settings settings, String name) {
-        return settings.text(name, "").isEmpty() ? null : settings.directory(name, "");
     }
 }

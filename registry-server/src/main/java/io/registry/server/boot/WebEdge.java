@@ -18,6 +18,7 @@ import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +34,7 @@ import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.GracefulShutdownResult;
 import org.springframework.boot.web.server.Ssl;
 import org.springframework.boot.web.server.WebServer;
+import org.springframework.boot.web.server.WebServerException;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
@@ -43,6 +45,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.web.filter.RequestContextFilter;
 
@@ -57,13 +60,15 @@ class WebEdge {
             ApplicationContext context,
             LifecycleProperties lifecycle)
             throws IOException {
-        TomcatPort port = new TomcatPort((WebServerApplicationContext) context, lifecycle.getTimeoutPerShutdownPhase());
-        return RegistryNode.create(RegistryProperties.of(environment), meters, port);
+        RegistryProperties properties = RegistryProperties.of(environment);
+        TomcatPort port = new TomcatPort(
+                (WebServerApplicationContext) context, properties.port(), lifecycle.getTimeoutPerShutdownPhase());
+        return RegistryNode.create(properties, meters, port);
     }
 
     @Bean
-    NodeLifecycle nodeLifecycle(RegistryNode node) {
-        return new NodeLifecycle(node);
+    NodeLifecycle nodeLifecycle(RegistryNode node, ApplicationContext context) {
+        return new NodeLifecycle(node, (WebServerApplicationContext) context);
     }
 
     @Bean
@@ -185,9 +190,11 @@ class WebEdge {
     static final class NodeLifecycle implements SmartLifecycle, ApplicationListener<ContextClosedEvent> {
 
         private final RegistryNode node;
+        private final WebServerApplicationContext context;
         private volatile boolean running;
 
-        NodeLifecycle(RegistryNode node) {
+        NodeLifecycle(RegistryNode node, WebServerApplicationContext context) {
+            this.context = context;
             this.node = node;
         }
 
@@ -204,6 +211,8 @@ class WebEdge {
                 throw new UncheckedIOException(e);
             }
             running = true;
+            StartLines.serving(
+                    node, Objects.requireNonNull(context.getWebServer()).getPort());
         }
 
         @Override
@@ -223,14 +232,20 @@ class WebEdge {
         }
     }
 
-    private record TomcatPort(WebServerApplicationContext context, Duration drainTimeout)
+    private record TomcatPort(WebServerApplicationContext context, int port, Duration drainTimeout)
             implements RegistryNode.HttpPort {
 
         @Override
         public void open() {
             // Spring would say so only after the start, which lasts until this node is a member of its cluster.
             AvailabilityChangeEvent.publish(context, LivenessState.CORRECT);
-            Objects.requireNonNull(context.getWebServer()).start();
+            try {
+                Objects.requireNonNull(context.getWebServer()).start();
+            } catch (WebServerException e) {
+                throw NestedExceptionUtils.getRootCause(e) instanceof SocketException
+                        ? StartupException.cannotOpen("server.port", port, e)
+                        : e;
+            }
         }
 
         @Override

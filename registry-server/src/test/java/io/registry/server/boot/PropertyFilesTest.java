@@ -9,10 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -53,9 +55,38 @@ class PropertyFilesTest {
         assertThat(properties.cluster().name()).isEqualTo("shop");
     }
 
-    /** It stays what it was: the value may be the name of a directory or the secret of a cluster. */
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "ISO-8859-1"})
+    void aFileWithoutAMarkIsUtf8IfItCanBe(String charset, @TempDir Path directory) throws IOException {
+        Files.writeString(
+                directory.resolve("application.properties"),
+                "word=b\u00fccher\n#---\nregistry.access.admin-password=${word}-\\u00e4\n",
+                Charset.forName(charset));
+
+        Settings settings = settings(directory.toUri());
+
+        assertThat(RegistryProperties.read(settings).access().adminPassword()).isEqualTo("b\u00fccher-\u00e4");
+        assertThat(settings.warnings()).isEmpty();
+    }
+
     @Test
-    void aValueInUtf8WithoutAMarkCausesAWarning(@TempDir Path directory) throws IOException {
+    @EnabledIfSystemProperty(named = "sun.jnu.encoding", matches = "UTF-8")
+    void aDirectoryThatWasCreatedUnderItsMisreadNameStaysInUse(@TempDir Path directory) throws IOException {
+        String name = directory + "/\u6570\u636e";
+        Files.writeString(directory.resolve("application.properties"), "base=" + name + "\nregistry.data-dir=${base}");
+        assertThat(read(directory.toUri()).dataDir()).isEqualTo(Path.of(name));
+
+        Path misread = Path.of(new String(name.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
+        Files.createDirectory(misread);
+
+        Settings settings = settings(directory.toUri());
+        assertThat(RegistryProperties.read(settings).dataDir()).isEqualTo(misread);
+        assertThat(settings.warnings()).singleElement().asString().contains("rename it");
+    }
+
+    /** The Raft log belongs to the name, and members that are not upgraded yet compare it. */
+    @Test
+    void theNameOfAClusterInUtf8WithoutAMarkStaysWithAWarning(@TempDir Path directory) throws IOException {
         Files.writeString(directory.resolve("application.properties"), "registry.cluster.name=b\u00fccher\n");
 
         Settings settings = settings(directory.toUri());
@@ -64,8 +95,7 @@ class PropertyFilesTest {
         assertThat(settings.warnings())
                 .singleElement()
                 .asString()
-                .startsWith("registry.cluster.name: UTF-8, read as ISO-8859-1 like every file of properties"
-                        + " (expected: \\u escapes, or a file with a byte-order mark; from ");
+                .startsWith("registry.cluster.name: UTF-8, read as ISO-8859-1 so that existing clusters keep it");
         Files.writeString(directory.resolve("application.properties"), MARK + "registry.cluster.name=b\u00fccher\n");
         assertThat(read(directory.toUri()).cluster().name()).isEqualTo("b\u00fccher");
     }

@@ -88,7 +88,8 @@ class RegistryNodeTest {
             try (ServerSocket taken = new ServerSocket(node.port() + offset, 1, InetAddress.getLoopbackAddress())) {
                 assertThatThrownBy(node::restart).hasMessageContaining("not started: ");
                 assertThat(node.log().lines())
-                        .anyMatch(line -> line.matches(".*not started: .*" + taken.getLocalPort() + ".*"));
+                        .anyMatch(line -> line.matches(
+                                ".*not started: \\S+port: " + taken.getLocalPort() + " cannot be opened: .*"));
             }
 
             node.restart();
@@ -107,7 +108,7 @@ class RegistryNodeTest {
 
             try (ServerSocket taken = new ServerSocket(node.port() + 1001, 1, InetAddress.getLoopbackAddress())) {
                 assertThatThrownBy(node::restart)
-                        .hasMessageContainingAll("registry.grpc.cluster-port", ":" + taken.getLocalPort());
+                        .hasMessageContainingAll("registry.grpc.cluster-port", ": " + taken.getLocalPort());
             }
 
             assertThat(snapshot).hasBinaryContent(saved);

@@ -417,8 +417,8 @@ class RegistryPropertiesTest {
 
         assertThat(settings.warnings())
                 .containsExactly(
+                        "not used: nacos.core.auth.enabled of Nacos (expected: registry.access.mode, required or open; from commandLineArgs)",
                         "not used: data-dir: d (expected: a property that exists, such as registry.data-dir; from file)",
-                        "not used: nacos.core.auth.enabled: true (expected: a property that exists; from commandLineArgs)",
                         "not used: port: 9999 (expected: a property that exists, such as server.port; from commandLineArgs)",
                         "not used: server.adress: ::1 (expected: a property that exists, such as server.address; from file)",
                         "not used: server.prot: 1 (expected: a property that exists, such as server.port; from commandLineArgs)",

@@ -10,15 +10,21 @@ import io.registry.server.http.HttpCall;
 import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** {@code /v3/admin/core/state/problems}: the cluster's current problems. Not in Nacos. */
 public final class ProblemRoutes {
 
     private final ClusterProblems problems;
+    private final Supplier<@Nullable Problem> starting;
 
-    public ProblemRoutes(ClusterProblems problems) {
+    /** {@code starting} says what this node is waiting for, and gives null once it has started. */
+    public ProblemRoutes(ClusterProblems problems, Supplier<@Nullable Problem> starting) {
         this.problems = problems;
+        this.starting = starting;
     }
 
     public void addTo(Routes routes) {
@@ -27,7 +33,11 @@ public final class ProblemRoutes {
     }
 
     private Answer problems(HttpCall call) {
-        List<ClusterProblems.Report> all = call.await(problems.everywhere());
+        List<ClusterProblems.Report> all = new ArrayList<>(call.await(problems.everywhere()));
+        Problem start = starting.get();
+        if (start != null) {
+            all.add(0, new ClusterProblems.Report(start, List.of(start.subject())));
+        }
         Utf8Json body = new Utf8Json(1024).beginArray();
         for (ClusterProblems.Report seen : all) {
             Problem problem = seen.problem();

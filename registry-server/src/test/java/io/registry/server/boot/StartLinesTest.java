@@ -1,0 +1,48 @@
+package io.registry.server.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.registry.server.cli.AboutCommand;
+import io.registry.server.testkit.SharedServer;
+import io.registry.server.testkit.TestServer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What the operator reads at a start, and at one that fails. */
+@ExtendWith(SharedServer.class)
+class StartLinesTest {
+
+    @Test
+    void theyNameTheVersionTheConsoleAndTheAccessMode(TestServer server) {
+        assertThat(server.log())
+                .contains("starting: registry-server " + AboutCommand.version())
+                .contains("console: " + server.url("/"))
+                .contains("access: open;")
+                .contains("--server.address=0.0.0.0 --registry.access.mode=required");
+    }
+
+    @Test
+    void theAdviceKeepsTheChosenMode() {
+        try (TestServer server = TestServer.start("--registry.access.mode=required")) {
+            assertThat(server.log())
+                    .contains("access: required;", "--server.address=0.0.0.0")
+                    .doesNotContain("--registry.access.mode");
+        }
+    }
+
+    /** 192.0.2.1 is reserved for documentation, so no machine has it. Binding sends nothing. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --server.address=192.0.2.1 --registry.access.mode=open | server.address: 192.0.2.1 (expected: an address of this machine
+            --registry.cluster.secret hush | argument: --registry.cluster.secret and a space (expected: --registry.cluster.secret=VALUE)
+            stauts                         | argument: stauts (expected: --name=value, or first of all a command that --help lists)
+            """)
+    void aFailureIsOneLineThatNamesTheSetting(String arguments, String line) {
+        assertThatThrownBy(() -> TestServer.start(arguments.split(" ", -1)))
+                .hasMessageContaining("not started: " + line)
+                .hasMessageNotContainingAny("\tat ", "hush");
+    }
+}
