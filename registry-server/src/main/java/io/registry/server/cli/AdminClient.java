@@ -2,63 +2,85 @@ package io.registry.server.cli;
 
 import java.io.Console;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The HTTP client through which a command calls a running server.
  *
+ * @param base the URL of the context path
  * @param authorization the value of the {@code Authorization} header; null for none
  */
-record AdminClient(URI base, @Nullable String authorization) {
+record AdminClient(URI base, String user, @Nullable String authorization) {
 
-    static final String SERVER = "--server=";
-    static final String USER = "--user=";
+    static final List<String> OPTIONS = List.of("--server", "--user");
+    static final String PASSWORD = "REGISTRY_ACCESS_ADMIN_PASSWORD";
     static final Duration CONNECT_MAX = Duration.ofSeconds(5);
 
-    private static final String PASSWORD = "REGISTRY_ACCESS_ADMIN_PASSWORD";
-
-    /** Returns the URL of a path on {@code host:port}. */
-    static URI at(String server, String path) {
-        return URI.create("http://" + server + path);
+    @FunctionalInterface
+    interface Call<T> {
+        T with(AdminClient client) throws IOException, InterruptedException;
     }
 
-    /** Removes an option from the arguments and returns its value. */
-    static String option(List<String> arguments, String name, String otherwise) {
-        for (int i = 0; i < arguments.size(); i++) {
-            if (arguments.get(i).startsWith(name)) {
-                return arguments.remove(i).substring(name.length());
-            }
-        }
-        return otherwise;
+    /** Returns a client that does not log in. */
+    static AdminClient of(Arguments arguments) throws UsageError {
+        URI base = ServerUrl.parse(arguments.option("--server", "127.0.0.1:8848"));
+        return new AdminClient(base, arguments.option("--user", "nacos"), null);
     }
 
     /** The password is never an argument, because all users of a machine can see a process's arguments. */
     @SuppressWarnings("SystemConsoleNull") // A missing console and missing input are handled alike.
-    static String authorization(String user) throws CommandFailure {
+    String readPassword() throws CommandFailure {
         String password = System.getenv(PASSWORD);
-        if (password == null || password.isEmpty()) {
-            Console console = System.console();
-            char[] typed = console == null ? null : console.readPassword("password of %s: ", user);
-            if (typed == null) {
-                throw new CommandFailure(
-                        "no password of " + user + " (expected: in the environment variable " + PASSWORD + ")");
-            }
-            password = new String(typed);
+        if (password != null && !password.isEmpty()) {
+            return password;
         }
-        byte[] login = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
-        return "Basic " + Base64.getEncoder().encodeToString(login);
+        Console console = System.console();
+        char[] typed = console == null ? null : console.readPassword("password of %s: ", user);
+        if (typed == null) {
+            throw new CommandFailure(
+                    "no password of " + user + " (expected: in the environment variable " + PASSWORD + ")");
+        }
+        return new String(typed);
     }
 
-    HttpRequest.Builder request(String name) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(base.resolve(name));
+    /**
+     * Makes a call as the user. The server trims the password that it reads from the same variable, so a denied call is
+     * repeated with the trimmed one.
+     */
+    <T> T loggedIn(String password, Call<T> call) throws IOException, InterruptedException {
+        try {
+            return call.with(withPassword(password));
+        } catch (Refusal e) {
+            String trimmed = password.replaceFirst("^\ufeff", "").trim();
+            if (!e.isDenial() || trimmed.equals(password)) {
+                throw e;
+            }
+            return call.with(withPassword(trimmed));
+        }
+    }
+
+    private AdminClient withPassword(String password) {
+        byte[] login = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
+        return new AdminClient(base, user, "Basic " + Base64.getEncoder().encodeToString(login));
+    }
+
+    HttpRequest.Builder request(String path) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(base.resolve(path));
         return authorization == null ? request : request.header("Authorization", authorization);
     }
 
@@ -69,20 +91,56 @@ record AdminClient(URI base, @Nullable String authorization) {
                 .build();
     }
 
-    static <T> HttpResponse<T> send(HttpRequest request, HttpResponse.BodyHandler<T> handler)
+    <T> HttpResponse<T> send(HttpRequest request, HttpResponse.BodyHandler<T> handler)
             throws IOException, InterruptedException {
         try {
             return http().send(request, handler);
         } catch (IOException e) {
-            throw unreachable(request, e);
+            throw unreachable(e);
         }
     }
 
-    static CommandFailure unreachable(HttpRequest request, Throwable why) {
-        return new CommandFailure("no answer of " + request.uri() + ": " + why);
+    /** Returns the {@code data} of a successful response. */
+    static JsonNode data(HttpResponse<byte[]> response) throws CommandFailure {
+        if (response.statusCode() != 200) {
+            throw new Refusal(response.statusCode(), response.body());
+        }
+        JsonNode data;
+        try {
+            data = JsonMapper.shared().readTree(response.body()).path("data");
+        } catch (JacksonException e) {
+            throw new CommandFailure(Refusal.NO_REGISTRY);
+        }
+        if (!data.isContainer()) {
+            throw new CommandFailure(Refusal.NO_REGISTRY);
+        }
+        return data;
     }
 
-    static CommandFailure refused(int status, String answer) {
-        return new CommandFailure("refused with status " + status + ": " + answer);
+    CommandFailure unreachable(Throwable failure) {
+        String port = base.getPort() < 0 ? "; without a port, it is that of " + base.getScheme() + ", not 8848" : "";
+        return new CommandFailure("no answer from " + base + ": " + reason(failure)
+                + " (expected: the HTTP port of a running server in --server" + port + ")");
+    }
+
+    /** Most exceptions of the JDK's client have no message. */
+    private static String reason(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof UnresolvedAddressException) {
+                return "unknown host";
+            }
+            if (cause instanceof GeneralSecurityException) {
+                return "its certificate is not accepted: " + cause.getMessage()
+                        + "; name a trust store with java -Djavax.net.ssl.trustStore=FILE";
+            }
+        }
+        if (failure instanceof HttpTimeoutException) {
+            return "timed out";
+        }
+        if (failure instanceof ConnectException) {
+            return "cannot connect";
+        }
+        String message = failure.getMessage();
+        return message == null ? "the connection was closed" : message.replaceAll("\\P{Print}", "?");
     }
 }

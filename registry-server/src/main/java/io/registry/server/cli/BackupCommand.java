@@ -8,20 +8,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -29,19 +24,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /** Creates, restores and verifies backups. Exits with 0 on success, 1 on failure and 2 on a usage error. */
 public final class BackupCommand {
 
     static final String USAGE = """
-            usage: java -jar registry-server.jar backup [--server=HOST:PORT] [--user=NAME] [--allow-stale] FILE
-                   java -jar registry-server.jar restore [--server=HOST:PORT] [--user=NAME] FILE
+            usage: java -jar registry-server.jar backup [--server=HOST:PORT|URL] [--user=NAME] [--allow-stale] FILE
+                   java -jar registry-server.jar restore [--server=HOST:PORT|URL] [--user=NAME] FILE
                    java -jar registry-server.jar verify-backup FILE
             The password of the user, nacos unless named, is in the environment variable REGISTRY_ACCESS_ADMIN_PASSWORD,
             or asked for.""";
 
     private static final List<String> COMMANDS = List.of("backup", "restore", "verify-backup");
-    private static final String OPS = "/nacos/v3/admin/core/ops/";
+    private static final String OPS = "v3/admin/core/ops/";
+    private static final String ALLOW_STALE = "--allow-stale";
     private static final Pattern PROGRESS = Pattern.compile("\"done\":(\\d+),\"total\":(\\d+)");
     private static final Duration ANSWER_MAX = Duration.ofMinutes(30);
     private static final int CHUNK = 1 << 16;
@@ -62,35 +59,24 @@ public final class BackupCommand {
 
     /** Runs the command, prints to standard output, and returns the exit status. */
     public static int run(String[] args) {
-        return new BackupCommand(System.out).status(args);
+        return run(args, System.out);
+    }
+
+    static int run(String[] args, PrintStream out) {
+        return new BackupCommand(out).status(args);
     }
 
     private int status(String[] args) {
-        List<String> rest = new ArrayList<>(Arrays.asList(args).subList(1, args.length));
-        boolean calls = !args[0].equals("verify-backup");
-        String server = calls ? AdminClient.option(rest, AdminClient.SERVER, "127.0.0.1:8848") : "";
-        String user = calls ? AdminClient.option(rest, AdminClient.USER, "nacos") : "";
-        boolean stale = args[0].equals("backup") && rest.remove("--allow-stale");
-        if (rest.size() != 1 || rest.get(0).startsWith("-")) {
-            out.println(USAGE);
-            return 2;
-        }
         try {
-            Path file = Path.of(rest.get(0));
-            URI base = AdminClient.at(server, OPS);
             switch (args[0]) {
-                case "backup" -> backup(new AdminClient(base, AdminClient.authorization(user)), file, stale);
-                case "restore" -> restore(new AdminClient(base, AdminClient.authorization(user)), file);
-                default -> show(BackupFile.check(file, file.toString()));
+                case "backup" -> backup(new Arguments(args, AdminClient.OPTIONS, List.of(ALLOW_STALE)));
+                case "restore" -> restore(new Arguments(args, AdminClient.OPTIONS, List.of()));
+                default -> show(check(new Arguments(args, List.of(), List.of()).path("FILE")));
             }
             return 0;
-        } catch (CommandFailure e) {
-            out.println(args[0] + " failed: " + e.getMessage());
-        } catch (NoSuchFileException e) {
-            out.println(args[0] + " failed: " + e.getFile() + ": no such file");
         } catch (IOException e) {
-            out.println(args[0] + " failed: " + (e.getMessage() == null ? e.toString() : e.getMessage()));
-        } catch (IllegalArgumentException e) {
+            out.println(args[0] + " failed: " + CommandFailure.describe(e));
+        } catch (UsageError e) {
             out.println(args[0] + ": " + e.getMessage() + "\n" + USAGE);
             return 2;
         } catch (InterruptedException e) {
@@ -100,24 +86,41 @@ public final class BackupCommand {
         return 1;
     }
 
-    private void backup(AdminClient client, Path file, boolean allowStale) throws IOException, InterruptedException {
+    private static BackupFile check(Path file) throws IOException {
+        if (Files.isDirectory(file)) {
+            throw new CommandFailure(file + ": is a directory (expected: a backup file)");
+        }
+        return BackupFile.check(file, file.toString());
+    }
+
+    private void backup(Arguments arguments) throws UsageError, IOException, InterruptedException {
+        AdminClient anonymous = AdminClient.of(arguments);
+        Path file = arguments.path("FILE");
         if (Files.exists(file)) {
             throw new CommandFailure(file + ": already exists (expected: the name of a new file)");
         }
-        HttpRequest request = client.request(allowStale ? "backup?allowStale=true" : "backup")
+        if (!Files.isDirectory(file.toAbsolutePath().resolveSibling(""))) {
+            throw new CommandFailure(file + ": no such directory (expected: a new file in an existing directory)");
+        }
+        boolean stale = arguments.has(ALLOW_STALE);
+        show(anonymous.loggedIn(anonymous.readPassword(), client -> download(client, file, stale)));
+    }
+
+    private BackupFile download(AdminClient client, Path file, boolean allowStale)
+            throws IOException, InterruptedException {
+        HttpRequest request = client.request(OPS + (allowStale ? "backup?allowStale=true" : "backup"))
                 .timeout(ANSWER_MAX)
                 .build();
-        HttpResponse<InputStream> response = AdminClient.send(request, HttpResponse.BodyHandlers.ofInputStream());
+        HttpResponse<InputStream> response = client.send(request, HttpResponse.BodyHandlers.ofInputStream());
         Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
         try (InputStream in = response.body()) {
             if (response.statusCode() != 200) {
-                throw AdminClient.refused(
-                        response.statusCode(), new String(in.readNBytes(REFUSAL_BYTES_MAX), StandardCharsets.UTF_8));
+                throw new Refusal(response.statusCode(), in.readNBytes(REFUSAL_BYTES_MAX));
             }
             save(in, response.headers().firstValueAsLong("Content-Length").orElse(0), temporary);
             BackupFile backup = BackupFile.check(temporary, file.toString());
             AtomicFile.replace(temporary, file);
-            show(backup);
+            return backup;
         } finally {
             Files.deleteIfExists(temporary);
         }
@@ -142,27 +145,40 @@ public final class BackupCommand {
         }
     }
 
-    private void restore(AdminClient client, Path file) throws IOException, InterruptedException {
-        BackupFile backup = BackupFile.check(file, file.toString());
+    private void restore(Arguments arguments) throws UsageError, IOException, InterruptedException {
+        AdminClient anonymous = AdminClient.of(arguments);
+        Path file = arguments.path("FILE");
+        BackupFile backup = check(file);
+        String password = anonymous.readPassword();
         show(backup);
-        HttpRequest request = client.request("restore")
+        try {
+            var unused = anonymous.loggedIn(password, client -> upload(client, file));
+        } catch (Refusal e) {
+            if (!e.isDenial()) {
+                throw e;
+            }
+            throw new CommandFailure(e.getMessage() + "\nUse the password of the cluster that you restore into. If an"
+                    + " earlier restore got to its last change, the password in the backup applies.");
+        }
+        long changes = backup.counts().changes();
+        out.println("restore: " + changes + " of " + changes + " changes");
+        out.println("the users and passwords of the backup apply from now on");
+        out.println("restored: " + file);
+    }
+
+    private JsonNode upload(AdminClient client, Path file) throws IOException, InterruptedException {
+        HttpRequest request = client.request(OPS + "restore")
                 .timeout(ANSWER_MAX)
                 .header("Content-Type", "application/octet-stream")
                 .POST(HttpRequest.BodyPublishers.ofFile(file))
                 .build();
         HttpClient http = AdminClient.http();
-        CompletableFuture<HttpResponse<String>> answer = http.sendAsync(request, HttpResponse.BodyHandlers.ofString());
+        CompletableFuture<HttpResponse<byte[]>> answer =
+                http.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray());
         String shown = "";
         while (true) {
             try {
-                HttpResponse<String> response = answer.get(500, TimeUnit.MILLISECONDS);
-                if (response.statusCode() != 200) {
-                    throw AdminClient.refused(response.statusCode(), response.body());
-                }
-                out.println("restore: " + backup.counts().changes() + " of "
-                        + backup.counts().changes() + " changes");
-                out.println("restored: " + file);
-                return;
+                return AdminClient.data(answer.get(500, TimeUnit.MILLISECONDS));
             } catch (TimeoutException e) {
                 String now = progress(http, client);
                 if (!now.equals(shown)) {
@@ -170,14 +186,14 @@ public final class BackupCommand {
                 }
                 shown = now;
             } catch (ExecutionException e) {
-                throw AdminClient.unreachable(request, e.getCause() == null ? e : e.getCause());
+                throw client.unreachable(e.getCause() == null ? e : e.getCause());
             }
         }
     }
 
     private static String progress(HttpClient http, AdminClient client) throws InterruptedException {
         HttpRequest request =
-                client.request("restore").timeout(AdminClient.CONNECT_MAX).build();
+                client.request(OPS + "restore").timeout(AdminClient.CONNECT_MAX).build();
         try {
             Matcher progress = PROGRESS.matcher(
                     http.send(request, HttpResponse.BodyHandlers.ofString()).body());

@@ -7,13 +7,9 @@ import io.registry.server.raft.ForcedCluster;
 import io.registry.server.storage.NodeIdentity;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
@@ -38,18 +34,19 @@ public final class ForceNewClusterCommand {
 
     /** Runs the command, prints to standard output, and returns the exit status. */
     public static int run(String[] args) {
-        PrintStream out = System.out;
-        List<String> rest = new ArrayList<>(Arrays.asList(args).subList(1, args.length));
-        boolean confirmed = rest.remove("--yes");
-        if (rest.size() != 1 || rest.get(0).startsWith("-")) {
-            out.println(USAGE);
-            return 2;
-        }
+        return run(args, System.out);
+    }
+
+    static int run(String[] args, PrintStream out) {
         try {
-            new ForceNewClusterCommand(out).recover(Path.of(rest.get(0)), confirmed);
+            Arguments arguments = new Arguments(args, List.of(), List.of("--yes"));
+            new ForceNewClusterCommand(out).recover(arguments.path("DATA-DIRECTORY"), arguments.has("--yes"));
             return 0;
-        } catch (IOException | InvalidPathException e) {
-            out.println(NAME + " failed: " + (e instanceof FileSystemException ? e.toString() : e.getMessage()));
+        } catch (UsageError e) {
+            out.println(NAME + ": " + e.getMessage() + "\n" + USAGE);
+            return 2;
+        } catch (IOException e) {
+            out.println(NAME + " failed: " + CommandFailure.describe(e));
             return 1;
         }
     }

@@ -79,7 +79,7 @@ public final class PrivateFiles {
     }
 
     /** Describes a failure. Most of these exceptions have only the file name as their message. */
-    static String reason(FileSystemException failure) {
+    public static String reason(FileSystemException failure) {
         String why = failure.getReason();
         if (why == null) {
             why = failure instanceof AccessDeniedException

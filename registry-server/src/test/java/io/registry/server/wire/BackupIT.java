@@ -58,7 +58,9 @@ class BackupIT {
 
             Ended restored = command("restore", "--server=" + fresh.address(), file.toString());
             assertThat(restored.status).as(restored.output).isZero();
-            assertThat(restored.output).containsPattern("restore: (\\d+) of \\1 changes");
+            assertThat(restored.output)
+                    .containsPattern("restore: (\\d+) of \\1 changes")
+                    .contains("passwords of the backup apply");
             assertSame(old, fresh);
             fresh.kill();
             fresh.restart();

@@ -1,0 +1,46 @@
+package io.registry.server.cli;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Locale;
+
+/** Reads the value of {@code --server}. */
+final class ServerUrl {
+
+    private static final int PORT_MAX = 65_535;
+
+    private ServerUrl() {}
+
+    /**
+     * Returns the URL of the context path, with a slash at its end. Accepts {@code host:port} and any URL of the
+     * server, such as the console's. A path before {@code /nacos} is that of a proxy, and stays.
+     */
+    static URI parse(String server) throws UsageError {
+        if (server.contains("@")) {
+            throw new UsageError("--server: contains a login (expected: the user in --user, and the password in the"
+                    + " environment variable " + AdminClient.PASSWORD + ")");
+        }
+        // The query of a pasted URL may hold a token.
+        String text = server.replaceFirst("[?#].*", "");
+        if (text.contains(",")) {
+            throw new UsageError("--server: " + text + " (expected: one address; any member will do)");
+        }
+        URI url;
+        try {
+            url = new URI(text.contains("://") ? text : "http://" + text);
+        } catch (URISyntaxException e) {
+            throw malformed(text);
+        }
+        String scheme = String.valueOf(url.getScheme()).toLowerCase(Locale.ROOT);
+        if (!scheme.matches("https?") || url.getHost() == null || url.getPort() == 0 || url.getPort() > PORT_MAX) {
+            throw malformed(text);
+        }
+        String prefix = url.getRawPath().replaceFirst("/nacos(/.*)?$|/+$", "");
+        return URI.create(scheme + "://" + url.getRawAuthority() + prefix + "/nacos/");
+    }
+
+    private static UsageError malformed(String text) {
+        return new UsageError("--server: " + text + " (expected: HOST:PORT, [IPV6]:PORT, or an http or https URL"
+                + (text.contains("_") ? "; a host name has no underscore)" : ")"));
+    }
+}
