@@ -55,7 +55,7 @@ record AccessSettings(
     static AccessSettings read(Settings settings, InetAddress address) {
         String password = settings.password(ADMIN_PASSWORD);
         if (!password.isEmpty()) {
-            if (password.length() < ADMIN_PASSWORD_MIN) {
+            if (settings.latin1Length(ADMIN_PASSWORD) < ADMIN_PASSWORD_MIN) {
                 throw settings.refusal(ADMIN_PASSWORD, "***", "at least " + ADMIN_PASSWORD_MIN + " characters");
             }
             try {

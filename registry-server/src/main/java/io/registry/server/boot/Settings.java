@@ -298,6 +298,12 @@ final class Settings {
         return value;
     }
 
+    /** Returns the length of a value as version 0.1 counted it, so that what passed a minimum then still does. */
+    int latin1Length(String name) {
+        Given given = find(name);
+        return given == null ? 0 : given.latin1().trim().length();
+    }
+
     boolean isSet(String name) {
         return find(name) != null;
     }

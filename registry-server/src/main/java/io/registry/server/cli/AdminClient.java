@@ -141,6 +141,10 @@ record AdminClient(URI base, String user, @Nullable String authorization) {
             return "cannot connect";
         }
         String message = failure.getMessage();
-        return message == null ? "the connection was closed" : message.replaceAll("\\P{Print}", "?");
+        if (message == null) {
+            return "the connection was closed";
+        }
+        // The message then quotes what was received.
+        return message.contains("status line") ? "not HTTP/1.1; it may be the gRPC port" : message;
     }
 }

@@ -70,6 +70,14 @@ class PropertyFilesTest {
     }
 
     @Test
+    void aPasswordThatWasLongEnoughAsBytesStillStartsTheServer(@TempDir Path directory) throws IOException {
+        String password = "\u6570\u636e\u5bc6\u7801";
+        Files.writeString(directory.resolve("application.properties"), "registry.access.admin-password=" + password);
+
+        assertThat(read(directory.toUri()).access().adminPassword()).isEqualTo(password);
+    }
+
+    @Test
     @EnabledIfSystemProperty(named = "sun.jnu.encoding", matches = "UTF-8")
     void aDirectoryThatWasCreatedUnderItsMisreadNameStaysInUse(@TempDir Path directory) throws IOException {
         String name = directory + "/\u6570\u636e";
