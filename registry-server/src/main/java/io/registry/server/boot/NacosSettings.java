@@ -41,6 +41,12 @@ final class NacosSettings {
             new Row("NACOS_REPLICAS", "registry.cluster.expect"),
             new Row("NACOS_(APPLICATION|SERVER|SERVER_MAIN)_PORT", "server.port"),
             new Row("NACOS_CONSOLE_(PORT|CONTEXTPATH)", "server.port; the console is there, at /nacos/"),
+            new Row("NACOS_NAMING_PUSH_PUSHTASKDELAY", "registry.push.gather"),
+            new Row("NACOS_NAMING_CLEAN_EMPTY_SERVICE_EXPIRED_TIME", "registry.empty-service.expire-after"),
+            new Row("NACOS_NAMING_CLEAN_EXPIRED_METADATA_EXPIRED_TIME", "registry.override.incarnation-gap"),
+            new Row("NACOS_REMOTE_SERVER_GRPC_SDK_MAX_INBOUND_MESSAGE_SIZE", "registry.limits.grpc-message"),
+            new Row("NACOS_REMOTE_SERVER_RPC_TLS_.*", "registry.tls.grpc and its certificate"),
+            new Row("NACOS_PROMETHEUS_METRICS_ENABLED", "registry.prometheus-sd.enabled"),
             new Row("JVM_(XMS|XMX|XMN|MS|MMS)|JAVA_OPT|JAVA_OPT_EXT", "JAVA_OPTS for the start script"),
             new Row(
                     "MYSQL_(SERVICE|DATABASE)_.*|DB_(POOL_.*|NUM|(URL|USER|PASSWORD)_\\d+)|EMBEDDED_STORAGE"
@@ -49,7 +55,7 @@ final class NacosSettings {
             new Row(
                     "NACOS_(AUTH|AI|CORE|CONSOLE|NAMING|CONFIG|REMOTE|SECURITY)_.*|FUNCTION_MODE|TOMCAT_ACCESSLOG_ENABLED"
                             + "|NACOS_(DEBUG|DEPLOYMENT_TYPE|EXT_PLUGIN_DIRS)",
-                    "nothing; this server has no such setting"));
+                    "none, or a setting from docs/settings.md"));
 
     /** Other products use these variables too, so they count only beside one that is certainly meant for Nacos. */
     private static final Pattern AMBIGUOUS =
