@@ -1,7 +1,6 @@
 package io.registry.server.boot;
 
 import io.registry.server.cluster.ClusterMember;
-import io.registry.server.cluster.MemberLookup;
 import io.registry.server.cluster.Problem;
 import io.registry.server.core.command.Readiness;
 import java.util.List;
@@ -28,13 +27,12 @@ final class StartProgress {
 
     /** One sentence. */
     static String describe(RegistryNode node) {
-        MemberLookup lookup = node.properties.cluster().lookup();
         List<ClusterMember> members = node.membership.members();
-        if (lookup == null || node.membership.includesSelf()) {
+        if (node.properties.cluster().alone() || node.membership.includesSelf()) {
             return "It is loading its state.";
         }
         if (members.isEmpty()) {
-            return "To form the cluster it is waiting for all of " + lookup.describe() + ".";
+            return "To form the cluster it is waiting for " + node.raft.waitingFor() + ".";
         }
         return "It is waiting to be added to the cluster of "
                 + String.join(", ", members.stream().map(ClusterMember::http).toList()) + ".";

@@ -44,7 +44,7 @@ final class Group implements Closeable {
     private final GroupConfig group;
     private final GroupMembership membership;
     private volatile List<String> wanted = List.of();
-    private String waitingFor = "";
+    private volatile String waitingFor = "";
 
     Group(RaftConfig config, GroupConfig group, GroupMembership membership) {
         this.self = config.self();
@@ -57,6 +57,11 @@ final class Group implements Closeable {
     /** Returns the addresses with which this node would form a group. Thread-safe. */
     List<String> wanted() {
         return wanted;
+    }
+
+    /** Returns what the latest attempt to form the group was missing. Thread-safe. */
+    String waitingFor() {
+        return waitingFor.isEmpty() ? where() : waitingFor;
     }
 
     /** Repeats the member lookup, so that its errors are logged before the addresses are needed. */

@@ -529,6 +529,11 @@ public final class RaftLog implements PersistentLog {
         return membership.leader().equals(Optional.of(membership.self()));
     }
 
+    /** Returns what keeps this node from forming its cluster, while it knows no members. */
+    public String waitingFor() {
+        return group == null ? "" : group.group().waitingFor();
+    }
+
     @Override
     public String describe() {
         String where = group == null
