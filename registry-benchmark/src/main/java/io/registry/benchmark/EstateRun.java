@@ -108,15 +108,18 @@ final class EstateRun {
         Collections.shuffle(apps, new Random(0));
         int count = options.redeployed();
         long intervalNanos = TimeUnit.SECONDS.toNanos(options.redeploySeconds) / count;
-        long start = System.nanoTime();
+        long beganNanos = System.nanoTime();
         List<CompletableFuture<?>> started = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            TimeUnit.NANOSECONDS.sleep(start + (i + 1) * intervalNanos - System.nanoTime());
+            TimeUnit.NANOSECONDS.sleep(beganNanos + (i + 1) * intervalNanos - System.nanoTime());
             clients.throwIfFailed();
             onStart.accept(i);
             started.add(estate.start(apps.get(i)));
+            clients.watch(started.get(i));
         }
-        clients.run(count, count, started::get);
+        for (CompletableFuture<?> start : started) {
+            clients.await(start);
+        }
     }
 
     private void rest() throws InterruptedException {

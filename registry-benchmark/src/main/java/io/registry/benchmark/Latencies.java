@@ -25,7 +25,8 @@ final class Latencies {
         target.report(row + ", p50 (ms)", millis(50));
         target.report(row + ", p99 (ms)", millis(99));
         if (micros.getTotalCount() == 0) {
-            target.table().note(target.server().name(), "no samples for \"" + row + "\"");
+            target.table()
+                    .note(target.server().name(), "no figure for \"" + row + "\", since nobody had subscribed yet");
         }
     }
 }

@@ -161,7 +161,7 @@ final class Options {
 
     /** Returns the sizes that the chosen scenarios use. */
     String describe() {
-        List<String> parts = new ArrayList<>(List.of("warm-up: " + warmUp + " rounds"));
+        List<String> parts = new ArrayList<>(List.of("warm-up rounds: " + warmUp));
         if (runs(CALLS, CONFIGURATION)) {
             parts.add("calls: median of " + rounds + " rounds of up to " + calls + ", " + Clients.IN_FLIGHT
                     + " in flight");
