@@ -325,7 +325,7 @@ record RegistryProperties(
         static Push read(Settings settings) {
             return new Push(
                     settings.duration("registry.push.gather", Duration.ofMillis(20), Duration.ZERO, MINUTE),
-                    settings.duration("registry.push.max-delay", Duration.ofSeconds(4), Duration.ZERO, MINUTE),
+                    settings.duration("registry.push.max-delay", Duration.ofMillis(3_500), Duration.ZERO, MINUTE),
                     settings.duration("registry.push.settle", Duration.ofMillis(50), Duration.ZERO, SECOND),
                     settings.duration(
                             "registry.push.ack-timeout", Duration.ofSeconds(5), Duration.ofMillis(100), MINUTE),

@@ -91,7 +91,7 @@ class RegistryPropertiesTest {
         expected.put("registry.limits.loop-queue", "65536");
         expected.put("registry.limits.subscriptions", "256MB");
         expected.put("registry.push.gather", "20ms");
-        expected.put("registry.push.max-delay", "4s");
+        expected.put("registry.push.max-delay", "3500ms");
         expected.put("registry.push.settle", "50ms");
         expected.put("registry.push.ack-timeout", "5s");
         expected.put("registry.push.retry-delay", "1s");

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code bin/registry} decides, with a stand-in for the JVM. {@link ReleaseArchiveIT} runs the real one. */
@@ -27,7 +28,7 @@ class StartScriptTest {
     private static final String JAVA = """
             #!/bin/sh
             case "$*" in
-                -version) echo 'openjdk version "17.0.15"' >&2 ;;
+                -version) printf 'openjdk version "%s"\\n%s\\n' "${JVM_VERSION-17.0.15}" "$JVM_NAME" >&2 ;;
                 *jarmode=tools*) mkdir app ;;
                 *ArchiveClassesAtExit*)
                     env >>"$JAVA_HOME/training"
@@ -86,6 +87,23 @@ class StartScriptTest {
         assertThat(second.arguments()).isEqualTo(first.arguments());
         assertThat(bin.toFile().list())
                 .containsExactlyInAnyOrder("registry", cache(bin).getFileName().toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "17.0.15, OpenJDK 64-Bit Server VM, true, true",
+        "21.0.4, OpenJDK 64-Bit Server VM, true, false",
+        "17.0.15, OpenJDK Client VM, false, false"
+    })
+    void aJvmGetsOnlyOptionsThatItHas(String version, String name, boolean inlining, boolean refinement)
+            throws Exception {
+        variables.put("JVM_VERSION", version);
+        variables.put("JVM_NAME", name);
+
+        String arguments = run().arguments();
+
+        assertThat(arguments.contains("-XX:FreqInlineSize=")).isEqualTo(inlining);
+        assertThat(arguments.contains("-XX:G1ConcRefinementGreenZone=")).isEqualTo(refinement);
     }
 
     @Test

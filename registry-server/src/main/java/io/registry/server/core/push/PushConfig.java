@@ -24,7 +24,7 @@ public record PushConfig(
     public static PushConfig defaults() {
         return new PushConfig(
                 Duration.ofMillis(20),
-                Duration.ofSeconds(4),
+                Duration.ofMillis(3_500),
                 Duration.ofMillis(50),
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(1),
