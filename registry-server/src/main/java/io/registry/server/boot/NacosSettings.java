@@ -69,7 +69,8 @@ final class NacosSettings {
     /** Notes a variable or property if it is one of Nacos, and returns whether it is. */
     boolean note(String name, String value, String origin, boolean variable) {
         String key = key(name);
-        boolean property = !variable && name.contains(".");
+        // Not service.name and the like, which only its variables resemble.
+        boolean property = !variable && name.contains(".") && key.matches("(NACOS|DB|SPRING)_.*");
         boolean known = ROWS.stream().anyMatch(row -> row.names().matcher(key).matches());
         if (!(variable ? known : property && (known || key.startsWith("NACOS_")))) {
             return false;

@@ -298,7 +298,7 @@ final class RegistryNode {
                 log,
                 systemClock,
                 audit.andThen(denied).andThen(recent),
-                () -> StartProgress.describe(this));
+                () -> StartProgress.outline(this));
         problems = ProblemSources.watch(
                 core, threads, membership, unhealthy, denied, raft, backups, tls, audit, info, capacity);
 

@@ -135,10 +135,15 @@ public class RegistryServer {
         System.exit(status);
     }
 
+    /** Returns whether this is the build's ahead-of-time step, which runs {@link #main} but starts no node. */
+    static boolean isGeneratingBeans() {
+        return System.getProperty("spring.aot.processing") != null;
+    }
+
     /** Uses the ahead-of-time bean definitions if the build has generated them. */
     private static void usePreparedBeans() {
         // During generation, those of an earlier build may still be on the class path.
-        if (System.getProperty("spring.aot.processing") == null
+        if (!isGeneratingBeans()
                 && System.getProperty("spring.aot.enabled") == null
                 && RegistryServer.class.getClassLoader().getResource(PREPARED.replace('.', '/') + ".class") != null) {
             System.setProperty("spring.aot.enabled", "true");

@@ -330,8 +330,11 @@ final class Settings {
         for (String earlier : List.of(given.latin1(), given.latin1().trim())) {
             // File, unlike Path, takes a name that the locale cannot encode.
             if (!earlier.equals(meant) && new File(earlier).exists()) {
+                String remedy = new File(meant).exists()
+                        ? ", which exists too; stop the server, and keep only the right one, under this name"
+                        : "; stop the server and rename it";
                 doubts.add(name + ": using \"" + earlier.replaceAll("\\p{Cc}", "?") + "\", which exists (expected: \""
-                        + meant + "\"; stop the server and rename it; from " + given.origin() + ")");
+                        + meant + "\"" + remedy + "; from " + given.origin() + ")");
                 return path(name, earlier, given, rule);
             }
         }

@@ -34,14 +34,10 @@ final class StartCheck implements ApplicationListener<ApplicationEnvironmentPrep
         Settings settings = Settings.of(environment);
         RegistryProperties properties = RegistryProperties.read(settings);
         checkBindable(settings, properties.address());
-        StartLines.starting();
-        settings.warnings().forEach(LOG::warn);
-        if (!RegistryNode.CONTEXT_PATH.equals(environment.getProperty(CONTEXT_PATH))) {
-            LOG.warn(
-                    "{}: {} (expected: {}, which members and the commands of the jar call)",
-                    CONTEXT_PATH,
-                    environment.getProperty(CONTEXT_PATH),
-                    RegistryNode.CONTEXT_PATH);
+        if (!RegistryServer.isGeneratingBeans()) {
+            StartLines.starting();
+            settings.warnings().forEach(LOG::warn);
+            checkContextPath(environment.getProperty(CONTEXT_PATH, ""));
         }
         Map<String, Object> derived = new HashMap<>();
         derived.put("server.port", properties.port());
@@ -49,6 +45,17 @@ final class StartCheck implements ApplicationListener<ApplicationEnvironmentPrep
         derived.put("server.tomcat.max-http-form-post-size", properties.limits().httpBodyBytes());
         derived.put("server.tomcat.max-swallow-size", properties.limits().httpBodyBytes());
         environment.getPropertySources().addFirst(new MapPropertySource("derived from the settings", derived));
+    }
+
+    private static void checkContextPath(String path) {
+        // As Spring reads it.
+        if (!path.strip().replaceFirst("/$", "").equals(RegistryNode.CONTEXT_PATH)) {
+            LOG.warn(
+                    "{}: {} (expected: {}, which members and the commands of the jar call)",
+                    CONTEXT_PATH,
+                    path,
+                    RegistryNode.CONTEXT_PATH);
+        }
     }
 
     private void checkArguments() {

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 /** Says what a node that does not serve yet is waiting for. Any thread. */
 final class StartProgress {
 
+    private static final String LOADING = "It is loading its state.";
+
     private StartProgress() {}
 
     /** Returns null once the node has started. Not polled like other problems, so that it ends with the start. */
@@ -25,11 +27,21 @@ final class StartProgress {
                 node.info.startedMillis());
     }
 
+    /** One sentence for callers who are not logged in: it names no member, file or connection error. */
+    static String outline(RegistryNode node) {
+        if (node.properties.cluster().alone() || node.membership.includesSelf()) {
+            return LOADING;
+        }
+        return node.membership.members().isEmpty()
+                ? "To form the cluster it is waiting for other members; its log names them."
+                : "It is waiting to be added to its cluster.";
+    }
+
     /** One sentence. */
-    static String describe(RegistryNode node) {
+    private static String describe(RegistryNode node) {
         List<ClusterMember> members = node.membership.members();
         if (node.properties.cluster().alone() || node.membership.includesSelf()) {
-            return "It is loading its state.";
+            return LOADING;
         }
         if (members.isEmpty()) {
             return "To form the cluster it is waiting for " + node.raft.waitingFor() + ".";

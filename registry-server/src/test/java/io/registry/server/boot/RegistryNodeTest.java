@@ -34,6 +34,7 @@ class RegistryNodeTest {
     @ValueSource(strings = {"grpc", "http"})
     void threeNodesReplicateBothKindsAndReportTheReleasedMetrics(String transport) throws IOException {
         try (TestCluster cluster = TestCluster.start(3, "--registry.distro.transport=" + transport)) {
+            assertThat(cluster.nodes()).allMatch(node -> node.log().contains("first password of the administrator"));
             assertThat(send(cluster.node(0), "POST", INSTANCE + "persistent&ephemeral=false"))
                     .isEqualTo("ok");
             assertThat(send(cluster.node(1), "POST", INSTANCE + "ephemeral")).isEqualTo("ok");

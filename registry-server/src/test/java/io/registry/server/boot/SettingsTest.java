@@ -64,6 +64,19 @@ class SettingsTest {
 
     @Test
     void dataThatAlreadyLivesUnderANameWithASpaceStaysInUse(@TempDir Path directory) throws IOException {
+        Path spaced = Files.createDirectory(directory.resolve("data "));
+        Settings settings = Settings.of(Map.of("registry.data-dir", spaced.toString()));
+
+        assertThat(RegistryProperties.read(settings).dataDir()).isEqualTo(spaced);
+        assertThat(settings.warnings())
+                .singleElement()
+                .asString()
+                .startsWith("registry.data-dir: using \"" + spaced + "\", which exists")
+                .contains("rename it");
+    }
+
+    @Test
+    void whereBothNamesExistTheOperatorIsToldToChoose(@TempDir Path directory) throws IOException {
         Files.createDirectory(directory.resolve("data"));
         Path spaced = Files.createDirectory(directory.resolve("data "));
         Settings settings = Settings.of(Map.of("registry.data-dir", spaced.toString()));
@@ -72,7 +85,8 @@ class SettingsTest {
         assertThat(settings.warnings())
                 .singleElement()
                 .asString()
-                .startsWith("registry.data-dir: using \"" + spaced + "\", which exists");
+                .contains("which exists too")
+                .doesNotContain("rename it");
     }
 
     @Test
@@ -131,6 +145,12 @@ class SettingsTest {
                 .hasSize(2)
                 .anyMatch(line -> line.startsWith("not used: MODE of Nacos"))
                 .anyMatch(line -> line.startsWith("not used: MYSQL_SERVICE_HOST, MYSQL_SERVICE_PASSWORD of Nacos"));
+    }
+
+    @Test
+    void aPropertyThatOnlyResemblesAVariableOfNacosIsNotOne() {
+        assertThat(warnings(new MapPropertySource("system", Map.of("service.name", "registry", "domain.name", "a"))))
+                .isEmpty();
     }
 
     private static Map<String, String> all() {

@@ -25,11 +25,12 @@ class StartLinesTest {
     }
 
     @Test
-    void theAdviceKeepsTheChosenMode() {
-        try (TestServer server = TestServer.start("--registry.access.mode=required")) {
+    void theyAdviseNothingThatIsAlreadyChosen() {
+        try (TestServer server =
+                TestServer.start("--registry.access.mode=required", "--server.servlet.context-path=/nacos/ ")) {
             assertThat(server.log())
                     .contains("access: required;", "--server.address=0.0.0.0")
-                    .doesNotContain("--registry.access.mode");
+                    .doesNotContain("--registry.access.mode", "context-path");
         }
     }
 

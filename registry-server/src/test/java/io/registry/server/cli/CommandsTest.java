@@ -3,10 +3,10 @@ package io.registry.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.registry.server.boot.RegistryServer;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.SharedServer;
-import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -14,14 +14,22 @@ import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.ConfigurableApplicationContext;
 
 /** The arguments that the commands of the jar take, and what they print when they fail. */
 @ExtendWith(SharedServer.class)
@@ -113,27 +121,55 @@ class CommandsTest {
     }
 
     @Test
-    void statusSaysWhatAFormingClusterWaitsFor() {
-        try (TestCluster cluster = TestCluster.start(2)) {
-            TestServer first = cluster.node(0);
-            TestServer second = cluster.node(1);
-            assertThat(cluster.nodes()).allMatch(node -> node.log().contains("first password of the administrator"));
-            cluster.nodes().forEach(TestServer::stop);
-            cluster.nodes().forEach(TestServer::deleteData);
-            first.launch();
+    void statusNamesTheMissingMemberUnlessThatNeedsALogin(@TempDir Path directory) throws IOException {
+        String open = "127.0.0.1:" + Ports.free();
+        String required = "127.0.0.1:" + Ports.free();
+        String missing = "127.0.0.1:" + Ports.free();
+        Path members = Files.write(directory.resolve("members"), List.of(open, required, missing));
+        List<CompletableFuture<ConfigurableApplicationContext>> nodes = new ArrayList<>();
+        try {
             try {
-                Await.until("status names the missing member", Duration.ofMinutes(1), () -> {
-                    Ended ended = run("status", "--server=" + first.address());
-                    return ended.status() == 1
-                            && ended.output().matches("(?s).*waiting for .*" + second.address() + ".*");
-                });
+                nodes.add(launch(open, "open", members));
+                assertThat(awaitStatus(open, "(?s).*waiting for .*" + missing + ".*")
+                                .status())
+                        .isEqualTo(1);
+
+                nodes.add(launch(required, "required", members));
+                Ended anonymous = awaitStatus(required, ".*server is starting.* To form the cluster .*");
+                assertThat(anonymous.status()).isEqualTo(2);
+                assertThat(anonymous.output()).doesNotContain("127.0.0.1", members.toString());
             } finally {
                 // A node in this JVM stops only after it has started.
-                second.restart();
-                first.awaitReady();
+                Files.write(members, List.of(open, required));
             }
-            assertThat(run("status", "--server=" + first.address()).output()).doesNotContain("is starting");
+            nodes.forEach(CompletableFuture::join);
+            assertThat(run("status", "--server=" + open).output()).doesNotContain("is starting");
+        } finally {
+            nodes.forEach(node -> node.join().close());
         }
+    }
+
+    private static CompletableFuture<ConfigurableApplicationContext> launch(String address, String mode, Path members) {
+        String[] arguments = {
+            "--server.port=" + address.substring(address.indexOf(':') + 1),
+            "--registry.data-dir=" + members.resolveSibling(mode),
+            "--registry.access.mode=" + mode,
+            "--registry.access.admin-password=not-a-real-password",
+            "--registry.cluster.file=" + members,
+            "--registry.cluster.secret=a secret of the tests"
+        };
+        return CompletableFuture.supplyAsync(() -> RegistryServer.start(arguments), task -> new Thread(task).start())
+                .orTimeout(3, TimeUnit.MINUTES);
+    }
+
+    private static Ended awaitStatus(String address, String pattern) {
+        AtomicReference<Ended> last = new AtomicReference<>(new Ended(0, ""));
+        Await.until("status prints " + pattern, Duration.ofMinutes(1), () -> {
+            Ended ended = run("status", "--server=" + address);
+            last.set(ended);
+            return ended.output().matches(pattern);
+        });
+        return Objects.requireNonNull(last.get());
     }
 
     private static Ended run(String... args) {
