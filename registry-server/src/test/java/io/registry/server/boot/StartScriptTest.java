@@ -31,7 +31,7 @@ class StartScriptTest {
                 -version) printf 'openjdk version "%s"\\n%s\\n' "${JVM_VERSION-17.0.15}" "$JVM_NAME" >&2 ;;
                 *jarmode=tools*) mkdir app ;;
                 *ArchiveClassesAtExit*)
-                    env >>"$JAVA_HOME/training"
+                    env >>"${0%/bin/java}/training"
                     [ -z "$TRAINING_FAILS" ] || { echo "$TRAINING_FAILS"; exit 1; }
                     : >../making.aot ;;
                 *) pwd -P; echo "$*"; env | grep ^REGISTRY_; exit 0 ;;
@@ -48,6 +48,7 @@ class StartScriptTest {
     private Path installed;
     private Path bin;
     private Path caller;
+    private Path script;
 
     private record Run(int status, List<String> out, List<String> err) {
 
@@ -70,7 +71,8 @@ class StartScriptTest {
         installed = directory.resolve("with blank");
         bin = Files.createDirectories(installed.resolve("bin"));
         caller = Files.createDirectory(directory.resolve("caller"));
-        Files.copy(Path.of("src/main/scripts/registry"), bin.resolve("registry"));
+        script = Files.copy(Path.of("src/main/scripts/registry"), bin.resolve("registry"));
+        variables.put("JAVA_HOME", directory.resolve("jdk").toString());
         Files.writeString(installed.resolve("registry-server.jar"), "a jar");
         Path java = Files.createDirectories(directory.resolve("jdk/bin")).resolve("java");
         Files.setPosixFilePermissions(Files.writeString(java, JAVA), PosixFilePermissions.fromString("rwx------"));
@@ -187,6 +189,43 @@ class StartScriptTest {
     }
 
     @Test
+    void aScriptBesideItsJarHasNoHomeWhateverIsAboveIt() throws Exception {
+        Files.move(installed.resolve("registry-server.jar"), bin.resolve("registry-server.jar"));
+        Files.createDirectory(installed.resolve("config"));
+
+        assertThat(run().directory()).isEqualTo(caller);
+    }
+
+    @Test
+    void linksToTheScriptLeadToTheInstallation() throws Exception {
+        Files.createDirectory(installed.resolve("config"));
+        Path relative = Files.createSymbolicLink(directory.resolve("link"), directory.relativize(script));
+        script = Files.createSymbolicLink(caller.resolve("registry"), relative);
+
+        Run run = run();
+
+        assertThat(run.directory()).isEqualTo(installed);
+        assertThat(run.arguments()).contains(FROM_ARCHIVE + cache(bin));
+    }
+
+    @Test
+    void aLinkToBinLeadsToTheInstallation() throws Exception {
+        Files.createDirectory(installed.resolve("config"));
+        script = Files.createSymbolicLink(directory.resolve("bin"), bin).resolve("registry");
+
+        assertThat(run().directory()).isEqualTo(installed);
+    }
+
+    @Test
+    void aRelativeJavaHomeStartsInTheCallersDirectory() throws Exception {
+        Files.createDirectory(installed.resolve("config"));
+        variables.put("JAVA_HOME", "jdk");
+        Files.move(directory.resolve("jdk"), caller.resolve("jdk"));
+
+        assertThat(run().arguments()).contains(FROM_ARCHIVE);
+    }
+
+    @Test
     void aHomeThatDoesNotExistFailsTheStart() throws Exception {
         Files.createDirectory(installed.resolve("config"));
         variables.put("REGISTRY_HOME", "nowhere");
@@ -212,8 +251,7 @@ class StartScriptTest {
     }
 
     private Run run(String... arguments) throws IOException, InterruptedException {
-        List<String> command =
-                new ArrayList<>(List.of("sh", bin.resolve("registry").toString()));
+        List<String> command = new ArrayList<>(List.of("sh", script.toString()));
         command.addAll(List.of(arguments));
         Path out = directory.resolve("out");
         Path err = directory.resolve("err");
@@ -223,7 +261,6 @@ class StartScriptTest {
                 .redirectError(err.toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("REGISTRY_"));
         builder.environment().putAll(variables);
-        builder.environment().put("JAVA_HOME", directory.resolve("jdk").toString());
         int status = builder.start().waitFor();
         return new Run(status, Files.readAllLines(out), Files.readAllLines(err));
     }
