@@ -7,12 +7,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipInputStream;
@@ -22,18 +25,21 @@ import org.w3c.dom.Node;
 
 /**
  * Lists the libraries in the server's jar with the licences that their poms declare, followed by every licence and
- * notice file that they carry. Fails for a library with neither. The build runs this file as a script, with the jar,
- * Maven's runtime class path and the file to write.
+ * notice file that they carry, and those that we keep for libraries that leave theirs out. Fails for a library with no
+ * text, unless it has our own licence. The build runs this file as a script, with the jar, Maven's runtime class path,
+ * the directory of the kept texts and the file to write.
  */
 final class ThirdPartyNotices {
 
     private static final Pattern LIBRARY = Pattern.compile("BOOT-INF/lib/((?!registry-).+\\.jar)");
     private static final Pattern CONSOLE = Pattern.compile("BOOT-INF/classes/console/lib/([^/]+)/(.+)");
     private static final Pattern LEGAL = Pattern.compile("(?i).*(licen[sc]e|notice|copying)[^/]*(?<!\\.class)");
+    private static final Pattern APACHE_2 = Pattern.compile("Apache.*2\\.0");
 
     private final Map<String, Path> classPath = new HashMap<>();
     private final Map<String, List<String>> licencesByLibrary = new TreeMap<>();
     private final Map<String, List<String>> placesByText = new LinkedHashMap<>();
+    private final Set<String> librariesWithText = new HashSet<>();
 
     public static void main(String[] args) throws Exception {
         ThirdPartyNotices notices = new ThirdPartyNotices();
@@ -41,7 +47,9 @@ final class ThirdPartyNotices {
             notices.classPath.put(Path.of(each).getFileName().toString(), Path.of(each));
         }
         notices.read(args[0]);
-        Files.writeString(Path.of(args[2]), notices.text());
+        notices.readKept(Path.of(args[2]));
+        notices.referToOurLicence();
+        Files.writeString(Path.of(args[3]), notices.text());
     }
 
     private void read(String server) throws Exception {
@@ -77,10 +85,41 @@ final class ThirdPartyNotices {
         }
     }
 
+    /** {@code NAME.txt} belongs to every library whose file's name starts with {@code NAME-}. */
+    private void readKept(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : files.sorted().toList()) {
+                String name = file.getFileName().toString();
+                String prefix = name.replaceFirst("\\.txt$", "-");
+                List<String> libraries = licencesByLibrary.keySet().stream()
+                        .filter(library -> library.startsWith(prefix))
+                        .toList();
+                if (libraries.isEmpty()) {
+                    throw new IllegalStateException(file + ": unused (expected: a library " + prefix + "*.jar)");
+                }
+                for (String library : libraries) {
+                    add(library, name, Files.readAllBytes(file));
+                }
+            }
+        }
+    }
+
+    private void referToOurLicence() {
+        licencesByLibrary.forEach((library, licences) -> {
+            if (licences.stream().anyMatch(APACHE_2.asPredicate())) {
+                licences.add("See the file LICENSE beside this one");
+            } else if (!librariesWithText.contains(library)) {
+                throw new IllegalStateException(library + ": no text for " + licences
+                        + " (expected: a licence file in the jar, or in src/release/licences)");
+            }
+        });
+    }
+
     private void add(String library, String file, byte[] content) {
         String text = new String(content, UTF_8).replace("\r\n", "\n").strip();
         placesByText.computeIfAbsent(text, any -> new ArrayList<>()).add(library + ": " + file);
         licencesByLibrary.get(library).add("See " + file + " below");
+        librariesWithText.add(library);
     }
 
     /** Returns the licences in the pom beside a jar of a Maven repository, or in the nearest parent that has any. */
@@ -111,9 +150,6 @@ final class ThirdPartyNotices {
     private String text() {
         StringBuilder out = new StringBuilder("registry-server.jar contains these libraries, unchanged.\n");
         licencesByLibrary.forEach((library, licences) -> {
-            if (licences.isEmpty()) {
-                throw new IllegalStateException(library + ": no licence (expected: one in its pom, or a licence file)");
-            }
             out.append('\n').append(library).append('\n');
             licences.forEach(licence -> out.append("    ").append(licence).append('\n'));
         });

@@ -4,8 +4,9 @@
   <target name="archive">
     <property name="name" value="registry-${version}"/>
     <property name="archive" value="${target}/${name}.tar.gz"/>
-    <property name="stage" value="${target}/release"/>
-    <delete dir="${stage}"/>
+    <property name="root" value="${target}/release"/>
+    <property name="stage" value="${root}/${name}"/>
+    <delete dir="${root}"/>
     <!-- Ant would keep one that is newer than the fixed time of its files. -->
     <delete file="${archive}"/>
 
@@ -22,19 +23,21 @@
       <jvmarg line="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"/>
       <arg file="${stage}/registry-server.jar"/>
       <arg pathref="maven.runtime.classpath"/>
+      <arg file="${module}/src/release/licences"/>
       <arg file="${stage}/THIRD-PARTY-NOTICES.txt"/>
     </java>
 
     <!-- Fixed times, modes and owners: the same sources give the same bytes. -->
     <touch datetime="${timestamp}" pattern="yyyy-MM-dd'T'HH:mm:ssX">
-      <fileset dir="${stage}"/>
+      <fileset dir="${root}"/>
     </touch>
+    <!-- Every directory has an entry, or it would get its mode from the umask of whoever unpacks it. -->
     <tar destfile="${archive}" compression="gzip">
-      <tarfileset dir="${stage}" prefix="${name}" includes="bin/*" filemode="755"/>
-      <tarfileset dir="${stage}" prefix="${name}" excludes="bin/**" filemode="644"/>
+      <tarfileset dir="${root}" excludes="*/bin/*" filemode="644"/>
+      <tarfileset dir="${root}" includes="*/bin/*" filemode="755"/>
     </tar>
     <checksum file="${archive}" algorithm="SHA-256" property="sha256"/>
     <echo file="${archive}.sha256" message="${sha256}  ${name}.tar.gz&#10;"/>
-    <delete dir="${stage}"/>
+    <delete dir="${root}"/>
   </target>
 </project>

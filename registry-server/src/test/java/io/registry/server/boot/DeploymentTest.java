@@ -55,6 +55,16 @@ class DeploymentTest {
         assertThat(instruction("ENTRYPOINT")).isEqualTo("[\"bin/registry\"]");
     }
 
+    /** The script goes to REGISTRY_HOME only while the installation still has its sample settings. */
+    @Test
+    void systemdRunsTheServerInItsStateDirectory() {
+        assertThat(read(RELEASE + "registry.service").lines())
+                .contains(
+                        "StateDirectory=registry",
+                        "WorkingDirectory=/var/lib/registry",
+                        "Environment=REGISTRY_HOME=/var/lib/registry");
+    }
+
     @Test
     void composeStartsThreeMembersThatKnowEachOther() {
         Map<String, Object> services = map(compose(), "services");

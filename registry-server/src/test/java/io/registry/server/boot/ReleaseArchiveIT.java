@@ -76,6 +76,24 @@ class ReleaseArchiveIT {
     }
 
     @Test
+    void theNoticesHaveATextForLibrariesThatCarryNone() throws IOException {
+        String notices = Files.readString(unpacked("THIRD-PARTY-NOTICES.txt"));
+
+        String libraries = notices.substring(notices.indexOf("\n\n"), notices.indexOf("\n====="));
+        assertThat(libraries.strip().split("\n\n", -1)).allMatch(library -> library.contains("\n    See "));
+        assertThat(notices).contains("Harold Cooper", "The Prometheus Authors", "github.com/qos-ch/logback");
+    }
+
+    /** Otherwise root's umask could keep the server's user out of it. */
+    @Test
+    void everyDirectoryHasItsMode() throws Exception {
+        assertThat(run("tar", "-tvzf", ARCHIVE.toString()).lines())
+                .filteredOn(entry -> entry.startsWith("drwxr-xr-x"))
+                .map(entry -> entry.substring(entry.indexOf(NAME) + NAME.length()))
+                .containsExactlyInAnyOrder("/", "/bin/", "/config/", "/monitoring/", "/systemd/");
+    }
+
+    @Test
     void itPrintsTheVersionOfThePom() throws Exception {
         assertThat(run(unpacked("bin/registry").toString(), "--version").lines())
                 .contains("registry-server " + VersionTest.VERSION);
