@@ -176,7 +176,7 @@ public final class PushService implements Consumer<RegistryEvent> {
 
     /**
      * Subscribes and returns the current state. A new subscription also gets that state as a push; a repeated one gets
-     * only later changes. If the subscriber's {@link Pusher#limit} does not admit the state, the caller must respond with
+     * the push that was already due, and later changes. If the subscriber's {@link Pusher#limit} does not admit the state, the caller must respond with
      * a refusal; see {@link WithheldLists}.
      */
     public ServiceAnswer subscribe(ClientId client, ServiceKey service, String clusters) {
@@ -198,8 +198,13 @@ public final class PushService implements Consumer<RegistryEvent> {
         // A client that retries after a refusal may read only pushes, like a new subscriber.
         begins |= slot.sentRevision < 0;
         withheld.release(slot);
+        long sentBefore = slot.sentRevision;
         slot.answered(view.past(), answer);
         waits.acknowledged(slot);
+        if (!begins) {
+            // The response cannot replace a push that waits: a client that retries after a reconnect reads only pushes.
+            slot.sentRevision = sentBefore;
+        }
         if (begins && enabled.getAsBoolean()) {
             repeat(slot, view);
         }
@@ -320,7 +325,8 @@ public final class PushService implements Consumer<RegistryEvent> {
         if (event instanceof RegistryEvent.ServiceChanged changed) {
             Topic topic = topics.get(changed.service());
             if (topic != null) {
-                queue.changed(topic, changed.urgent());
+                queue.changed(topic, changed.urgent() || topic.protectionShown);
+                topic.protectionShown = false;
             }
         }
     }
@@ -416,8 +422,7 @@ public final class PushService implements Consumer<RegistryEvent> {
             return NOT_SENT;
         }
         if (slot.dueMillis() > clock.monotonicMillis()) {
-            // The slot has had its turn, so it does not queue again.
-            whenDue(slot, this::tryPush);
+            postpone(slot);
             return NOT_SENT;
         }
         Subscriber subscriber = slot.subscriber;
@@ -434,6 +439,18 @@ public final class PushService implements Consumer<RegistryEvent> {
             whenDue(slot, this::tryPush);
         }
         return NOT_SENT;
+    }
+
+    /** Tries again when the slot is due. It has had its turn, so it does not queue again. */
+    private void postpone(PushSlot slot) {
+        if (slot.postponed) {
+            return;
+        }
+        slot.postponed = true;
+        whenDue(slot, due -> {
+            due.postponed = false;
+            tryPush(due);
+        });
     }
 
     /** Counts and logs a local push failure, which is a bug. The caller retries. */

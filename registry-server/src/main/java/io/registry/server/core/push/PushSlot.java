@@ -47,6 +47,9 @@ final class PushSlot {
     /** No push before this time of the monotonic clock. */
     volatile long settleUntilMillis;
 
+    /** Whether a push that was not yet due has a timer. */
+    boolean postponed;
+
     /** Earliest retry after a failed push, on the monotonic clock. */
     long retryAtMillis;
 
@@ -92,6 +95,7 @@ final class PushSlot {
     void sent(PastView view, ServiceAnswer answer) {
         sentRevision = view.revision();
         pushedRevision = view.revision();
+        topic.protectionShown |= answer.payload().reachProtectionThreshold();
         if (answer.payload().count() > 0) {
             lastNonEmpty = view;
         }

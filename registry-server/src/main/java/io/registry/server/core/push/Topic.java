@@ -22,6 +22,12 @@ final class Topic {
     /** The batch that began last, until it has visited all its slots. */
     volatile @Nullable PushBatch running;
 
+    /**
+     * Whether a list was sent since the last change in which the protection threshold shows unhealthy instances as healthy.
+     * Even an addition may then take them out of traffic.
+     */
+    boolean protectionShown;
+
     /** The earliest start of the next batch. */
     long gatherUntilNanos;
 

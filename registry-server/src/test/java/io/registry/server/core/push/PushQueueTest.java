@@ -6,12 +6,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
+import io.registry.distro.DistroChange;
+import io.registry.distro.model.Cause;
 import io.registry.distro.model.ClientId;
+import io.registry.distro.model.ClientKind;
+import io.registry.distro.model.DistroRecord;
+import io.registry.distro.model.NodeId;
+import io.registry.distro.model.Version;
 import io.registry.server.core.CoreFixture;
+import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.ConnectionDetails;
+import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.command.ConnectionOperator;
 import io.registry.server.core.persistent.InstancePatch;
 import io.registry.server.core.persistent.OverrideTarget;
+import io.registry.server.core.persistent.Selector;
+import io.registry.server.core.persistent.ServiceMetadata;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +36,7 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The push budget of a member, on virtual time. All subscribers share a transport that writes ten pushes per millisecond. */
 @SuppressWarnings("FutureReturnValueIgnored") // on manual time every stage is complete when the call returns
@@ -238,6 +249,64 @@ class PushQueueTest {
         assertThat(follower.isCurrent()).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anAdditionThatLiftsTheProtectionThresholdIsUrgent(boolean protectionWasPushed) {
+        core.operators.services().create(ORDERS, new ServiceMetadata(true, 0.5f, Map.of(), Selector.NONE));
+        register("a", FIRST);
+        Follower early = protectionWasPushed ? subscribe(ORDERS) : null;
+        register("b", SECOND.withHealthy(false));
+        overdraw();
+        Follower follower = early == null ? subscribe(ORDERS) : early;
+
+        // The unhealthy instance was shown as healthy, and now no longer is.
+        register("c", instance("127.0.0.1", 3));
+        run(URGENT_DELAY + POLL, BUSY, tick -> {});
+        assertThat(follower.isCurrent()).isTrue();
+
+        register("d", instance("127.0.0.1", 4));
+        run(2 * URGENT_DELAY, BUSY, tick -> {});
+        assertThat(follower.isCurrent()).isFalse();
+    }
+
+    static Stream<Named<Consumer<PushQueueTest>>> releases() {
+        return Stream.of(
+                Named.of("its client is back without it", PushQueueTest::returnWithAnotherInstance),
+                Named.of("by an operator", t -> t.core.loop.post(() -> t.core.guard.release(ORDERS))));
+    }
+
+    /** Only a replica can bring a lost client back. */
+    private void returnWithAnotherInstance() {
+        NodeId owner = new NodeId("n2");
+        ClientData data = ClientData.EMPTY.with(ORDERS, InstanceBytes.of(instance("127.0.2.1", 1), ORDERS));
+        DistroRecord<ClientData> back = new DistroRecord<>(
+                publisher("p1"),
+                ClientKind.CONNECTION,
+                owner,
+                1,
+                new Version(1, 1, 0, owner, 1),
+                data,
+                Cause.PUBLISHED);
+        core.loop.post(() ->
+                core.services.changed(new DistroChange<>(back.client(), null, back, List.of(ORDERS), Cause.PUBLISHED)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void theReleaseOfARetainedInstanceIsUrgent(Consumer<PushQueueTest> release) {
+        IntStream.rangeClosed(1, 10).forEach(i -> register("p" + i, instance("127.0.1." + i, 1)));
+        Follower follower = subscribe(ORDERS);
+        IntStream.rangeClosed(1, 8).forEach(i -> connections.gone(publisher("p" + i), false));
+        overdraw();
+        assertThat(core.shown(ORDERS)).contains("127.0.1.1:1");
+
+        release.accept(this);
+        assertThat(core.shown(ORDERS)).doesNotContain("127.0.1.1:1");
+        run(URGENT_DELAY + POLL, BUSY, tick -> {});
+
+        assertThat(follower.isCurrent()).isTrue();
+    }
+
     @Test
     void aRemovalOvertakesABatchThatHasBegun() {
         Follower follower = followOrders();
@@ -279,6 +348,50 @@ class PushQueueTest {
         core.time.advance(Duration.ofSeconds(10));
 
         assertThat(List.of(before, after)).allMatch(follower -> follower.pushes == 1 && follower.isCurrent());
+    }
+
+    @Test
+    void aRetriedSubscribeRequestKeepsTheRepeatedPushThatWaits() {
+        followOrders();
+        overdraw();
+        Follower follower = subscribe(ORDERS);
+        run(1_000, BUSY, tick -> {});
+        assertThat(follower.pushes).isZero();
+
+        connections.subscribe(follower.client, ORDERS, "");
+        core.time.advance(Duration.ofSeconds(10));
+
+        assertThat(follower.pushes).isOne();
+    }
+
+    @Test
+    void aRepeatedSubscribeRequestKeepsThePushOfAChangeThatWaits() {
+        Follower follower = followOrders();
+        overdraw();
+        register("c", instance("127.0.0.1", 3));
+
+        connections.subscribe(follower.client, ORDERS, "");
+        core.time.advance(Duration.ofSeconds(10));
+
+        assertThat(follower.isCurrent()).isTrue();
+    }
+
+    @Test
+    void aPushThatWaitsForResponsesHasOneTimerHoweverOftenTheServiceChanges() {
+        Follower follower = followOrders();
+        IntConsumer queryAndChange = tick -> {
+            core.pushes.answering(follower.client, ORDERS);
+            change(ORDERS);
+        };
+        long start = core.loop.turns();
+        run(1_000, 0, queryAndChange);
+        long inFirstSecond = core.loop.turns() - start;
+        run(10_000, 0, queryAndChange);
+
+        long before = core.loop.turns();
+        run(1_000, 0, queryAndChange);
+
+        assertThat(core.loop.turns() - before).isLessThan(2 * inFirstSecond);
     }
 
     @Test
@@ -363,7 +476,7 @@ class PushQueueTest {
 
     private Follower subscribe(ServiceKey service) {
         Follower follower = new Follower(service);
-        ClientId client = new ClientId("f" + clients++);
+        ClientId client = follower.client;
         connections.connected(
                 client, new ConnectionDetails("127.0.0.1", 1, "127.0.0.1", "test", "unknown", Map.of(), 0), follower);
         connections.subscribe(client, service, "");
@@ -404,6 +517,7 @@ class PushQueueTest {
 
     private final class Follower implements Pusher {
 
+        private final ClientId client = new ClientId("f" + clients++);
         private final ServiceKey service;
         private long revision;
         private long behindSince = -1;
