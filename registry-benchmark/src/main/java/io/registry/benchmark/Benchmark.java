@@ -47,7 +47,7 @@ import picocli.CommandLine.Spec;
             "  estate         Applications connect, subscribe and register, all at once; later some are",
             "                 replaced. Meanwhile probe instances come and go in their services, and each",
             "                 client that is subscribed from the request until the change arrives gives",
-            "                 one sample of its latency.",
+            "                 one sample of its latency. CPU and pushes count until the pushes have ended.",
             "  memory         Idle CPU, heap and resident memory with the estate connected. It forces a",
             "                 full collection in the server, through jcmd.",
             "",

@@ -57,6 +57,11 @@ final class Estate {
         return old == null ? registered : registered.thenCompose(done -> old.connection.thenAccept(Connection::close));
     }
 
+    /** Deregisters the instances of an application that has started. */
+    CompletableFuture<?> deregister(int app) {
+        return running.get(app).deregister();
+    }
+
     /** Lets the present subscribers of a service time a change that is about to be sent. */
     void announce(int service, Change change) {
         for (int app = 0; app < shape.apps(); app++) {
@@ -130,6 +135,17 @@ final class Estate {
                 }
                 for (int i = 0; i < shape.instances(); i++) {
                     var request = Requests.register(name(service(i)), instance(i));
+                    steps = steps.thenCompose(done -> opened.call(request));
+                }
+                return steps;
+            });
+        }
+
+        CompletableFuture<?> deregister() {
+            return connection.thenCompose(opened -> {
+                CompletableFuture<?> steps = connection;
+                for (int i = 0; i < shape.instances(); i++) {
+                    var request = Requests.deregister(name(service(i)), instance(i));
                     steps = steps.thenCompose(done -> opened.call(request));
                 }
                 return steps;

@@ -44,9 +44,11 @@ final class EstateRun {
             target.step("warm-up", () -> {
                 run.startAll(app -> {});
                 run.untilAllAreRight();
+                // A server that protects against mass loss would retain them far into the measured estate.
+                clients.run(shape.apps(), options.starting, run.estate::deregister);
             });
         }
-        target.letSettle();
+        target.letRecover();
     }
 
     static void measure(Target target, Options options) throws InterruptedException {
@@ -54,7 +56,7 @@ final class EstateRun {
             EstateRun run = new EstateRun(target, options, "e", options.shape(), clients);
             target.step("estate", run::measure);
         }
-        target.letSettle();
+        target.letRecover();
     }
 
     private void measure() throws InterruptedException {
@@ -71,6 +73,13 @@ final class EstateRun {
         if (options.runs(Scenario.MEMORY)) {
             rest();
         }
+        // Last, since a server may cache its responses. This also covers the services without subscribers.
+        List<Connection> onEachMember =
+                clients.connect(target.server().members().size());
+        Fingerprint[] expected = expected();
+        for (int service = 0; service < expected.length; service++) {
+            clients.untilListed(onEachMember, estate.name(service), expected[service]);
+        }
     }
 
     private void phase(String name, int apps, Starts starts) throws InterruptedException {
@@ -85,8 +94,11 @@ final class EstateRun {
             probes.swap();
             untilAllAreRight();
         });
+        // Pushes that a server has put off are part of its cost, even if they change no list.
+        double trailingCpuSeconds = target.cpuSecondsUntilLastPush(estate::pushes);
+        untilAllAreRight();
         target.report(name + ": until every list is right (s)", cost.seconds());
-        target.report(name + ": CPU (s)", cost.cpuSeconds());
+        target.report(name + ": CPU (s)", cost.cpuSeconds() + trailingCpuSeconds);
         target.report(name + ": pushes", (double) (estate.pushes() - pushesBefore));
         target.report(name + ": pushed (MB)", (estate.pushedBytes() - bytesBefore) / MB);
         if (options.probes > 0) {
@@ -135,10 +147,15 @@ final class EstateRun {
     }
 
     private void untilAllAreRight() throws InterruptedException {
+        Fingerprint[] expected = expected();
+        clients.until(() -> estate.problem(expected));
+    }
+
+    private Fingerprint[] expected() {
         Fingerprint[] expected = estate.registered();
         for (int service = 0; service < expected.length; service++) {
             expected[service] = probes.with(expected[service], service);
         }
-        clients.until(() -> estate.problem(expected));
+        return expected;
     }
 }

@@ -2,6 +2,7 @@ package io.registry.benchmark;
 
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * A server under test, with all that a scenario needs to call it and to report on it.
@@ -20,6 +21,11 @@ record Target(
     private static final Duration QUIET_WITHIN = Duration.ofSeconds(5);
     private static final int QUIET_MILLIS = 200;
     private static final double QUIET_CPU_SECONDS = 0.04;
+
+    /** Longer than the pauses in a server's deferred work, such as the push delay of Nacos. */
+    private static final int LONG_QUIET_MILLIS = 1000;
+
+    private static final int POLL_MILLIS = 20;
 
     /** The time and the server's CPU time that something took. */
     record Cost(double seconds, double cpuSeconds) {}
@@ -51,6 +57,46 @@ record Target(
         do {
             cost = measure(() -> Thread.sleep(QUIET_MILLIS));
         } while (cost.cpuSeconds() > QUIET_CPU_SECONDS && System.nanoTime() - deadline < 0);
+    }
+
+    /** Waits until the server has dealt with the end of an estate, since the next server may share its cores. */
+    void letRecover() throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        double quiet = QUIET_CPU_SECONDS * LONG_QUIET_MILLIS / QUIET_MILLIS;
+        while (measure(() -> Thread.sleep(LONG_QUIET_MILLIS)).cpuSeconds() > quiet) {
+            if (System.nanoTime() - deadline >= 0) {
+                noteLate("still busy", "an estate had ended, which may have burdened later figures");
+                return;
+            }
+        }
+    }
+
+    /** Waits until no more pushes arrive, and returns the server's CPU time up to the last of them. */
+    double cpuSecondsUntilLastPush(LongSupplier pushes) throws InterruptedException {
+        double cpuBefore = processes.cpuSeconds();
+        double cpuAtLast = cpuBefore;
+        long start = System.nanoTime();
+        long seen = pushes.getAsLong();
+        // Counts polls rather than time, so that a pause of this process does not pass for silence.
+        int silentPolls = 0;
+        while (silentPolls++ < LONG_QUIET_MILLIS / POLL_MILLIS) {
+            Thread.sleep(POLL_MILLIS);
+            long count = pushes.getAsLong();
+            if (count != seen) {
+                seen = count;
+                silentPolls = 0;
+                cpuAtLast = processes.cpuSeconds();
+                if (System.nanoTime() - start > timeout.toNanos()) {
+                    noteLate("still pushing", "every list was right; later pushes are not counted");
+                    break;
+                }
+            }
+        }
+        return cpuAtLast - cpuBefore;
+    }
+
+    private void noteLate(String state, String after) {
+        table.note(server.name(), state + " " + timeout.toSeconds() + " s after " + after);
     }
 
     void report(String row, double value) {

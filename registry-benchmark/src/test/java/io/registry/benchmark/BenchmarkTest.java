@@ -12,6 +12,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BenchmarkTest {
 
     private static final String ESTATE = "--scenarios memory --warm-up 0 --apps 1 --services 1 --follows 1 ";
+    private static final String UNFOLLOWED =
+            "--scenarios estate --apps 1 --services 1 --follows 0 --probes 0 --redeploy-seconds 0 ";
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -56,6 +58,25 @@ class BenchmarkTest {
                             + " \\(expected: 1\\)");
             assertThat(outcome.exitCode()).isEqualTo(1);
             assertThat(outcome.out()).isEmpty();
+        }
+    }
+
+    @Test
+    void aWrongListThatNobodySubscribesToEndsTheRun() throws IOException {
+        try (FaultyServer server = new FaultyServer(Fault.FORGETS)) {
+            Outcome outcome = timedOut(UNFOLLOWED + "--warm-up 0 " + server.argument());
+
+            assertThat(outcome.err()).containsPattern("a query of bench\\S+ returns 0 instances \\(expected: 1\\)");
+            assertThat(outcome.exitCode()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void theWarmUpDeregistersSoThatNoServerRetainsItsInstancesAsLost() throws IOException {
+        try (FaultyServer server = new FaultyServer(Fault.REJECTS_DEREGISTRATIONS)) {
+            Outcome outcome = Outcome.of(UNFOLLOWED + "--warm-up 1 " + server.argument());
+
+            assertThat(outcome.err()).contains("faulty, warm-up: InstanceRequest was rejected");
         }
     }
 

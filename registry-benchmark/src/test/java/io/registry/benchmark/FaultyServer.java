@@ -23,6 +23,7 @@ final class FaultyServer implements AutoCloseable {
     enum Fault {
         FORGETS,
         REJECTS_REGISTRATIONS,
+        REJECTS_DEREGISTRATIONS,
         DROPS_CONNECTIONS
     }
 
@@ -76,7 +77,9 @@ final class FaultyServer implements AutoCloseable {
     private void respond(ServerCall<Envelope, OutboundEnvelope> call, Envelope request) {
         received.add(request.type());
         boolean registration = request.type().equals("InstanceRequest");
-        String json = registration && fault == Fault.REJECTS_REGISTRATIONS
+        boolean rejected = (registration && fault == Fault.REJECTS_REGISTRATIONS)
+                || (fault == Fault.REJECTS_DEREGISTRATIONS && new Needle("deregisterInstance").isIn(request));
+        String json = rejected
                 ? "{\"resultCode\":500,\"message\":\"full\"}"
                 : "{\"resultCode\":200,\"serviceInfo\":{\"hosts\":[],\"lastRefTime\":1}}";
         call.sendMessage(OutboundEnvelope.answer("Response", json.getBytes(UTF_8)));
