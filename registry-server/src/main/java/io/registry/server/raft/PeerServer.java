@@ -79,7 +79,8 @@ final class PeerServer implements Closeable {
         threads.execute(this::accept);
     }
 
-    private void accept() {
+    /** Holds the monitor until the port is closed. */
+    private synchronized void accept() {
         while (!server.isClosed()) {
             try {
                 begin(server.accept());
@@ -170,11 +171,14 @@ final class PeerServer implements Closeable {
     @Override
     public void close() throws IOException {
         server.close();
-        for (Socket socket : members) {
-            socket.close();
-        }
-        for (Socket socket : unauthenticated) {
-            socket.close();
+        // The kernel keeps the port bound until the thread that waits in accept has returned.
+        synchronized (this) {
+            for (Socket socket : members) {
+                socket.close();
+            }
+            for (Socket socket : unauthenticated) {
+                socket.close();
+            }
         }
     }
 }

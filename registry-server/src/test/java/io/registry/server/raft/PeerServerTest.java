@@ -59,6 +59,16 @@ class PeerServerTest {
         assertThat(ask(SECRET)).isEqualTo(QUESTION);
     }
 
+    @Test
+    void thePortIsFreeOnceItIsClosed() throws IOException {
+        for (int i = 0; i < 20; i++) {
+            assertThat(ask(SECRET)).isEqualTo(QUESTION);
+            server.close();
+            server = new PeerServer(SECRET, null, (kind, question) -> question, threads);
+            server.open(address);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"another secret of the tests", ""})
     void whoKnowsAnotherOneIsNot(String other) {

@@ -176,8 +176,8 @@ public final class PushService implements Consumer<RegistryEvent> {
 
     /**
      * Subscribes and returns the current state. A new subscription also gets that state as a push; a repeated one gets
-     * the push that was already due, and later changes. If the subscriber's {@link Pusher#limit} does not admit the state, the caller must respond with
-     * a refusal; see {@link WithheldLists}.
+     * the push that was already due, and later changes. If the subscriber's {@link Pusher#limit} does not admit the
+     * state, the caller must respond with a refusal; see {@link WithheldLists}.
      */
     public ServiceAnswer subscribe(ClientId client, ServiceKey service, String clusters) {
         Subscriber subscriber = subscribers.get(client);
