@@ -52,6 +52,7 @@ final class CallsTrial implements Trial {
                 calls / 2,
                 i -> http.query(i, queried(SMALL)).thenAccept(list -> check(list, small)));
         int instances = httpInstances();
+        http.useNextPort();
         httpInstancesRemain = true;
         throughput.measure(
                 "HTTP register",

@@ -20,11 +20,20 @@ final class HttpApi {
     private final Server server;
     private final Executor threads;
     private final int timeoutMillis;
+    private volatile int port = Requests.PORT;
 
     HttpApi(Server server, Executor threads, Duration timeout) {
         this.server = server;
         this.threads = threads;
         this.timeoutMillis = Math.toIntExact(timeout.toMillis());
+    }
+
+    /**
+     * Gives all later instances another port. Nacos remembers an address after its deregistration, and loses a new
+     * registration there that coincides with the expiry of that memory.
+     */
+    void useNextPort() {
+        port = port + 1;
     }
 
     CompletableFuture<InstanceList> query(int member, String service) {
@@ -53,9 +62,9 @@ final class HttpApi {
         return "?namespaceId=public&serviceName=" + Requests.GROUP + "%40%40" + service;
     }
 
-    private static String of(String service, int instance) {
+    private String of(String service, int instance) {
         return of(service) + "&clusterName=DEFAULT&ephemeral=true&ip=" + InstanceList.address(instance) + "&port="
-                + Requests.PORT;
+                + port;
     }
 
     private CompletableFuture<byte[]> call(int member, String method, String rest) {
