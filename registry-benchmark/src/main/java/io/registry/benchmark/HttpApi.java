@@ -11,6 +11,7 @@ import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** The calls of the v1 HTTP API, over connections that are kept alive. */
 final class HttpApi {
@@ -20,7 +21,7 @@ final class HttpApi {
     private final Server server;
     private final Executor threads;
     private final int timeoutMillis;
-    private volatile int port = Requests.PORT;
+    private final AtomicInteger port = new AtomicInteger(Requests.PORT);
 
     HttpApi(Server server, Executor threads, Duration timeout) {
         this.server = server;
@@ -33,7 +34,7 @@ final class HttpApi {
      * registration there that coincides with the expiry of that memory.
      */
     void useNextPort() {
-        port = port + 1;
+        port.incrementAndGet();
     }
 
     CompletableFuture<InstanceList> query(int member, String service) {
@@ -64,7 +65,7 @@ final class HttpApi {
 
     private String of(String service, int instance) {
         return of(service) + "&clusterName=DEFAULT&ephemeral=true&ip=" + InstanceList.address(instance) + "&port="
-                + port;
+                + port.get();
     }
 
     private CompletableFuture<byte[]> call(int member, String method, String rest) {

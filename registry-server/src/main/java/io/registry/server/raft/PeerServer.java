@@ -14,7 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +61,7 @@ final class PeerServer implements Closeable {
     private final Handler handler;
     private final ExecutorService threads;
     private final ServerSocket server;
+    private final Lock accepting = new ReentrantLock();
     private final Set<Socket> members = ConcurrentHashMap.newKeySet();
     private final ConcurrentLinkedDeque<Socket> unauthenticated = new ConcurrentLinkedDeque<>();
     private final RateLimitedLog refusals = new RateLimitedLog(System::nanoTime);
@@ -79,8 +82,16 @@ final class PeerServer implements Closeable {
         threads.execute(this::accept);
     }
 
-    /** Holds the monitor until the port is closed. */
-    private synchronized void accept() {
+    private void accept() {
+        accepting.lock();
+        try {
+            acceptUntilClosed();
+        } finally {
+            accepting.unlock();
+        }
+    }
+
+    private void acceptUntilClosed() {
         while (!server.isClosed()) {
             try {
                 begin(server.accept());
@@ -172,13 +183,16 @@ final class PeerServer implements Closeable {
     public void close() throws IOException {
         server.close();
         // The kernel keeps the port bound until the thread that waits in accept has returned.
-        synchronized (this) {
+        accepting.lock();
+        try {
             for (Socket socket : members) {
                 socket.close();
             }
             for (Socket socket : unauthenticated) {
                 socket.close();
             }
+        } finally {
+            accepting.unlock();
         }
     }
 }
