@@ -19,7 +19,15 @@ const MENU = /** @type {const} */ ([
 ]);
 const PARENTS = new Map([
   ['service', 'services'],
+  ['graph', 'services'],
   ['entry', 'configuration'],
+  ['edit', 'configuration'],
+  ['versions', 'configuration'],
+  ['deleted', 'configuration'],
+  ['rewind', 'configuration'],
+  ['import', 'configuration'],
+  ['compare', 'configuration'],
+  ['namespaces', 'configuration'],
 ]);
 const SCREENS = new Set([...MENU, ...PARENTS.keys(), 'login']);
 const THEME = 'registry.theme';

@@ -1,5 +1,6 @@
 // Changes of configuration entries. Writes are compare-and-set, so they never overwrite an unseen text.
-/** @import {Call, Entry, Params} from '../types.js' */
+/** @import {Call, Params} from '../types.js' */
+/** @import {Entry} from '../types/entry.js' */
 /** @import {Field} from '../action.js' */
 import {propose} from '../action.js';
 import {get} from '../api.js';

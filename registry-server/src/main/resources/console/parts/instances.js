@@ -1,5 +1,6 @@
 // The table of instances, and the changes that it offers.
-/** @import {Call, Instance, Override, Page, Params, Patch} from '../types.js' */
+/** @import {Call, Page, Params} from '../types.js' */
+/** @import {Instance, Override, Patch} from '../types/naming.js' */
 import {expiryField, propose} from '../action.js';
 import {get} from '../api.js';
 import {html, nothing} from '../lit.js';

@@ -1,5 +1,5 @@
 // The table of consumers.
-/** @import {Consumer} from '../types.js' */
+/** @import {Consumer} from '../types/naming.js' */
 import {html} from '../lit.js';
 import {t} from '../text.js';
 import {addressLink, badge, serviceLink, table} from '../ui.js';

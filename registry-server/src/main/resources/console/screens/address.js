@@ -1,4 +1,5 @@
-/** @import {Call, Drain, Page, Params, Responses} from '../types.js' */
+/** @import {Call, Page, Params, Responses} from '../types.js' */
+/** @import {Drain} from '../types/naming.js' */
 import {announce, expiryField, propose} from '../action.js';
 import {get} from '../api.js';
 import {html, nothing} from '../lit.js';

@@ -1,4 +1,5 @@
-/** @import {Override, Page, Service} from '../types.js' */
+/** @import {Override} from '../types/naming.js' */
+/** @import {Page, Service} from '../types.js' */
 import {propose} from '../action.js';
 import {nothing} from '../lit.js';
 import {watch} from '../live.js';

@@ -1,4 +1,4 @@
-/** @import {ServiceRow} from '../types.js' */
+/** @import {ServiceRow} from '../types/naming.js' */
 import {watch} from '../live.js';
 import {listing, route} from '../route.js';
 import {count, t, term} from '../text.js';
