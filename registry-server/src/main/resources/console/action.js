@@ -1,17 +1,26 @@
 // Every change goes through one dialog, which shows its effect and its curl command, and offers an undo afterwards.
 /** @import {Call, Failure, Result} from './types.js' */
-import {curl, lacksLogin, send} from './api.js';
-import {html, nothing, render} from './lit.js';
+import {lacksLogin, send} from './api.js';
+import {html, nothing, render, repeat} from './lit.js';
 import {refresh} from './live.js';
 import {redraw} from './route.js';
 import {session} from './session.js';
 import {t} from './text.js';
-import {button, failed, valueOf} from './ui.js';
+import {button, command, failed} from './ui.js';
 
 /**
  * @typedef {Record<string, string | undefined>} Values
- * @typedef {{name: string, label: string, value?: string | number, type?: 'number' | 'password' | 'textarea',
- *   options?: [string, string][], optional?: boolean}} Field
+ * @typedef {Record<string, File | undefined>} Files
+ *
+ * @typedef {object} Field
+ * @property {string} name
+ * @property {string} label
+ * @property {string | number | boolean} [value] A checkbox yields "true" or "false", a file its name.
+ * @property {'number' | 'password' | 'textarea' | 'checkbox' | 'file' | 'datetime-local'} [type]
+ * @property {[string, string][]} [options]
+ * @property {boolean} [optional]
+ * @property {string} [hint]
+ * @property {(values: Values) => boolean} [when] Otherwise the field is hidden, and has no value.
  *
  * @typedef {object} Action
  * @property {string} title Also the label of the confirming button.
@@ -19,10 +28,11 @@ import {button, failed, valueOf} from './ui.js';
  * @property {string} need The permission, in words.
  * @property {Field[]} [fields]
  * @property {(values: Values) => unknown} effect
- * @property {(values: Values) => Call | Call[]} calls
+ * @property {(values: Values, files: Files) => Call | Call[]} calls
  * @property {(values: Values) => Call | Call[] | Promise<Call>} [undo]
  * @property {{seen: unknown, read: () => Promise<Result<unknown>>}} [guard] The state that the change replaces. Neither
  *   it nor its undo is sent if that has changed. The check is a call of its own, so it misses simultaneous changes.
+ * @property {(result: Result<any>, values: Values) => unknown} [done] Runs after success, with the last call's result.
  * @property {boolean} [dangerous]
  */
 
@@ -53,31 +63,39 @@ addEventListener('session', () => {
     announce(undefined);
   }
 });
-addEventListener('hashchange', () => document.querySelector('dialog')?.close());
+addEventListener('hashchange', () => document.querySelector('dialog')?.dispatchEvent(new Event('dismiss')));
 
-/** @param {string} label */
-export function openDialog(label) {
+/** @param {string} label @param {() => void} [instead] What Escape and a navigation do instead of closing. */
+export function openDialog(label, instead) {
   const dialog = document.body.appendChild(document.createElement('dialog'));
+  const dismiss = instead ?? (() => dialog.close());
   dialog.ariaLabel = label;
   dialog.addEventListener('close', () => dialog.remove());
+  dialog.addEventListener('dismiss', dismiss);
+  // Browsers do not let a page cancel the event `cancel` twice in a row.
+  dialog.addEventListener('keydown', event => {
+    if (event.key !== 'Escape' || event.isComposing) return;
+    event.preventDefault();
+    dismiss();
+  });
   // After the caller has rendered it, so that its first field gets the focus.
   queueMicrotask(() => dialog.showModal());
   return dialog;
 }
 
 /** @returns {Field} */
-export function expiryField(value = '1800') {
+export function expiryField(value = '') {
   return {
     name: 'expiresAfterSeconds',
     label: t('expires'),
     value,
     options: [
+      ['', t('never')],
       ['60', t('minutes', 1)],
       ['300', t('minutes', 5)],
       ['1800', t('minutes', 30)],
       ['14400', t('hours', 4)],
       ['86400', t('hours', 24)],
-      ['', t('never')],
     ],
   };
 }
@@ -85,12 +103,18 @@ export function expiryField(value = '1800') {
 /** @param {Action} action */
 export function propose(action) {
   const {title, subject, fields = [], need} = action;
-  const dialog = openDialog(title);
+  const dialog = openDialog(title, dismiss);
   /** @type {Values} */
-  const values = Object.fromEntries(fields.map(field => [field.name, String(field.value ?? '')]));
+  const entered = Object.fromEntries(fields.map(field => [field.name, initialValue(field)]));
+  /** @type {Files} */
+  const files = {};
   /** @type {Failure | undefined} */
   let failure;
   let busy = false;
+  let discarding = false;
+
+  const shown = () => fields.filter(field => field.when?.(entered) ?? true);
+  const values = () => Object.fromEntries(shown().map(({name}) => [name, entered[name]]));
 
   /** @param {Event} event */
   async function submit(event) {
@@ -98,48 +122,81 @@ export function propose(action) {
     if (busy) return;
     busy = true;
     draw();
+    resume = undefined;
     announce(undefined);
-    const sent = {...values};
-    const result = await sendAll(action, action.guard?.seen, action.calls(sent));
+    const sent = values();
+    const result = await sendAll(action, action.guard?.seen, action.calls(sent, files));
     failure = result.failure;
     busy = false;
     refresh();
-    resume =
-      failure && lacksLogin(failure)
-        ? () => propose({...action, fields: fields.map(field => ({...field, value: values[field.name]}))})
-        : undefined;
+    if (failure && lacksLogin(failure)) {
+      resume = () => {
+        failure = undefined;
+        draw();
+        if (!dialog.open) document.body.appendChild(dialog).showModal();
+      };
+    }
     if (failure) return dialog.open ? draw() : announce(failed(failure, need));
     dialog.close();
     await announceDone(action, sent, result);
+    action.done?.(result, sent);
+  }
+
+  function dismiss() {
+    const typed = shown().some(field => isTyped(field) && entered[field.name] !== initialValue(field));
+    if (typed && !resume) ask(!discarding);
+    else dialog.close();
+  }
+
+  /** @param {boolean} asking */
+  function ask(asking) {
+    discarding = asking;
+    draw();
+    /** @type {HTMLElement | null} */ (
+      dialog.querySelector(asking ? '.tools button' : '.fields :is(input, textarea)')
+    )?.focus();
+  }
+
+  function cancel() {
+    resume = undefined;
+    dismiss();
   }
 
   /** @param {Field} field */
   const edit = field =>
-    input(field, event => {
-      values[field.name] = valueOf(event);
+    input(field, entered[field.name] ?? '', event => {
+      const {value, checked, files: chosen} = /** @type {HTMLInputElement} */ (event.target);
+      files[field.name] = chosen?.[0];
+      entered[field.name] = field.type === 'checkbox' ? String(checked) : (chosen?.[0]?.name ?? value);
       draw();
     });
 
   function draw() {
+    const choices = discarding
+      ? html`<strong role="alert">${t('discardTyped')}</strong>
+          ${button(t('keepTyping'), () => ask(false))}${button(t('discard'), () => dialog.close(), 'danger')}`
+      : html`${button(t('cancel'), cancel)}
+          <button class=${action.dangerous ? 'danger' : 'primary'} aria-disabled=${busy}>${title}</button>`;
     render(
       html`<form @submit=${submit}>
         <h2>${title} <span>${subject}</span></h2>
-        <div class="fields">${fields.map(edit)}</div>
-        <div class="effect">${action.effect(values)}</div>
-        <pre>${[action.calls(values)].flat().map(curl).join('\n')}</pre>
-        ${failure ? failed(failure, need) : nothing}
-        <div class="tools">
-          ${button(t('cancel'), () => {
-            resume = undefined;
-            dialog.close();
-          })}<button class=${action.dangerous ? 'danger' : 'primary'} aria-disabled=${busy}>${title}</button>
-        </div>
+        <div class="fields">${repeat(shown(), field => field.name, edit)}</div>
+        <div class="effect">${action.effect(values())}</div>
+        ${command(action.calls(values(), files))} ${failure ? failed(failure, need) : nothing}
+        <div class="tools">${choices}</div>
       </form>`,
       dialog,
     );
   }
   draw();
 }
+
+/** @param {Field} field */
+const initialValue = ({value, type, options}) =>
+  String(value ?? (type === 'checkbox' ? false : (options?.[0]?.[0] ?? '')));
+
+/** @param {Field} field */
+const isTyped = ({type, options}) => !options && type !== 'checkbox' && type !== 'file';
 
 /** Stops at the first failure. @param {Action} action @param {unknown} expected @param {Call | Call[]} calls */
 async function sendAll({guard}, expected, calls) {
@@ -170,27 +227,38 @@ async function announceDone(action, values, {unreachable}) {
   );
 }
 
-/** @param {Field} field @param {(event: Event) => void} changed */
-function input({label, value = '', type, options, optional}, changed) {
+/** @param {Field} field @param {string} value @param {(event: Event) => void} changed */
+function input(field, value, changed) {
+  const hint = field.hint && `${field.name}-hint`;
+  return html`<div class="field ${field.type ?? ''}">
+    <label @input=${changed}>${field.label}${control(field, value, hint ?? nothing)}</label>
+    ${hint && html`<small id=${hint}>${field.hint}</small>`}
+  </div>`;
+}
+
+/** Binds only the default value, so that a redraw leaves the typing alone. @param {Field} field @param {string} value @param {unknown} hint */
+function control({type, options, optional}, value, hint) {
   if (options) {
-    return html`<label
-      >${label}<select @input=${changed}>
-        ${options.map(([each, text]) => html`<option value=${each} ?selected=${each === value}>${text}</option>`)}
-      </select></label
-    >`;
+    return html`<select aria-describedby=${hint}>
+      ${options.map(([each, text]) => html`<option value=${each} ?selected=${each === value}>${text}</option>`)}
+    </select>`;
   }
   if (type === 'textarea') {
-    return html`<label class="wide"
-      >${label}<textarea rows="12" spellcheck="false" required .value=${value} @input=${changed}></textarea>
-    </label>`;
-  }
-  return html`<label
-    >${label}<input
-      type=${type ?? 'text'}
-      step="any"
-      autocomplete=${type === 'password' ? 'new-password' : 'off'}
-      value=${value}
+    return html`<textarea
+      rows="6"
+      spellcheck="false"
+      aria-describedby=${hint}
       ?required=${!optional}
-      @input=${changed}
-  /></label>`;
+      .defaultValue=${value}
+    ></textarea>`;
+  }
+  if (type === 'checkbox') return html`<input type="checkbox" aria-describedby=${hint} ?checked=${value === 'true'} />`;
+  return html`<input
+    type=${type ?? 'text'}
+    step=${type === 'datetime-local' ? 1 : 'any'}
+    autocomplete=${type === 'password' ? 'new-password' : 'off'}
+    aria-describedby=${hint}
+    .defaultValue=${type === 'password' ? '' : value}
+    ?required=${!optional}
+  />`;
 }

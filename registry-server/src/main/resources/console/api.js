@@ -28,7 +28,8 @@ export function lacksLogin(failure) {
  */
 export function unwrap(status, body) {
   if (status === 200 && !body.code) return {data: body.code === 0 ? body.data : body, unreachable: body.unreachable};
-  const failure = {status, message: body.code === CONFLICT ? t('conflict') : String(body.data ?? body.message ?? body)};
+  const message = body.code === CONFLICT ? t('conflict') : String(body.data ?? body.message ?? body);
+  const failure = {status, code: body.code, message};
   if (session.user && lacksLogin(failure)) setUser(null, true);
   return {failure};
 }
@@ -40,17 +41,39 @@ export async function read(response) {
 }
 
 /** @param {Call} call @returns {Promise<Result<any>>} Never rejects. */
-export async function send({method, path, params}) {
+export function send(call) {
+  return call.saveAs ? download(call, call.saveAs) : request(call).then(read).catch(unanswered);
+}
+
+/** Saves the response as a file. @param {Call} call @param {string} fileName @returns {Promise<Result<any>>} Never rejects. */
+export function download(call, fileName) {
+  return request(call)
+    .then(async response => {
+      if (!response.ok) return read(response);
+      const href = URL.createObjectURL(await response.blob());
+      Object.assign(document.createElement('a'), {href, download: fileName}).click();
+      setTimeout(() => URL.revokeObjectURL(href), TIMEOUT_MILLIS);
+      return {data: fileName};
+    })
+    .catch(unanswered);
+}
+
+/** @param {unknown} error */
+const unanswered = error => ({failure: {status: 0, message: String(error)}});
+
+/** @param {Call} call */
+function request(call) {
+  const {method, path, params, file, json} = call;
   const options = {method, headers: credentials(), signal: AbortSignal.timeout(TIMEOUT_MILLIS)};
-  try {
-    return await read(
-      await (hasBody(method)
-        ? fetch(`v3/${path}`, {...options, body: query(params)})
-        : fetch(`v3/${path}?${query(params)}`, options)),
-    );
-  } catch (error) {
-    return {failure: {status: 0, message: String(error)}};
+  if (isForm(call)) return fetch(`v3/${path}`, {...options, body: query(params)});
+  let body;
+  if (file) {
+    body = new FormData();
+    body.set('file', file);
+  } else if (json !== undefined) {
+    body = new Blob([JSON.stringify(json)], {type: 'application/json'});
   }
+  return fetch(`v3/${path}?${query(params)}`, {...options, body});
 }
 
 /**
@@ -62,18 +85,28 @@ export function get(path, params = {}) {
 }
 
 /** Returns the call as a shell command, without passwords. @param {Call} call */
-export function curl({method, path, params}) {
+export function curl(call) {
+  const {method, path, params, file, json, saveAs} = call;
+  const url = new URL(`v3/${path}`, location.href);
+  const options = [];
+  if (isForm(call)) options.push(...[...query(params)].map(formField));
+  else url.search = query(params).toString();
+  if (file) options.push(`-F ${quote(`file=@${/[,;"]/.test(file.name) ? JSON.stringify(file.name) : file.name}`)}`);
+  if (json !== undefined) options.push(`-H 'Content-Type: application/json' -d ${quote(JSON.stringify(json))}`);
+  if (saveAs) options.push(`-o ${quote(saveAs)}`);
   const user = session.user ? ` -u ${quote(session.user.username)}` : '';
-  const fields = [...query(params)].map(([name, value]) => {
-    const field = name === 'content' ? 'content@FILE' : `${name}=${/password/i.test(name) ? 'PASSWORD' : value}`;
-    return /^[\w=.:-]+$/.test(field) ? `-d ${field}` : `--data-urlencode ${quote(field)}`;
-  });
-  return [`curl${user} -X ${method} ${quote(new URL(`v3/${path}`, location.href).href)}`, ...fields].join(' ');
+  return [`curl${user} -X ${method} ${quote(url.href)}`, ...options].join(' ');
 }
 
-/** @param {string} method */
-function hasBody(method) {
-  return method === 'POST' || method === 'PUT';
+/** @param {[string, string]} parameter */
+function formField([name, value]) {
+  const field = name === 'content' ? 'content@FILE' : `${name}=${/password/i.test(name) ? 'PASSWORD' : value}`;
+  return /^[\w=.:-]+$/.test(field) ? `-d ${field}` : `--data-urlencode ${quote(field)}`;
+}
+
+/** @param {Call} call */
+function isForm({method, file, json}) {
+  return (method === 'POST' || method === 'PUT') && !file && json === undefined;
 }
 
 /** @param {string} text */

@@ -8,15 +8,16 @@ export function route() {
   return {screen: path || 'now', params};
 }
 
-/** @param {Params} params Empty ones are omitted. */
+/** @param {Params} params Empty ones are omitted, but null is sent as empty. */
 export function query(params) {
   const given = Object.entries(params).filter(([, value]) => value !== undefined && value !== '');
-  return new URLSearchParams(given.map(([name, value]) => [name, String(value)]));
+  return new URLSearchParams(given.map(([name, value]) => [name, String(value ?? '')]));
 }
 
-/** @param {string} screen @param {Params} [params] */
+/** Keeps the chosen namespace, unless given another; an empty one means all. @param {string} screen @param {Params} [params] */
 export function link(screen, params = {}) {
-  return `#/${screen}?${query(params)}`.replace(/\?$/, '');
+  const namespaceId = params.namespaceId ?? route().params.namespaceId;
+  return `#/${screen}?${query({...params, namespaceId})}`.replace(/\?$/, '');
 }
 
 /** Links to this screen with other parameters, on its first page unless they name one. @param {Params} changes */
@@ -31,10 +32,15 @@ export function listing(prefix = '') {
   return {search: params[`${prefix}search`], sort: params[`${prefix}sort`], pageNo: params[`${prefix}pageNo`]};
 }
 
+/** For screens that show exactly one namespace. */
+export function chosenNamespace() {
+  return route().params.namespaceId || 'public';
+}
+
 /** @returns {Service | undefined} */
 export function chosenService() {
-  const {namespaceId = 'public', groupName = 'DEFAULT_GROUP', serviceName} = route().params;
-  return serviceName ? {namespaceId, groupName, serviceName} : undefined;
+  const {groupName = 'DEFAULT_GROUP', serviceName} = route().params;
+  return serviceName ? {namespaceId: chosenNamespace(), groupName, serviceName} : undefined;
 }
 
 /** Accepts `host` and `host:port`. An IPv6 address stays whole, because it is compared as spelled. @param {string} [text] */

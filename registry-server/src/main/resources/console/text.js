@@ -1,21 +1,38 @@
 // Texts and formats in the chosen language.
 /** @typedef {typeof import('./lang/en.js').default} Texts */
+import {redraw} from './route.js';
 
 const KEY = 'registry.language';
+const UNITS = /** @type {const} */ ([
+  ['day', 86_400_000],
+  ['hour', 3_600_000],
+  ['minute', 60_000],
+]);
 
-export const language = (localStorage.getItem(KEY) ?? navigator.language).startsWith('zh') ? 'zh' : 'en';
+export let language = (localStorage.getItem(KEY) ?? navigator.language).startsWith('zh') ? 'zh' : 'en';
+let {texts, numbers, clock, calendar, relative} = await load(language);
 
-/** @type {Record<string, string>} */
-const texts = (await import(`./lang/${language}.js`)).default;
-const numbers = new Intl.NumberFormat(language);
-const clock = new Intl.DateTimeFormat(language, {timeStyle: 'medium', hourCycle: 'h23'});
-const calendar = new Intl.DateTimeFormat(language, {dateStyle: 'medium', timeStyle: 'medium', hourCycle: 'h23'});
+/** @param {string} name */
+async function load(name) {
+  /** @type {Record<string, string>} */
+  const texts = (await import(`./lang/${name}.js`)).default;
+  document.documentElement.lang = name === 'zh' ? 'zh-CN' : 'en';
+  return {
+    texts,
+    numbers: new Intl.NumberFormat(name),
+    clock: new Intl.DateTimeFormat(name, {timeStyle: 'medium', hourCycle: 'h23'}),
+    calendar: new Intl.DateTimeFormat(name, {dateStyle: 'medium', timeStyle: 'medium', hourCycle: 'h23'}),
+    relative: new Intl.RelativeTimeFormat(name),
+  };
+}
 
-document.documentElement.lang = language === 'zh' ? 'zh-CN' : 'en';
-
-export function switchLanguage() {
-  localStorage.setItem(KEY, language === 'zh' ? 'en' : 'zh');
-  location.reload();
+/** There is no reload, which would lose unsaved edits. So no module may keep a translated text. */
+export async function switchLanguage() {
+  const other = language === 'zh' ? 'en' : 'zh';
+  ({texts, numbers, clock, calendar, relative} = await load(other));
+  language = other;
+  localStorage.setItem(KEY, other);
+  redraw();
 }
 
 /** Returns a text with `{0}`, `{1}` replaced. @param {keyof Texts} key @param {...(string | number)} values */
@@ -41,4 +58,12 @@ export function time(millis) {
   const date = new Date(millis);
   if (Number.isNaN(date.getTime())) return '?';
   return (date.toDateString() === new Date().toDateString() ? clock : calendar).format(date);
+}
+
+/** Returns "5 minutes ago" or "in 2 hours". @param {number} millis */
+export function fromNow(millis) {
+  const distance = millis - Date.now();
+  const unit = UNITS.find(([, size]) => Math.abs(distance) >= size);
+  if (unit) return relative.format(Math.trunc(distance / unit[1]), unit[0]);
+  return t(distance > 5000 ? 'shortly' : 'justNow');
 }

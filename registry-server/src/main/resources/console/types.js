@@ -1,8 +1,11 @@
 // The responses of the API, for the type checker. Browsers do not load this file.
 
-/** @typedef {Record<string, string | number | boolean | undefined>} Params */
-/** @typedef {{method: string, path: string, params: Params}} Call */
-/** @typedef {{status: number, message: string}} Failure Status 0 means that the server did not answer. */
+/** @typedef {Record<string, string | number | boolean | null | undefined>} Params */
+/**
+ * @typedef {{method: string, path: string, params: Params, file?: File, json?: unknown, saveAs?: string}} Call
+ *   With a file or JSON as the body, the parameters go into the URL. `saveAs` names the file that gets the response.
+ * @typedef {{status: number, code?: number, message: string}} Failure Status 0 means that the server did not answer.
+ */
 /** @typedef {{namespaceId: string, groupName: string, serviceName: string}} Service */
 
 /**
@@ -38,7 +41,8 @@
  *   'admin/core/state/summary': Figures & {members: Member[], activity: Activity},
  *   'admin/core/state/problems': {severity: string, kind: string, subject: string, text: string, advice: string,
  *     sinceMillis: number}[],
- *   'admin/core/namespace/list': {namespace: string}[],
+ *   'admin/core/namespace/list': {namespace: string, namespaceShowName: string, namespaceDesc?: string,
+ *     configCount: number, type: number}[],
  *   'admin/core/cluster/distro/service/verify': {equal: boolean, differences: number,
  *     members: {address: string, records?: number, reason?: string}[]},
  *   'admin/core/access/mode': {clients: string, loginRequired: boolean},

@@ -1,16 +1,21 @@
 // The building blocks of screens. Values are bound as text, never as HTML.
-/** @import {Failure, Page, Result, Service} from './types.js' */
-import {lacksLogin, lacksPermission} from './api.js';
+/** @import {Call, Failure, Page, Result, Service} from './types.js' */
+import {curl, lacksLogin, lacksPermission} from './api.js';
+import {icon} from './icons.js';
 import {html, nothing, repeat} from './lit.js';
+import {namespaceName} from './namespaces.js';
 import {here, link, listing, redraw, route} from './route.js';
 import {session} from './session.js';
-import {count, t} from './text.js';
+import {count, fromNow, t, time} from './text.js';
+
+export {icon};
 
 /** @typedef {'good' | 'warn' | 'bad' | 'plain'} Tone */
 
 /**
  * @template T
- * @typedef {{title: string, cell: (row: T) => unknown, sort?: string, kind?: 'number' | 'actions' | 'links'}} Column
+ * @typedef {{title: unknown, cell: (row: T) => unknown, sort?: string,
+ *   kind?: 'number' | 'actions' | 'links' | 'select'}} Column The title of a `select` column may be a checkbox.
  */
 
 /** @param {Tone} tone @param {string} text */
@@ -19,22 +24,73 @@ export const badge = (tone, text) => html`<span class="badge ${tone}">${text}</s
 /** @param {Tone} tone @param {unknown} content */
 export const notice = (tone, content) => html`<div class="notice ${tone}">${content}</div>`;
 
-/** @param {string} label @param {() => unknown} act */
+/** @param {unknown} label @param {() => unknown} act */
 export const button = (label, act, kind = '') =>
   html`<button type="button" class=${kind} @click=${act}>${label}</button>`;
 
-/** @param {string} label @param {string} target */
-export const linkButton = (label, target) => html`<a class="button" href=${target}>${label}</a>`;
+/** @param {unknown} label @param {string} target */
+export const linkButton = (label, target, kind = '') => html`<a class="button ${kind}" href=${target}>${label}</a>`;
 
-/** @param {string} title @param {unknown} lead @param {unknown} [tools] */
-export const heading = (title, lead, tools) =>
+/**
+ * @param {string} title @param {unknown} lead @param {unknown} [tools]
+ * @param {[string, string][]} [trail] The labels and links of the screens above this one.
+ */
+export const heading = (title, lead, tools, trail) =>
   html`<div class="heading">
     <div>
+      ${trail && html`<nav class="trail" aria-label=${t('trail')}>${trail.map(crumb)}</nav>`}
       <h1 tabindex="-1">${title}</h1>
       <p>${lead}</p>
     </div>
     <div class="tools">${tools}</div>
   </div>`;
+
+/** @param {[string, string]} step */
+const crumb = ([label, target]) => html`<a href=${target}>${label}</a>${icon('next')}`;
+
+/** @param {[string, string][]} links Labels with their links. @param {string} current */
+export const tabs = (links, current) =>
+  html`<div class="tabs">
+    ${links.map(([label, target]) => html`<a href=${target} aria-current=${target === current ? 'page' : nothing}>${label}</a>`)}
+  </div>`;
+
+/** @param {{serving: number, unhealthy: number, disabled: number}} instances */
+export function healthBar({serving, unhealthy, disabled}) {
+  const label = t('healthOf', serving, unhealthy, disabled);
+  // The content policy forbids the style attribute, but not the property.
+  /** @param {Tone} tone @param {number} share */
+  const part = (tone, share) => (share ? html`<i class=${tone} .style=${`flex-grow: ${share}`}></i>` : nothing);
+  return html`<span class="health" role="img" aria-label=${label} title=${label}
+    >${part('good', serving)}${part('bad', unhealthy)}${part('plain', disabled)}</span
+  >`;
+}
+
+/** @param {number} millis */
+export const ago = millis => html`<time title=${time(millis)}>${fromNow(millis)}</time>`;
+
+/** The curl command of what a button does. @param {Call | Call[]} calls */
+export const command = calls =>
+  html`<details class="command">
+    <summary>${t('asCommand')}</summary>
+    ${copyable([calls].flat().map(curl).join('\n'))}
+  </details>`;
+
+/** @param {string} text */
+export const copyable = text =>
+  html`<div class="copyable">
+    <pre>${text}</pre>
+    <button type="button" aria-label=${t('copy')} title=${t('copy')} @click=${copy}>
+      ${icon('copy')}${icon('check')}
+    </button>
+  </div>`;
+
+/** Copies by selection, because pages served over plain HTTP have no `navigator.clipboard`. @param {Event} event */
+function copy(event) {
+  const pressed = /** @type {HTMLElement} */ (event.currentTarget);
+  getSelection()?.selectAllChildren(/** @type {Element} */ (pressed.previousElementSibling));
+  pressed.classList.toggle('copied', document.execCommand('copy'));
+  setTimeout(() => pressed.classList.remove('copied'), 2000);
+}
 
 /** @param {string} title @param {unknown} content @param {unknown} [tools] */
 export const card = (title, content, tools) =>
@@ -70,7 +126,7 @@ export const progress = (total, behind) =>
 export function serviceLink(service) {
   const usual = service.namespaceId === 'public' && service.groupName === 'DEFAULT_GROUP';
   return html`<a href=${link('service', service)}>${service.serviceName}</a
-    >${usual ? nothing : html`<small>${service.namespaceId} / ${service.groupName}</small>`}`;
+    >${usual ? nothing : html`<small>${namespaceName(service.namespaceId)} / ${service.groupName}</small>`}`;
 }
 
 /** @param {{ip?: string, port?: number}} at */
@@ -115,7 +171,11 @@ export function table(rows, wanted, {key = row => JSON.stringify(row), faded, em
   if (!rows.length) return html`<div class="empty">${empty}</div>`;
   const columns = wanted.filter(column => column !== false);
   /** @param {T} row */
-  const cells = row => columns.map(column => html`<td class=${column.kind ?? ''}>${column.cell(row)}</td>`);
+  const cells = row =>
+    columns.map(
+      ({title, kind, cell}) =>
+        html`<td class=${kind ?? ''} data-title=${typeof title === 'string' ? title : nothing}>${cell(row)}</td>`,
+    );
   return html`<div class="scroll" tabindex="0">
     <table>
       <thead>
@@ -222,9 +282,5 @@ export const filters = (...inputs) => html`<div class="filters">${inputs}</div>`
 
 export function serviceFilters() {
   const named = Boolean(route().params.serviceName);
-  return [
-    filter('serviceName', t('service')),
-    named ? filter('groupName', t('group'), 'DEFAULT_GROUP') : nothing,
-    filter('namespaceId', t('namespace'), named ? 'public' : t('all')),
-  ];
+  return [filter('serviceName', t('service')), named ? filter('groupName', t('group'), 'DEFAULT_GROUP') : nothing];
 }

@@ -1,21 +1,31 @@
 /** @import {Denial, Params} from '../types.js' */
 /** @import {Field} from '../action.js' */
 import {propose} from '../action.js';
-import {html, nothing} from '../lit.js';
+import {html} from '../lit.js';
 import {once, watch} from '../live.js';
 import {eventTable} from '../parts/events.js';
 import {link, listing, route} from '../route.js';
 import {session} from '../session.js';
 import {count, t, term, time} from '../text.js';
-import {badge, button, card, filter, heading, linkButton, loaded, loginLink, notice, pager, table} from '../ui.js';
+import {
+  badge,
+  button,
+  card,
+  filter,
+  heading,
+  linkButton,
+  loaded,
+  loginLink,
+  notice,
+  pager,
+  table,
+  tabs,
+} from '../ui.js';
 
 const TABS = new Map(Object.entries({denied, users, roles, permissions, keys}));
-const need = t('administrator');
-
-/** @type {Field} */
-const USER = {name: 'username', label: t('user')};
-/** @type {Field} */
-const ROLE = {name: 'role', label: t('role')};
+const need = () => t('administrator');
+const userField = () => ({name: 'username', label: t('user')});
+const roleField = () => ({name: 'role', label: t('role')});
 
 export function view() {
   const {user} = session;
@@ -24,14 +34,12 @@ export function view() {
     term('mode', once('admin/core/access/mode').data?.clients),
     user && button(t('changePassword'), () => changePassword(user.username)),
   );
-  if (!user) return [title, notice('plain', [t('needsLogin', need), loginLink()])];
-  if (!user.globalAdmin) return [title, notice('plain', t('lacks', user.username, need))];
+  if (!user) return [title, notice('plain', [t('needsLogin', need()), loginLink()])];
+  if (!user.globalAdmin) return [title, notice('plain', t('lacks', user.username, need()))];
   const {tab: current = 'denied'} = route().params;
-  const tabs = [...TABS.keys()].map(
-    tab =>
-      html`<a href=${link('access', {tab})} aria-current=${tab === current ? 'page' : nothing}>${term('tab', tab)}</a>`,
-  );
-  return [title, html`<div class="tabs">${tabs}</div>`, TABS.get(current)?.()];
+  /** @type {[string, string][]} */
+  const links = [...TABS.keys()].map(tab => [term('tab', tab), link('access', {tab})]);
+  return [title, tabs(links, link('access', {tab: current})), TABS.get(current)?.()];
 }
 
 /** The parameters of the account lists, which search one column. @param {string} column */
@@ -70,13 +78,13 @@ function denied() {
           ),
           pager(page),
         ],
-        need,
+        need(),
       ),
       filter('search', t('search')),
     ),
     card(
       t('wereDenied'),
-      loaded(refusals, data => eventTable(data), need),
+      loaded(refusals, data => eventTable(data), need()),
       linkButton(t('show'), link('history', {kind: 'refused'})),
     ),
   ];
@@ -86,19 +94,19 @@ function denied() {
 function remedy(row) {
   if (row.granted) return badge('good', t('granted'));
   if (!row.denial.user) return t('giveLogin');
-  return row.denial.action ? button(t('grant'), () => grant(row)) : t('lacks', row.denial.user, need);
+  return row.denial.action ? button(t('grant'), () => grant(row)) : t('lacks', row.denial.user, need());
 }
 
 /** @param {Denial} row */
 function grant({denial: {user, action, resource}, roles}) {
   /** @param {string} method @param {string | undefined} role */
   const permit = (method, role) => ({method, path: 'auth/permission', params: {role, resource, action}});
-  const common = {title: t('grant'), subject: user, need};
+  const common = {title: t('grant'), subject: user, need: need()};
   if (roles.length) {
     // None of the user's roles has the permission yet, so revoking it is an exact undo.
     propose({
       ...common,
-      fields: [{...ROLE, value: roles[0], options: roles.map(role => [role, role])}],
+      fields: [{...roleField(), value: roles[0], options: roles.map(role => [role, role])}],
       effect: ({role = ''}) => t('grantEffect', role, action, resource),
       calls: ({role}) => permit('POST', role),
       undo: ({role}) => permit('DELETE', role),
@@ -106,7 +114,7 @@ function grant({denial: {user, action, resource}, roles}) {
   } else {
     propose({
       ...common,
-      fields: [{...ROLE, value: user}],
+      fields: [{...roleField(), value: user}],
       effect: ({role = ''}) => `${t('grantEffect', role, action, resource)} ${t('joinsRole', user)}`,
       calls: ({role}) => [{method: 'POST', path: 'auth/role', params: {role, username: user}}, permit('POST', role)],
     });
@@ -118,7 +126,7 @@ function tools(path, fields, effect) {
   const create = () =>
     propose({
       title: t('create'),
-      need,
+      need: need(),
       fields,
       effect: () => effect,
       calls: params => ({method: 'POST', path, params}),
@@ -132,7 +140,7 @@ function removal(path, params, effect, reversible = false) {
     propose({
       title: t('remove'),
       subject: Object.values(params).join(' '),
-      need,
+      need: need(),
       dangerous: true,
       effect: () => effect,
       calls: () => ({method: 'DELETE', path, params}),
@@ -146,7 +154,7 @@ function changePassword(username) {
   propose({
     title: t('changePassword'),
     subject: username,
-    need,
+    need: need(),
     fields: [{name: 'newPassword', label: t('password'), type: 'password'}],
     effect: () => t('passwordEffect'),
     calls: values => ({method: 'PUT', path: 'auth/user', params: {username, ...values}}),
@@ -172,9 +180,13 @@ function users() {
         ]),
         pager(page),
       ],
-      need,
+      need(),
     ),
-    tools('auth/user', [USER, {name: 'password', label: t('password'), type: 'password'}], t('createUserEffect')),
+    tools(
+      'auth/user',
+      [userField(), {name: 'password', label: t('password'), type: 'password'}],
+      t('createUserEffect'),
+    ),
   );
 }
 
@@ -195,16 +207,16 @@ function roles() {
         ]),
         pager(page),
       ],
-      need,
+      need(),
     ),
-    tools('auth/role', [ROLE, USER], t('createRoleEffect')),
+    tools('auth/role', [roleField(), userField()], t('createRoleEffect')),
   );
 }
 
 function permissions() {
   /** @type {Field[]} */
   const fields = [
-    ROLE,
+    roleField(),
     {name: 'resource', label: t('resource'), value: 'public:*:*'},
     {
       name: 'action',
@@ -226,7 +238,7 @@ function permissions() {
         ]),
         pager(page),
       ],
-      need,
+      need(),
     ),
     tools('auth/permission', fields, t('createPermissionEffect')),
   );
@@ -236,7 +248,7 @@ function keys() {
   const rotate = () =>
     propose({
       title: t('rotate'),
-      need,
+      need: need(),
       fields: [
         {
           name: 'keep',
@@ -261,7 +273,7 @@ function keys() {
           {title: t('time'), cell: row => (row.createdAt ? time(row.createdAt) : '')},
           {title: t('expires'), cell: row => (row.validUntil ? time(row.validUntil) : t('never'))},
         ]),
-      need,
+      need(),
     ),
     button(t('rotate'), rotate),
   );

@@ -1,0 +1,13 @@
+// The namespaces that the user may see. Links and calls hold the id; people read the name.
+import {once} from './live.js';
+
+/** @returns {{id: string, name: string}[]} Empty while loading. */
+export function namespaces() {
+  const rows = once('admin/core/namespace/list').data ?? [];
+  return rows.map(row => ({id: row.namespace, name: row.namespaceShowName}));
+}
+
+/** @param {string} id */
+export function namespaceName(id) {
+  return namespaces().find(each => each.id === id)?.name ?? id;
+}
