@@ -19,7 +19,11 @@ import {button, command, failed} from './ui.js';
  * @property {'number' | 'password' | 'textarea' | 'checkbox' | 'file' | 'datetime-local'} [type]
  * @property {[string, string][]} [options]
  * @property {boolean} [optional]
+ * @property {number} [min]
+ * @property {number} [max]
+ * @property {string} [placeholder]
  * @property {string} [hint]
+ * @property {(value: string, set: (value: string) => void) => unknown} [control] Stands in place of label and input.
  * @property {(values: Values) => boolean} [when] Otherwise the field is hidden, and has no value.
  *
  * @typedef {object} Action
@@ -163,13 +167,20 @@ export function propose(action) {
   }
 
   /** @param {Field} field */
-  const edit = field =>
-    input(field, entered[field.name] ?? '', event => {
+  function edit(field) {
+    const current = entered[field.name] ?? '';
+    /** @param {string} value */
+    function set(value) {
+      entered[field.name] = value;
+      draw();
+    }
+    if (field.control) return html`<div class="field wide">${field.control(current, set)}</div>`;
+    return input(field, current, event => {
       const {value, checked, files: chosen} = /** @type {HTMLInputElement} */ (event.target);
       files[field.name] = chosen?.[0];
-      entered[field.name] = field.type === 'checkbox' ? String(checked) : (chosen?.[0]?.name ?? value);
-      draw();
+      set(field.type === 'checkbox' ? String(checked) : (chosen?.[0]?.name ?? value));
     });
+  }
 
   function draw() {
     const choices = discarding
@@ -237,7 +248,7 @@ function input(field, value, changed) {
 }
 
 /** Binds only the default value, so that a redraw leaves the typing alone. @param {Field} field @param {string} value @param {unknown} hint */
-function control({type, options, optional}, value, hint) {
+function control({type, options, optional, min, max, placeholder}, value, hint) {
   if (options) {
     return html`<select aria-describedby=${hint}>
       ${options.map(([each, text]) => html`<option value=${each} ?selected=${each === value}>${text}</option>`)}
@@ -246,6 +257,7 @@ function control({type, options, optional}, value, hint) {
   if (type === 'textarea') {
     return html`<textarea
       rows="6"
+      placeholder=${placeholder ?? nothing}
       spellcheck="false"
       aria-describedby=${hint}
       ?required=${!optional}
@@ -256,6 +268,9 @@ function control({type, options, optional}, value, hint) {
   return html`<input
     type=${type ?? 'text'}
     step=${type === 'datetime-local' ? 1 : 'any'}
+    min=${min ?? nothing}
+    max=${max ?? nothing}
+    placeholder=${placeholder ?? nothing}
     autocomplete=${type === 'password' ? 'new-password' : 'off'}
     aria-describedby=${hint}
     .defaultValue=${type === 'password' ? '' : value}

@@ -69,11 +69,15 @@ export function healthBar({serving, unhealthy, disabled}) {
 export const ago = millis => html`<time title=${time(millis)}>${fromNow(millis)}</time>`;
 
 /** The curl command of what a button does. @param {Call | Call[]} calls */
-export const command = calls =>
-  html`<details class="command">
-    <summary>${t('asCommand')}</summary>
-    ${copyable([calls].flat().map(curl).join('\n'))}
-  </details>`;
+export function command(calls) {
+  const text = [calls].flat().map(curl).join('\n');
+  return text
+    ? html`<details class="command">
+        <summary>${t('asCommand')}</summary>
+        ${copyable(text)}
+      </details>`
+    : nothing;
+}
 
 /** @param {string} text */
 export const copyable = text =>
