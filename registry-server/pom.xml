@@ -20,6 +20,8 @@
     <server.jvm-options>-XX:TieredStopAtLevel=1</server.jvm-options>
     <!-- The client whose API the driver of the compatibility tests is compiled against. -->
     <nacos-client.version>3.2.1-2026.03.30</nacos-client.version>
+    <ace.version>1.41.0</ace.version>
+    <jsdiff.version>5.1.0</jsdiff.version>
     <lit-html.version>3.3.2</lit-html.version>
     <uplot.version>1.6.30</uplot.version>
   </properties>
@@ -230,10 +232,20 @@
             <artifactId>uplot</artifactId>
             <version>${uplot.version}</version>
           </dependency>
+          <dependency>
+            <groupId>org.webjars.npm</groupId>
+            <artifactId>ace-builds</artifactId>
+            <version>${ace.version}</version>
+          </dependency>
+          <dependency>
+            <groupId>org.webjars.npm</groupId>
+            <artifactId>diff</artifactId>
+            <version>${jsdiff.version}</version>
+          </dependency>
         </dependencies>
         <executions>
           <execution>
-            <!-- Only the files that the console loads: the whole WebJars would add 800 KB. -->
+            <!-- Only the files that the console loads: the whole WebJars would add 13 MB. -->
             <id>console-libraries</id>
             <phase>process-resources</phase>
             <goals>
@@ -244,7 +256,7 @@
                 <unzip dest="${project.build.outputDirectory}/console/lib">
                   <restrict>
                     <path refid="maven.plugin.classpath"/>
-                    <name regex="(lit-html|uplot)-[0-9.]+jar$"/>
+                    <name regex="(lit-html|uplot|ace-builds|diff)-[0-9.]+jar$"/>
                   </restrict>
                   <patternset excludes="**/development/**,**/node/**">
                     <include name="**/LICENSE"/>
@@ -255,6 +267,16 @@
                     <include name="**/directives/repeat.js"/>
                     <include name="**/uPlot.iife.min.js"/>
                     <include name="**/uPlot.min.css"/>
+                    <include name="**/lib/index.es6.js"/>
+                    <include name="**/css/ace.css"/>
+                    <include name="**/src-min-noconflict/ace.js"/>
+                    <include name="**/src-min-noconflict/ext-searchbox.js"/>
+                    <include name="**/src-min-noconflict/mode-html.js"/>
+                    <include name="**/src-min-noconflict/mode-json.js"/>
+                    <include name="**/src-min-noconflict/mode-properties.js"/>
+                    <include name="**/src-min-noconflict/mode-toml.js"/>
+                    <include name="**/src-min-noconflict/mode-xml.js"/>
+                    <include name="**/src-min-noconflict/mode-yaml.js"/>
                   </patternset>
                   <regexpmapper from="webjars/([^/]+)/[^/]+/(.+)" to="\1/\2" handledirsep="true"/>
                 </unzip>

@@ -1,69 +1,162 @@
-// A comparison of two texts, line by line.
-import {html} from '../lit.js';
-import {t} from '../text.js';
+// Two texts side by side. Equal lines are folded, and what is shown is bounded.
+import {html, nothing, render} from '../lit.js';
+import {language, t} from '../text.js';
+import {button} from '../ui.js';
+import {align} from './align.js';
+import {END_NAMES} from './line-ends.js';
 
-const CONTEXT = 2;
-const SHOWN_MAX = 1_000;
-/** Beyond this, the differing middle is shown as replaced, which keeps typing smooth. */
-const CELLS_MAX = 2_000_000;
+const CONTEXT = 3;
+/** Shown at first, and with each click for more. */
+const ROWS = 300;
+const WORD_EDITS_MAX = 60;
+const PIECES_MAX = 80;
+const EQUAL_CHARS_MAX = 300;
+const CHANGED_CHARS_MAX = 2_000;
+const LINE = /[^\r\n]*(?:\r\n|\r|\n)|[^\r\n]+/g;
+const WORD = /\r\n|\w+| +|[^]/gu;
+const UNSEEN = /(\r\n|(?!\t)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}])/u;
 
-/** Returns all lines, each after a space, `-` or `+`. @param {string[]} a @param {string[]} b */
-function compare(a, b) {
-  const shorter = Math.min(a.length, b.length);
-  let head = 0;
-  while (head < shorter && a[head] === b[head]) head++;
-  let tail = 0;
-  while (head + tail < shorter && a.at(-1 - tail) === b.at(-1 - tail)) tail++;
-  return [
-    ...marked(' ', a.slice(0, head)),
-    ...align(a.slice(head, a.length - tail), b.slice(head, b.length - tail)),
-    ...marked(' ', a.slice(a.length - tail)),
-  ];
+/** @typedef {{before: string, after: string, beforeLabel: string, afterLabel: string, language: string}} Sides */
+/** @typedef {{text: string, changed: boolean}} Piece */
+
+/**
+ * Compares only when a text has changed, so a view may call this each time it renders.
+ * @param {string} before @param {string} after @param {{beforeLabel: string, afterLabel: string}} labels
+ */
+export function sideBySide(before, after, labels) {
+  return before === after
+    ? html`<p>${t('unchanged')}</p>`
+    : html`<text-diff .sides=${{before, after, ...labels, language}}></text-diff>`;
 }
 
-/** @param {string} mark @param {string[]} lines */
-const marked = (mark, lines) => lines.map(line => `${mark} ${line}`);
+class TextDiff extends HTMLElement {
+  /** @type {Sides | undefined} */
+  #sides;
 
-/** Follows a longest common subsequence. @param {string[]} a @param {string[]} b */
-function align(a, b) {
-  if (a.length * b.length > CELLS_MAX) return [...marked('-', a), ...marked('+', b)];
-  const width = b.length + 1;
-  const lengths = new Uint16Array((a.length + 1) * width);
-  /** @param {number} i @param {number} j */
-  const common = (i, j) => lengths[i * width + j] ?? 0;
-  for (let i = a.length - 1; i >= 0; i--) {
-    for (let j = b.length - 1; j >= 0; j--) {
-      lengths[i * width + j] = a[i] === b[j] ? common(i + 1, j + 1) + 1 : Math.max(common(i + 1, j), common(i, j + 1));
-    }
+  /** @param {Sides} sides */
+  set sides(sides) {
+    const old = this.#sides;
+    this.#sides = sides;
+    if (!old || Object.entries(sides).some(([name, value]) => Reflect.get(old, name) !== value)) show(sides, this);
   }
-  const lines = [];
-  let i = 0;
-  let j = 0;
-  while (i < a.length && j < b.length) {
-    if (a[i] === b[j]) {
-      lines.push(`  ${a[i++]}`);
-      j++;
-    } else {
-      lines.push(common(i + 1, j) >= common(i, j + 1) ? `- ${a[i++]}` : `+ ${b[j++]}`);
+}
+
+customElements.define('text-diff', TextDiff);
+
+/** @param {Sides} sides @param {HTMLElement} host */
+function show({before, after, beforeLabel, afterLabel}, host) {
+  const [a, b] = [before.match(LINE) ?? [], after.match(LINE) ?? []];
+  const pairs = align(a, b);
+  const changes = pairs.filter(([i, j]) => a[i] !== b[j]);
+  const [removed, added] = [changes.filter(([i]) => i >= 0).length, changes.filter(([, j]) => j >= 0).length];
+  const open = new Uint8Array(pairs.length);
+  pairs.forEach(([i, j], at) => a[i] !== b[j] && open.fill(1, Math.max(0, at - CONTEXT), at + CONTEXT + 1));
+  let rowsMax = ROWS;
+
+  /** @param {string} label @param {() => void} unfold */
+  const more = (label, unfold) =>
+    button(
+      label,
+      () => {
+        unfold();
+        rowsMax += ROWS;
+        draw();
+        host.querySelector('div')?.focus({preventScroll: true});
+      },
+      'fold',
+    );
+
+  function draw() {
+    const rows = [];
+    let at = 0;
+    for (let pair = pairs[0]; pair && rows.length < rowsMax; pair = pairs[at]) {
+      const from = at;
+      const next = open.indexOf(1, from);
+      at = Math.max(from + 1, next < 0 ? pairs.length : next);
+      rows.push(
+        at === from + 1
+          ? row(pair, a[pair[0]], b[pair[1]])
+          : more(t('equalLines', at - from), () => open.fill(1, from, from + ROWS)),
+      );
     }
+    if (at < pairs.length) rows.push(more(t('moreLines', pairs.length - at), () => {}));
+    render(
+      html`<div tabindex="0" role="group" aria-label=${t('comparison', beforeLabel, afterLabel)}>
+        <div class="sides">
+          <p>${beforeLabel} <b class="bad">−${removed}</b></p>
+          <p>${afterLabel} <b class="good">+${added}</b></p>
+        </div>
+        ${rows}
+      </div>`,
+      host,
+    );
   }
-  return [...lines, ...marked('-', a.slice(i)), ...marked('+', b.slice(j))];
+  draw();
 }
 
-/** @param {string} before @param {string} after */
-export function diff(before, after) {
-  if (before === after) return html`<p>${t('unchanged')}</p>`;
-  const lines = compare(before ? before.split('\n') : [], after.split('\n'));
-  const near = lines.map((_, i) =>
-    lines.slice(Math.max(0, i - CONTEXT), i + CONTEXT + 1).some(line => line[0] !== ' '),
-  );
-  const shown = lines.map((line, i) => (near[i] ? line : '…')).filter((_, i) => near[i] || near[i - 1]);
-  const more = shown.length > SHOWN_MAX ? t('andMore', shown.length - SHOWN_MAX) : '';
-  return html`<pre class="diff" tabindex="0">${shown.slice(0, SHOWN_MAX).map(row)}${more}</pre>`;
+/** @param {[number, number]} pair @param {string} [left] @param {string} [right] */
+function row([i, j], left, right) {
+  if (left === right) {
+    const text = clipped({text: withoutEnd(left), changed: false});
+    return html`<div class="same">
+      <span><i>${i + 1}</i><code>${text}</code></span
+      ><span><i>${j + 1}</i><code>${text}</code></span>
+    </div>`;
+  }
+  const [old, fresh] = differences(left, right);
+  return html`<div>
+    ${left === undefined ? html`<span></span>` : html`<del><i>${i + 1} −</i><code>${old}</code></del>`}
+    ${right === undefined ? html`<span></span>` : html`<ins><i>${j + 1} +</i><code>${fresh}</code></ins>`}
+  </div>`;
 }
 
-/** @param {string} line */
-function row(line) {
-  if (line[0] === '+') return html`<ins>${line}</ins>`;
-  return line[0] === '-' ? html`<del>${line}</del>` : html`<span>${line}</span>`;
+const withoutEnd = (line = '') => line.replace(/\r?\n$|\r$/, '');
+
+/** Marks the words that differ, and the line ends if they do. @param {string} [left] @param {string} [right] */
+function differences(left, right) {
+  if (left === undefined || right === undefined) {
+    const text = clipped({text: withoutEnd(left ?? right), changed: true});
+    return [text, text];
+  }
+  const sameEnd = left.slice(withoutEnd(left).length) === right.slice(withoutEnd(right).length);
+  const [a = [], b = []] = [left, right].map(line => (sameEnd ? withoutEnd(line) : line).match(WORD) ?? []);
+  /** @type {[Piece[], Piece[]]} */
+  const [old, fresh] = [[], []];
+  for (const [i, j] of align(a, b, WORD_EDITS_MAX)) {
+    append(old, a[i], a[i] !== b[j]);
+    append(fresh, b[j], a[i] !== b[j]);
+  }
+  return [old, fresh].map(marked);
+}
+
+/** The last possible piece takes the rest of the line. @param {Piece[]} pieces @param {string | undefined} text @param {boolean} changed */
+function append(pieces, text = '', changed) {
+  const last = pieces.at(-1);
+  if (!last || (last.changed !== changed && pieces.length < PIECES_MAX)) {
+    pieces.push({text, changed});
+  } else {
+    last.text += text;
+    last.changed ||= changed;
+  }
+}
+
+/** @param {Piece[]} pieces */
+const marked = pieces =>
+  pieces.map(piece => (piece.changed && piece.text ? html`<mark>${clipped(piece)}</mark>` : clipped(piece)));
+
+/** @param {Piece} piece */
+function clipped({text, changed}) {
+  const max = changed ? CHANGED_CHARS_MAX : EQUAL_CHARS_MAX;
+  if (text.length <= 2 * max) return visible(text);
+  const gap = html`<small>${t('moreCharacters', text.length - max)}</small>`;
+  return [visible(text.slice(0, max / 2)), gap, visible(text.slice(-max / 2))];
+}
+
+/** Names the characters that have no shape. @param {string} text */
+function visible(text) {
+  return text.split(UNSEEN).map((part, index) => {
+    if (index % 2 === 0) return part || nothing;
+    const code = part.codePointAt(0)?.toString(16).toUpperCase().padStart(4, '0');
+    return html`<small>${END_NAMES[part] ?? `U+${code}`}</small>`;
+  });
 }

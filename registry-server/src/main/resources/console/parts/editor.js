@@ -5,7 +5,7 @@
 import {propose} from '../action.js';
 import {get} from '../api.js';
 import {t} from '../text.js';
-import {diff} from './diff.js';
+import {sideBySide} from './diff.js';
 
 const PATH = 'admin/cs/config';
 const TYPES = ['text', 'yaml', 'properties', 'json', 'xml', 'html', 'toml'];
@@ -73,7 +73,10 @@ export function editEntry(entry) {
     need: configPermission('operate', entry),
     fields: textFields(entry.type, entry.content),
     guard: guard(entry),
-    effect: ({content}) => [t('saveEntryEffect'), diff(entry.content, text(content))],
+    effect: ({content}) => [
+      t('saveEntryEffect'),
+      sideBySide(entry.content, text(content), {beforeLabel: t('storedText'), afterLabel: t('yourText')}),
+    ],
     calls: ({type, content}) => publish(entry, {type, content: text(content), casMd5: entry.md5}),
     undo: async ({content}) => {
       const {data} = await get(PATH, entryKey(entry));

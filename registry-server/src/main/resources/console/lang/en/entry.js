@@ -13,4 +13,10 @@ export default {
   createEntryEffect: 'Creates the entry in the namespace {0}, unless it exists.',
   saveEntryEffect: 'Listeners get this change at once. If the entry has changed meanwhile, nothing is saved.',
   removeEntryEffect: 'Listeners lose the text at once. The server keeps no copy; only this page can undo it.',
+  comparison: '{0} compared with {1}',
+  equalLines: 'Show {0} equal lines',
+  moreLines: 'Show more ({0} lines follow)',
+  moreCharacters: '{0} more characters',
+  storedText: 'On the server',
+  yourText: 'Your text',
 };

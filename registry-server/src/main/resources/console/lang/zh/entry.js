@@ -13,4 +13,10 @@ export default {
   createEntryEffect: '在命名空间 {0} 中创建配置；已存在则不会覆盖。',
   saveEntryEffect: '监听者将立即收到此变更。若配置在此期间已被修改，则不会保存。',
   removeEntryEffect: '监听者将立即失去此配置。服务器不保留副本，只能在本页面撤销。',
+  comparison: '{0}与{1}的对比',
+  equalLines: '显示 {0} 行相同内容',
+  moreLines: '显示更多（还有 {0} 行）',
+  moreCharacters: '省略 {0} 个字符',
+  storedText: '服务器上的内容',
+  yourText: '你的内容',
 };

@@ -73,6 +73,7 @@ class ReleaseArchiveIT {
             assertThat(libraries).isNotEmpty().isSubsetOf(notices.lines().toList());
         }
         assertThat(notices).contains("lit-html (console): LICENSE", "uplot (console): LICENSE", "Apache Tomcat");
+        assertThat(notices).contains("ace-builds (console): LICENSE", "diff (console): LICENSE");
     }
 
     @Test

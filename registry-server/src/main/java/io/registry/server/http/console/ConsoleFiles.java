@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConsoleFiles {
     private static final Pattern PATH =
-            Pattern.compile("/console(?:/[\\w-]{1,40}){1,4}(?:\\.[a-z]{1,8}){0,2}\\.(js|css|svg)");
+            Pattern.compile("/console(?:/[\\w-]{1,40}){1,4}(?:\\.[a-z0-9]{1,8}){0,2}\\.(js|css|svg)");
     private static final Map<String, String> TYPES =
             Map.of("js", "text/javascript", "css", "text/css", "svg", "image/svg+xml");
     private static final String HTML = "text/html";
