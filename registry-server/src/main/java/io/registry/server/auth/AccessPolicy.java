@@ -188,6 +188,26 @@ public final class AccessPolicy {
         return config.operators() != AccessConfig.Login.REQUIRED || allows(caller, Rule.INSPECT, resource);
     }
 
+    /** Returns whether a list may name a namespace to a caller: any permission within it suffices. */
+    public boolean maySee(Principal caller, String namespace) {
+        return config.operators() != AccessConfig.Login.REQUIRED
+                || rights(caller.name()).reach(namespace);
+    }
+
+    /** Returns the namespaces that a caller's permissions name without a wildcard. They need not exist. */
+    public List<String> namespacesGranted(Principal caller) {
+        return rights(caller.name()).permissions().stream()
+                .map(PermissionPattern::namespace)
+                .filter(namespace -> !namespace.contains(Resource.ALL))
+                .toList();
+    }
+
+    /** Returns whether a list may show all configuration entries of a namespace to a caller. */
+    public boolean mayListEntries(Principal caller, String namespace) {
+        return !clientsMustLogIn()
+                || allows(caller, Rule.DISCOVER, new Resource(namespace, Resource.ALL, Resource.ALL, true));
+    }
+
     /** Returns whether clients must log in and hold permissions. */
     public boolean clientsMustLogIn() {
         return config.clients() == AccessConfig.Login.REQUIRED;

@@ -132,6 +132,16 @@ final class PermissionPattern {
                         + ACTION_MAX + " characters)");
     }
 
+    /** Returns whether it grants anything within a namespace. */
+    boolean reaches(String id) {
+        return (naming || configuration) && Glob.fits(namespace, id);
+    }
+
+    /** Returns the namespace, which may be a pattern. */
+    String namespace() {
+        return namespace;
+    }
+
     boolean allows(Verb verb, Resource resource) {
         return (resource.configuration() ? configuration : naming)
                 && verbs.contains(verb)

@@ -36,6 +36,10 @@ record Rights(boolean administrator, List<PermissionPattern> permissions) {
         }
     }
 
+    boolean reach(String namespace) {
+        return administrator || permissions.stream().anyMatch(pattern -> pattern.reaches(namespace));
+    }
+
     boolean allow(Verb verb, Resource resource) {
         if (administrator) {
             return true;

@@ -155,7 +155,11 @@ public final class NamespaceOperator {
         }
     }
 
-    private int instances(String namespace) {
+    public int services(String namespace) {
+        return services.services(namespace).size();
+    }
+
+    public int instances(String namespace) {
         int count = 0;
         for (ServiceKey service : services.services(namespace).keySet()) {
             count += services.viewOrAbsent(service).size();

@@ -37,6 +37,7 @@ public final class MaintenanceFeature implements Feature {
     public void routes(Routes routes) {
         new SwitchRoutes(node.operators().switches(), node.switches()).addTo(routes);
         new NamespaceRoutes(node.operators().namespaces()).addTo(routes);
+        new VisibleNamespaces(node.operators().namespaces(), node.policy()).addTo(routes);
         new LogRoutes(setLogLevel).addTo(routes);
         backups.addTo(routes);
     }

@@ -75,7 +75,7 @@ final class ConfigSearch {
         ListQuery query = call.params().get(LIST);
         Map<String, Boolean> readable = new HashMap<>();
         List<Map.Entry<ConfigKey, ConfigEntry>> found = configuration.all().entrySet().stream()
-                .filter(each -> readable.computeIfAbsent(each.getKey().namespace(), name -> mayRead(call, name)))
+                .filter(each -> readable.computeIfAbsent(each.getKey().namespace(), name -> policy.mayListEntries(call.caller(), name)))
                 .filter(query.filter().test())
                 .toList();
         return PageBody.write(query.paging().of(SortOrder.apply(query.sort(), found, COLUMNS)), (each, body) -> {
@@ -84,14 +84,6 @@ final class ConfigSearch {
             }
             body.rawValue(RecordJson.bytes(EntryRow.of(each.getKey(), each.getValue(), withText)));
         });
-    }
-
-    private boolean mayRead(HttpCall call, String namespace) {
-        return !policy.clientsMustLogIn()
-                || policy.allows(
-                        call.caller(),
-                        Rule.DISCOVER,
-                        Resource.of(new ConfigKey(namespace, Resource.ALL, Resource.ALL)));
     }
 
     Response export(ExportQuery query) {

@@ -1,0 +1,79 @@
+package io.registry.server.http.admin;
+
+import io.registry.server.auth.Principal;
+import io.registry.server.auth.Resource;
+import io.registry.server.core.persistent.Namespace;
+
+/** Lists the namespaces as one user knows them. The lists of Nacos show all of them to every user. */
+final class VisibleNamespaces {
+
+    private static final Param.Given<Boolean> COUNTS = Param.bool(
+                    "counts", "Adds the numbers of the services, instances and entries that you may list.")
+            .orElse(false);
+
+    /**
+     * A namespace. One that was never created has its id as its name.
+     *
+     * @param wholeServices whether the caller may list all of its services
+     * @param wholeConfiguration whether the caller may list all of its entries
+     */
+    record Row(
+            String namespaceId,
+            String name,
+            String description,
+            boolean created,
+            boolean wholeServices,
+            boolean wholeConfiguration,
+            @Nullable Integer services,
+            @Nullable Integer instances,
+            @Nullable Integer entries) {}
+
+    private final NamespaceOperator namespaces;
+    private final AccessPolicy policy;
+
+    VisibleNamespaces(NamespaceOperator namespaces, AccessPolicy policy) {
+        this.namespaces = namespaces;
+        this.policy = policy;
+    }
+
+    void addTo(Routes routes) {
+        Handler counting = routes.limited(this::list);
+        routes.under("/v3/admin/core/namespace", Access.ANY_USER)
+                .get(
+                        "/visible",
+                        Operation.of(
+                                        "Lists the namespaces in which you hold a permission, also those that were never created.",
+                                        call -> call.params().get(COUNTS) ? counting.handle(call) : list(call))
+                                .params(COUNTS)
+                                .returns(Row[].class));
+    }
+
+    private Response list(HttpCall call) {
+        Principal caller = call.caller();
+        boolean counts = call.params().get(COUNTS);
+        Set<String> others = new TreeSet<>(namespaces.unnamed());
+        namespaces.all().forEach(namespace -> others.add(namespace.id()));
+        others.addAll(policy.namespacesGranted(caller));
+        return RecordJson.success(Stream.concat(Stream.of(ServiceKey.DEFAULT_NAMESPACE), others.stream())
+                .distinct()
+                .filter(id -> policy.maySee(caller, id))
+                .map(id -> row(caller, id, counts))
+                .toList());
+    }
+
+    private Row row(Principal caller, String id, boolean counts) {
+        Namespace named = namespaces.find(id);
+        boolean services = policy.mayInspect(caller, Resource.namespace(id));
+        boolean entries = policy.mayListEntries(caller, id);
+        return new Row(
+                id,
+                named == null ? id : named.name(),
+                named == null ? "" : named.description(),
+                namespaces.exists(id),
+                services,
+                entries,
+                counts && services ? namespaces.services(id) : null,
+                counts && services ? namespaces.instances(id) : null,
+                counts && entries ? namespaces.entries(id) : null);
+    }
+}
