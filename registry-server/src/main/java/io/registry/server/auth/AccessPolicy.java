@@ -5,6 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.Accounts;
 import io.registry.server.core.persistent.PersistentStore;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;

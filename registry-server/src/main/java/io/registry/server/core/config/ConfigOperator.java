@@ -266,6 +266,11 @@ public final class ConfigOperator {
         var unused = checked(key, draft, "");
     }
 
+    /** Returns the entry that {@link #publish} would store in place of {@code before}. Writes nothing. */
+    public ConfigEntry preview(Origin origin, Draft draft, ConfigEntry before) {
+        return drafts.edit(draft, "").applyTo(before, history.stamp(origin));
+    }
+
     private ConfigEdit checked(ConfigKey key, Draft draft, String defaultApplication) {
         ConfigNames.key(key.namespace(), key.group(), key.dataId());
         ConfigEdit edit = drafts.edit(draft, defaultApplication);

@@ -1,8 +1,23 @@
 package io.registry.server.http.admin;
 
+import io.registry.api.model.ServiceKey;
+import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Principal;
 import io.registry.server.auth.Resource;
+import io.registry.server.core.command.NamespaceOperator;
 import io.registry.server.core.persistent.Namespace;
+import io.registry.server.http.Access;
+import io.registry.server.http.Handler;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Operation;
+import io.registry.server.http.Param;
+import io.registry.server.http.RecordJson;
+import io.registry.server.http.Response;
+import io.registry.server.http.Routes;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Lists the namespaces as one user knows them. The lists of Nacos show all of them to every user. */
 final class VisibleNamespaces {

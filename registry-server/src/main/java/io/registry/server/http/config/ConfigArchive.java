@@ -31,8 +31,10 @@ import org.jspecify.annotations.Nullable;
  * ArchiveMetadata}. It is read and written in memory, within the same bounds.
  *
  * @param unrecognized files that are no entries, and described entries that have no file
+ * @param invalid files that are entries but cannot be stored, with the reasons
  */
-record ConfigArchive(Map<ConfigKey, ConfigOperator.Draft> entries, List<String> unrecognized) {
+record ConfigArchive(
+        Map<ConfigKey, ConfigOperator.Draft> entries, List<String> unrecognized, Map<String, String> invalid) {
     static final int ENTRIES_MAX = 10_000;
 
     /** Of all files, unpacked, with their names. */
@@ -42,6 +44,10 @@ record ConfigArchive(Map<ConfigKey, ConfigOperator.Draft> entries, List<String> 
     private static final int FILES_MAX = 4 * ENTRIES_MAX;
 
     private static final Set<String> DOTS = Set.of(".", "..");
+
+    static ConfigArchive of(Map<ConfigKey, ConfigOperator.Draft> entries) {
+        return new ConfigArchive(entries, List.of(), Map.of());
+    }
 
     static byte[] write(List<Map.Entry<ConfigKey, ConfigEntry>> entries, ArchiveMetadata format) {
         checkEntries(entries.size());
@@ -64,6 +70,13 @@ record ConfigArchive(Map<ConfigKey, ConfigOperator.Draft> entries, List<String> 
         return out.toByteArray();
     }
 
+    /** Returns at least the unpacked bytes that an entry adds to an archive. */
+    static int bytes(Map.Entry<ConfigKey, ConfigEntry> each) {
+        String described = each.getKey() + ArchiveMetadata.V2.write(List.of(each));
+        return described.getBytes(StandardCharsets.UTF_8).length
+                + each.getValue().text().getBytes(StandardCharsets.UTF_8).length;
+    }
+
     private static int put(ZipOutputStream zip, String name, String text) throws IOException {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         zip.putNextEntry(new ZipEntry(name));
@@ -71,8 +84,14 @@ record ConfigArchive(Map<ConfigKey, ConfigOperator.Draft> entries, List<String> 
         return name.length() + bytes.length;
     }
 
-    /** Reads an archive into a namespace. {@code check} throws for an entry that cannot be stored. */
-    static ConfigArchive read(byte[] zip, String namespace, BiConsumer<ConfigKey, ConfigOperator.Draft> check) {
+    /**
+     * Reads an archive into a namespace.
+     *
+     * @param check throws for an entry that cannot be stored
+     * @param lenient whether such an entry is listed as invalid, instead of failing the whole archive
+     */
+    static ConfigArchive read(
+            byte[] zip, String namespace, BiConsumer<ConfigKey, ConfigOperator.Draft> check, boolean lenient) {
         NavigableMap<String, byte[]> files = unzip(zip);
         List<String> unrecognized = new ArrayList<>();
         unwrap(files, unrecognized);
@@ -81,6 +100,7 @@ record ConfigArchive(Map<ConfigKey, ConfigOperator.Draft> entries, List<String> 
         Map<String, String> applications = ArchiveMetadata.applications(take(files, ArchiveMetadata.V1));
         checkEntries(files.size());
         Map<ConfigKey, ConfigOperator.Draft> entries = new LinkedHashMap<>();
+        Map<String, String> invalid = new LinkedHashMap<>();
         for (var file = files.pollFirstEntry(); file != null; file = files.pollFirstEntry()) {
             String name = file.getKey();
             String[] path = name.split("/", 3);
@@ -90,8 +110,8 @@ record ConfigArchive(Map<ConfigKey, ConfigOperator.Draft> entries, List<String> 
                 unrecognized.add(name);
                 continue;
             }
-            String text = text(name, file.getValue());
             try {
+                String text = text(file.getValue());
                 ConfigKey key = ConfigNames.key(namespace, path[0], path[1]);
                 ConfigOperator.Draft draft = described
                         ? listed(text, key, item)
@@ -105,18 +125,20 @@ record ConfigArchive(Map<ConfigKey, ConfigOperator.Draft> entries, List<String> 
                 check.accept(key, draft);
                 entries.put(key, draft);
             } catch (RegistryException e) {
-                throw new RegistryException(
-                        ErrorCode.INVALID_PARAMETER, LogSanitizer.sanitize(name) + ": " + e.getMessage());
+                if (!lenient) {
+                    throw within(name, e);
+                }
+                invalid.put(name, String.valueOf(e.getMessage()));
             }
         }
         unrecognized.addAll(items.keySet());
-        if (entries.isEmpty() && !unrecognized.isEmpty()) {
+        if (entries.isEmpty() && invalid.isEmpty() && !unrecognized.isEmpty()) {
             throw invalid(
                     "file",
                     "no entry",
                     "files named group/dataId" + (described ? " and listed in " + ArchiveMetadata.V2.file : ""));
         }
-        return new ConfigArchive(entries, unrecognized);
+        return new ConfigArchive(entries, unrecognized, invalid);
     }
 
     /** Nacos 3.0 and older export no tags, so their absence keeps those that are stored. */
@@ -172,16 +194,27 @@ record ConfigArchive(Map<ConfigKey, ConfigOperator.Draft> entries, List<String> 
 
     private static String take(Map<String, byte[]> files, ArchiveMetadata format) {
         byte[] content = files.remove(format.file);
-        return content == null ? "" : text(format.file, content).replaceFirst("^\uFEFF", "");
+        try {
+            return content == null ? "" : text(content).replaceFirst("^\uFEFF", "");
+        } catch (RegistryException e) {
+            throw within(format.file, e);
+        }
     }
 
-    private static String text(String name, byte[] content) {
+    private static String text(byte[] content) {
         ByteBuffer bytes = ByteBuffer.wrap(content);
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
         } catch (CharacterCodingException e) {
-            throw invalid(name, "unreadable at byte " + bytes.position(), "text in UTF-8");
+            throw new RegistryException(
+                    ErrorCode.INVALID_PARAMETER,
+                    "unreadable at byte " + bytes.position() + " (expected: text in UTF-8)");
         }
+    }
+
+    private static RegistryException within(String file, RegistryException refusal) {
+        return new RegistryException(
+                ErrorCode.INVALID_PARAMETER, LogSanitizer.sanitize(file) + ": " + refusal.getMessage());
     }
 
     static void checkEntries(int count) {

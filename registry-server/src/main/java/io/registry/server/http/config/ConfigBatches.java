@@ -93,6 +93,17 @@ final class ConfigBatches {
 
     /** Reads the body as a list of {@code type}. */
     <T> ConfigImport.Report copy(HttpCall call, Class<T[]> type, Function<T, Copy> asCopy) {
+        return new ConfigImport(calls, call).copy(drafts(call, type, asCopy));
+    }
+
+    /** Refuses what the clone would refuse. It also tells of the entries in the way, so they must be readable. */
+    ImportPreview previewCopy(HttpCall call) {
+        Map<ConfigKey, ConfigOperator.Draft> drafts = drafts(call, AdminCopy[].class, AdminCopy::asCopy);
+        authorize(policy, call, Rule.DISCOVER, drafts.keySet());
+        return ImportPreview.of(ConfigArchive.of(drafts), configuration, call.origin());
+    }
+
+    private <T> Map<ConfigKey, ConfigOperator.Draft> drafts(HttpCall call, Class<T[]> type, Function<T, Copy> asCopy) {
         String namespace = call.params().get(TARGET_NAMESPACE);
         List<T> items = Arrays.asList(call.json(type));
         if (items.isEmpty() || items.size() > ConfigParams.IDS_MAX || items.contains(null)) {
@@ -103,7 +114,7 @@ final class ConfigBatches {
         call.await(configuration.catchUp());
         Map<Long, ConfigKey> sources =
                 configuration.keysOf(copies.stream().map(Copy::cfgId).collect(Collectors.toSet()));
-        authorize(call, Rule.DISCOVER, sources.values());
+        authorize(policy, call, Rule.DISCOVER, sources.values());
         Map<ConfigKey, ConfigOperator.Draft> drafts = new LinkedHashMap<>();
         long chars = 0;
         for (Copy copy : copies) {
@@ -121,7 +132,7 @@ final class ConfigBatches {
                 throw Params.refusal("body", target + " twice", "a name of its own for each copy");
             }
         }
-        authorize(call, Rule.CONFIGURE, drafts.keySet());
+        authorize(policy, call, Rule.CONFIGURE, drafts.keySet());
         if (chars > ConfigArchive.BYTES_MAX) {
             throw Params.refusal(
                     "body",
@@ -129,7 +140,7 @@ final class ConfigBatches {
                     "at most " + ConfigArchive.BYTES_MAX + "; clone fewer");
         }
         drafts.forEach(configuration::check);
-        return new ConfigImport(calls, call).copy(drafts);
+        return drafts;
     }
 
     private static String orElse(@Nullable String name, String original) {
@@ -157,7 +168,7 @@ final class ConfigBatches {
         ConfigCalls.checkRemoval(call);
         call.await(configuration.catchUp());
         List<ConfigKey> keys = List.copyOf(configuration.keysOf(ids).values());
-        authorize(call, Rule.CONFIGURE, keys);
+        authorize(policy, call, Rule.CONFIGURE, keys);
         String namespace = params.get(ConfigParams.NAMESPACE);
         boolean named = params.get(ConfigParams.TENANT) != null || params.get(ConfigParams.NAMESPACE_ID) != null;
         for (ConfigKey key : keys) {
@@ -181,7 +192,8 @@ final class ConfigBatches {
         }
     }
 
-    private void authorize(HttpCall call, Rule rule, Collection<ConfigKey> keys) {
+    /** Throws {@code FORBIDDEN} unless the caller has a permission for each key. */
+    static void authorize(AccessPolicy policy, HttpCall call, Rule rule, Collection<ConfigKey> keys) {
         Function<Resource, AccessPolicy.Decision> access = policy.decideEach(AccessGuard.attempt(rule, call), rule);
         for (ConfigKey key : keys) {
             String refusal = access.apply(Resource.of(key)).refusal();

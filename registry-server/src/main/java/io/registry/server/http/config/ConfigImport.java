@@ -22,6 +22,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,11 @@ final class ConfigImport {
     static final Param<String> POLICY = Param.text(
             "policy",
             "If an imported entry exists: ABORT (the default) writes nothing, SKIP keeps it, and OVERWRITE replaces it.");
+
+    static final Param.Given<Boolean> SKIP_INVALID = Param.bool(
+                    "skipInvalid",
+                    "Reports entries that cannot be stored as unrecognized, and imports the others. Otherwise nothing is written.")
+            .orElse(false);
 
     /** All entries of the namespace that an import names. */
     static final Subject TARGET =
@@ -93,12 +99,24 @@ final class ConfigImport {
     Report run() {
         Upload upload = new Upload(call);
         Policy policy = policy(upload.text(POLICY, Policy.ABORT.name()));
-        return store(policy, ConfigArchive.read(upload.file(), namespace(upload), calls.configuration()::check));
+        return store(policy, read(call.params().get(SKIP_INVALID)));
+    }
+
+    ImportPreview preview() {
+        ConfigOperator configuration = calls.configuration();
+        ConfigArchive archive = read(true);
+        call.await(configuration.catchUp());
+        return ImportPreview.of(archive, configuration, call.origin());
+    }
+
+    private ConfigArchive read(boolean lenient) {
+        Upload upload = new Upload(call);
+        return ConfigArchive.read(upload.file(), namespace(upload), calls.configuration()::check, lenient);
     }
 
     /** Stores copies of entries as if they came from an archive. They must have been checked. */
     Report copy(Map<ConfigKey, ConfigOperator.Draft> entries) {
-        return store(policy(new Upload(call).text(POLICY, Policy.ABORT.name())), new ConfigArchive(entries, List.of()));
+        return store(policy(new Upload(call).text(POLICY, Policy.ABORT.name())), ConfigArchive.of(entries));
     }
 
     private Report store(Policy policy, ConfigArchive archive) {
@@ -158,7 +176,7 @@ final class ConfigImport {
     }
 
     private Report report(ConfigArchive archive, Collection<ConfigKey> failed, Collection<ConfigKey> skipped) {
-        List<Unrecognized> files = archive.unrecognized().stream()
+        List<Unrecognized> files = Stream.concat(archive.unrecognized().stream(), archive.invalid().keySet().stream())
                 .map(name -> new Unrecognized(LogSanitizer.sanitize(name)))
                 .toList();
         return new Report(

@@ -73,6 +73,7 @@ final class ConfigRoutes {
     private final ConfigCalls calls;
     private final ConfigSearch search;
     private final ConfigBatches batches;
+    private final NamespaceComparison comparison;
     private final ConfigPolls polls;
 
     /** Sends an audit event for each change to {@code record}. */
@@ -84,6 +85,7 @@ final class ConfigRoutes {
         this.calls = new ConfigCalls(configuration, record);
         this.search = new ConfigSearch(configuration, policy);
         this.batches = new ConfigBatches(calls, policy);
+        this.comparison = new NamespaceComparison(configuration, policy);
         this.polls = polls;
     }
 
@@ -125,6 +127,15 @@ final class ConfigRoutes {
                                         "Imports a zip archive of entries.",
                                         routes.limited(call -> RecordJson.success(importArchive(call))))
                                 .returns(ConfigImport.Report.class));
+        // A path of its own: an older member would ignore a parameter, and import.
+        routes.under(ADMIN, Access.discover(ConfigImport.TARGET))
+                .post(
+                        "/import/preview",
+                        uploading(
+                                        "Shows what importing a zip archive would change. Writes nothing.",
+                                        routes.limited(
+                                                call -> RecordJson.success(new ConfigImport(calls, call).preview())))
+                                .returns(ImportPreview.class));
         leaveOut(routes.under("/v1/cs", Access.OPEN), Response.text(501, LEFT_OUT));
         leaveOut(
                 routes.under(List.of("/v2/cs", "/v3/client/cs", "/v3/admin/cs", "/v3/console/cs"), Access.OPEN),
@@ -146,6 +157,22 @@ final class ConfigRoutes {
                         Operation.of("Exports entries as a zip archive.", routes.limited(this::export))
                                 .params(ConfigSearch.EXPORT)
                                 .returnsFile(ZIP));
+        routes.under(ADMIN, Access.discover(ConfigParams.ALL_ENTRIES))
+                .get(
+                        "/batches",
+                        Operation.of(
+                                        "Divides the entries that match into batches that fit one export, clone or removal.",
+                                        routes.limited(call -> RecordJson.success(
+                                                search.batches(call.params().get(EntryFilter.PARAMS)))))
+                                .params(EntryFilter.PARAMS)
+                                .returns(ConfigSearch.Batch[].class))
+                .get(
+                        "/compare",
+                        Operation.of(
+                                        "Compares the entries of two namespaces. Needs the permission to read both.",
+                                        routes.limited(comparison::compare))
+                                .params(NamespaceComparison.QUERY)
+                                .returns(NamespaceComparison.Report.class));
         routes.under(List.of(ADMIN + "/batch", CONSOLE + "/batchDelete"), Access.ANY_CLIENT)
                 .delete(
                         "",
@@ -155,7 +182,15 @@ final class ConfigRoutes {
                                 .params(ConfigParams.IDS, ConfigParams.NAMESPACE, ConfigCalls.REMOVAL)
                                 .returns(Boolean.class));
         routes.under(ADMIN, Access.ANY_CLIENT)
-                .post("/clone", cloning(routes, ConfigBatches.AdminCopy[].class, ConfigBatches.AdminCopy::asCopy));
+                .post("/clone", cloning(routes, ConfigBatches.AdminCopy[].class, ConfigBatches.AdminCopy::asCopy))
+                .post(
+                        "/clone/preview",
+                        Operation.of(
+                                        "Shows what a clone would change, and writes nothing. Needs its permissions, and that to read each copy.",
+                                        routes.limited(call -> RecordJson.success(batches.previewCopy(call))))
+                                .params(ConfigBatches.TARGET_NAMESPACE)
+                                .body(ConfigBatches.AdminCopy[].class)
+                                .returns(ImportPreview.class));
         routes.under(CONSOLE, Access.ANY_CLIENT)
                 .post("/clone", cloning(routes, ConfigBatches.Copy[].class, copy -> copy));
     }
@@ -253,8 +288,12 @@ final class ConfigRoutes {
     }
 
     private Operation importing(String summary, Handler handler) {
+        return uploading(summary, handler).params(ConfigImport.POLICY, ConfigImport.SKIP_INVALID);
+    }
+
+    private Operation uploading(String summary, Handler handler) {
         return Operation.of(summary, handler)
-                .params(ConfigImport.NAMESPACE, ConfigParams.NAMESPACE, ConfigImport.POLICY)
+                .params(ConfigImport.NAMESPACE, ConfigParams.NAMESPACE)
                 .carrying(calls.configuration().textBytesMax())
                 .upload(ZIP)
                 .upload(Dialect.MULTIPART);

@@ -2,8 +2,6 @@ package io.registry.server.http.config;
 
 import io.registry.proto.json.Utf8Json;
 import io.registry.server.auth.AccessPolicy;
-import io.registry.server.auth.Resource;
-import io.registry.server.auth.Rule;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.persistent.ConfigEntry;
@@ -17,13 +15,15 @@ import io.registry.server.http.ParamGroup;
 import io.registry.server.http.RecordJson;
 import io.registry.server.http.Response;
 import io.registry.server.http.SortOrder;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/** Finds entries, for a list or an export. */
+/** Finds entries, for a list, an export or batches. */
 final class ConfigSearch {
     private static final Map<String, Comparator<Map.Entry<ConfigKey, ConfigEntry>>> COLUMNS = Map.of(
             "dataId",
@@ -32,6 +32,12 @@ final class ConfigSearch {
             Comparator.comparing(each -> each.getKey().group()),
             "time",
             Comparator.comparingLong(each -> each.getValue().changedMillis()));
+
+    /** The archive of a batch fits the default limit of an upload. */
+    private static final int BATCH_BYTES_MAX = 6 << 20;
+
+    /** Their ids take about 4 MB. */
+    private static final int BATCHED_MAX = 200_000;
 
     static final Param.Given<Boolean> OLD_FORMAT =
             ConfigParams.flag("export", "If true, the archive has the older format of Nacos.");
@@ -62,6 +68,15 @@ final class ConfigSearch {
 
     record ExportQuery(EntryFilter filter, ArchiveMetadata format) {}
 
+    /**
+     * Consecutive entries. The ranges of the batches leave no gap, so their exports miss no entry that is added
+     * meanwhile.
+     *
+     * @param fromEntry as the filter of that name; null for no bound, like {@code beforeEntry}
+     * @param bytes an upper bound for the size of their archive, unpacked
+     */
+    record Batch(@Nullable String fromEntry, @Nullable String beforeEntry, int bytes, List<String> ids) {}
+
     private final ConfigOperator configuration;
     private final AccessPolicy policy;
 
@@ -75,7 +90,8 @@ final class ConfigSearch {
         ListQuery query = call.params().get(LIST);
         Map<String, Boolean> readable = new HashMap<>();
         List<Map.Entry<ConfigKey, ConfigEntry>> found = configuration.all().entrySet().stream()
-                .filter(each -> readable.computeIfAbsent(each.getKey().namespace(), name -> policy.mayListEntries(call.caller(), name)))
+                .filter(each -> readable.computeIfAbsent(
+                        each.getKey().namespace(), name -> policy.mayListEntries(call.caller(), name)))
                 .filter(query.filter().test())
                 .toList();
         return PageBody.write(query.paging().of(SortOrder.apply(query.sort(), found, COLUMNS)), (each, body) -> {
@@ -86,14 +102,44 @@ final class ConfigSearch {
         });
     }
 
-    Response export(ExportQuery query) {
+    private List<Map.Entry<ConfigKey, ConfigEntry>> findAll(EntryFilter filter) {
         // An archive has no place for the namespace, so a pattern is rejected.
-        ConfigNames.namespace(query.filter().namespace());
+        ConfigNames.namespace(filter.namespace());
         configuration.checkComplete("more to export");
+        return configuration.all().entrySet().stream().filter(filter.test()).toList();
+    }
+
+    List<Batch> batches(EntryFilter filter) {
+        List<Map.Entry<ConfigKey, ConfigEntry>> found = findAll(filter);
+        if (found.size() > BATCHED_MAX) {
+            throw ConfigArchive.invalid(
+                    "entries that match", Integer.toString(found.size()), "at most " + BATCHED_MAX + "; add a filter");
+        }
+        List<Batch> batches = new ArrayList<>();
+        List<String> ids = new ArrayList<>();
+        String from = filter.from();
+        int bytes = 0;
+        for (Map.Entry<ConfigKey, ConfigEntry> each : found) {
+            int more = ConfigArchive.bytes(each);
+            if (ids.size() == ConfigArchive.ENTRIES_MAX || (!ids.isEmpty() && bytes + more > BATCH_BYTES_MAX)) {
+                String next = each.getKey().group() + "/" + each.getKey().dataId();
+                batches.add(new Batch(from, next, bytes, ids));
+                from = next;
+                ids = new ArrayList<>();
+                bytes = 0;
+            }
+            ids.add(Long.toString(each.getValue().id()));
+            bytes += more;
+        }
+        if (!ids.isEmpty()) {
+            batches.add(new Batch(from, filter.before(), bytes, ids));
+        }
+        return batches;
+    }
+
+    Response export(ExportQuery query) {
         Set<Long> ids = query.filter().ids();
-        List<Map.Entry<ConfigKey, ConfigEntry>> found = configuration.all().entrySet().stream()
-                .filter(query.filter().test())
-                .toList();
+        List<Map.Entry<ConfigKey, ConfigEntry>> found = findAll(query.filter());
         if (found.size() < ids.size()) {
             throw ConfigArchive.invalid(
                     "ids", found.size() + " of " + ids.size() + " found", "ids from a current list");

@@ -19,6 +19,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entries that a list or an export asks for. Every parameter that is given narrows it, under any of its names.
@@ -26,7 +27,12 @@ import java.util.stream.Stream;
  * @param namespace a pattern, unless the search is accurate
  * @param ids empty for any
  */
-record EntryFilter(String namespace, Set<Long> ids, Predicate<Map.Entry<ConfigKey, ConfigEntry>> test) {
+record EntryFilter(
+        String namespace,
+        Set<Long> ids,
+        @Nullable String from,
+        @Nullable String before,
+        Predicate<Map.Entry<ConfigKey, ConfigEntry>> test) {
 
     private static final String BLUR = "blur";
     private static final String PATTERN = "; * matches any text, unless the search is accurate.";
@@ -40,6 +46,14 @@ record EntryFilter(String namespace, Set<Long> ids, Predicate<Map.Entry<ConfigKe
             "With blur, the default, filters are patterns, and the namespace * searches all that you may read; with accurate, they match exactly.",
             List.of(BLUR, "accurate"),
             word -> word);
+
+    private static final Param<String> KEYWORD = Param.text(
+                    "keyword",
+                    "Only entries whose name, group, description, application or one of whose tags contains this, in any case; * matches any text.")
+            .where(text -> text.length() <= PATTERN_MAX, "at most " + PATTERN_MAX + " characters");
+    private static final Param<String> FROM =
+            position("fromEntry", "Only entries from this group/dataId on, ordered by group and then by name.");
+    private static final Param<String> BEFORE = position("beforeEntry", "Only entries before this group/dataId.");
 
     /** An entry passes if one of its values fits one that the parameter names. */
     private record Criterion(Param<List<String>> param, BiFunction<ConfigKey, ConfigEntry, List<String>> values) {}
@@ -90,7 +104,7 @@ record EntryFilter(String namespace, Set<Long> ids, Predicate<Map.Entry<ConfigKe
     static final ParamGroup<EntryFilter> PARAMS = ParamGroup.of(
             EntryFilter::read,
             Stream.<Input>concat(
-                            Stream.of(SEARCH, ConfigParams.NAMESPACE, ConfigParams.IDS),
+                            Stream.of(SEARCH, ConfigParams.NAMESPACE, ConfigParams.IDS, KEYWORD, FROM, BEFORE),
                             CRITERIA.stream().map(Criterion::param))
                     .toArray(Input[]::new));
 
@@ -107,6 +121,21 @@ record EntryFilter(String namespace, Set<Long> ids, Predicate<Map.Entry<ConfigKe
                         .where(list -> list.size() <= VALUES_MAX, "at most " + VALUES_MAX + " values"))
                 .map(param -> new Criterion(param, values))
                 .toList();
+    }
+
+    private static Param<String> position(String name, String description) {
+        return Param.text(name, description).where(text -> text.contains("/"), "group/dataId");
+    }
+
+    private static int compare(ConfigKey key, String position) {
+        String[] names = position.split("/", 2);
+        return key.compareTo(new ConfigKey(key.namespace(), names[0], names[1]));
+    }
+
+    private static boolean mentions(ConfigKey key, ConfigEntry entry, Predicate<String> keyword) {
+        return Stream.of(key.dataId(), key.group(), entry.description(), entry.application())
+                        .anyMatch(keyword)
+                || entry.tags().stream().anyMatch(keyword);
     }
 
     private static List<String> types(String list) {
@@ -131,6 +160,14 @@ record EntryFilter(String namespace, Set<Long> ids, Predicate<Map.Entry<ConfigKe
         Predicate<Map.Entry<ConfigKey, ConfigEntry>> test =
                 each -> fits.test(namespace, each.getKey().namespace())
                         && (ids.isEmpty() || ids.contains(each.getValue().id()));
+        String from = params.get(FROM);
+        String before = params.get(BEFORE);
+        test = test.and(each -> (from == null || compare(each.getKey(), from) >= 0)
+                && (before == null || compare(each.getKey(), before) < 0));
+        if (params.get(KEYWORD) != null) {
+            Predicate<String> keyword = Glob.containing(params.get(KEYWORD));
+            test = test.and(each -> mentions(each.getKey(), each.getValue(), keyword));
+        }
         for (Criterion criterion : CRITERIA) {
             List<String> wanted = params.get(criterion.param());
             if (wanted != null && !wanted.isEmpty()) {
@@ -138,6 +175,6 @@ record EntryFilter(String namespace, Set<Long> ids, Predicate<Map.Entry<ConfigKe
                         .anyMatch(value -> wanted.stream().anyMatch(pattern -> fits.test(pattern, value))));
             }
         }
-        return new EntryFilter(namespace, ids, test);
+        return new EntryFilter(namespace, ids, from, before, test);
     }
 }

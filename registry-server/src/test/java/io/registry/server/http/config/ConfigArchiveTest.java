@@ -65,7 +65,7 @@ class ConfigArchiveTest {
     }
 
     private static ConfigArchive read(byte[] zip) {
-        return ConfigArchive.read(zip, "", (key, draft) -> {});
+        return ConfigArchive.read(zip, "", (key, draft) -> {}, false);
     }
 
     private String post(String path, String type, byte[] body) throws Exception {
@@ -189,7 +189,8 @@ class ConfigArchiveTest {
         assertThat(read(zip))
                 .isEqualTo(new ConfigArchive(
                         Map.of(KEY, new ConfigOperator.Draft("a", "json", "", "shop", "", null)),
-                        List.of("G/a.yml.bak")));
+                        List.of("G/a.yml.bak"),
+                        Map.of()));
     }
 
     @Test

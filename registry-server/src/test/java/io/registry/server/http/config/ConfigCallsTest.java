@@ -87,7 +87,7 @@ class ConfigCallsTest {
         assertThat(call("GET", V1, ENTRY).headers()).containsKey("Content-MD5").doesNotContainKey("Encrypted-Data-Key");
         // The console sends the key back with every edit, and an import brings it back from an export.
         call("POST", V1, ENTRY + "&content=y&encryptedDataKey=" + URLEncoder.encode(key, StandardCharsets.UTF_8));
-        assertThat(ConfigArchive.read(call("GET", V1, "exportV2=true").head(), "", member.configuration::check)
+        assertThat(ConfigArchive.read(call("GET", V1, "exportV2=true").head(), "", member.configuration::check, false)
                         .entries()
                         .values())
                 .extracting(ConfigOperator.Draft::text, ConfigOperator.Draft::encryptedDataKey)

@@ -40,7 +40,7 @@ class ConfigCatchUpTest {
                         RegistryException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_LEADER));
 
         member.complete = () -> true;
-        assertThat(ConfigArchive.read(export.handle(call).head(), "", (key, draft) -> {})
+        assertThat(ConfigArchive.read(export.handle(call).head(), "", (key, draft) -> {}, false)
                         .entries())
                 .containsOnlyKeys(KEY);
     }
