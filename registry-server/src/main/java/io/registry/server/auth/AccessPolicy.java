@@ -179,6 +179,16 @@ public final class AccessPolicy {
         return forAll || rights.administrator();
     }
 
+    /** Returns what a caller may do with services and entries: everything, unless operators must log in. */
+    public List<Grant> grants(Principal caller) {
+        return config.operators() != AccessConfig.Login.REQUIRED || isAdministrator(caller)
+                ? List.of(PermissionPattern.of(Resource.ALL, "rw").parts())
+                : rights(caller.name()).permissions().stream()
+                        .map(PermissionPattern::parts)
+                        .distinct()
+                        .toList();
+    }
+
     public boolean isAdministrator(Principal principal) {
         return principal.kind() == Principal.Kind.USER
                 && rights(principal.name()).administrator();

@@ -4,9 +4,9 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * A parsed permission: {@code namespace:group:naming/service} or {@code namespace:group:config/dataId}, with {@code *}
@@ -98,11 +98,15 @@ final class PermissionPattern {
         if (verbs.equals(WRITE)) {
             return "w";
         }
-        return verbs.equals(ALL)
-                ? "rw"
-                : verbs.stream()
-                        .map(verb -> verb.name().toLowerCase(Locale.ROOT))
-                        .collect(Collectors.joining(","));
+        return verbs.equals(ALL) ? "rw" : String.join(",", names(verbs));
+    }
+
+    private static List<String> names(Set<Verb> verbs) {
+        return verbs.stream().map(verb -> verb.name().toLowerCase(Locale.ROOT)).toList();
+    }
+
+    Grant parts() {
+        return new Grant(namespace, group, service, naming, configuration, names(verbs));
     }
 
     private static Set<Verb> verbs(String action) {

@@ -60,23 +60,27 @@ final class ProblemSources {
                 clock,
                 ERRORS_SHOWN,
                 (count, since) -> new Problem(
-                        Kind.OWN_MISTAKES,
-                        Severity.WARNING,
-                        address,
-                        "The registry recovered from " + count + " internal errors.",
-                        "Report them: its log has each with its cause.",
-                        since));
+                                Kind.OWN_MISTAKES,
+                                Severity.WARNING,
+                                address,
+                                "The registry recovered from " + count + " internal errors.",
+                                "Report them: its log has each with its cause.",
+                                since)
+                        .because("internal-errors")
+                        .with("count", count));
         RisingCounter gaps = new RisingCounter(
                 audit::droppedCount,
                 clock,
                 ERRORS_SHOWN,
                 (count, since) -> new Problem(
-                        Kind.NOT_RECORDED,
-                        Severity.NOTICE,
-                        address,
-                        count + " events are missing in the audit log.",
-                        "Look at the disk: it is full, or too slow.",
-                        since));
+                                Kind.NOT_RECORDED,
+                                Severity.NOTICE,
+                                address,
+                                count + " events are missing in the audit log.",
+                                "Look at the disk: it is full, or too slow.",
+                                since)
+                        .because("audit-gaps")
+                        .with("count", count));
         List<ProblemSource> sources = List.of(
                 health,
                 refused,
@@ -93,29 +97,33 @@ final class ProblemSources {
             String trouble = log.writeProblem();
             if (trouble != null) {
                 found.accept(new Problem(
-                        Kind.CHANGES_REFUSED,
-                        Severity.CRITICAL,
-                        address,
-                        "Persistent instances, settings and accounts cannot be changed here: " + trouble + ".",
-                        "Make room on the disk, or mend it.",
-                        0));
+                                Kind.CHANGES_REFUSED,
+                                Severity.CRITICAL,
+                                address,
+                                "Persistent instances, settings and accounts cannot be changed here: " + trouble + ".",
+                                "Make room on the disk, or mend it.",
+                                0)
+                        .because("cannot-write")
+                        .with("cause", trouble));
             }
             certificate(certificates, clock.wallMillis(), address).forEach(found);
         });
         Problem hanging = new Problem(
-                Kind.CHANGES_REFUSED,
-                Severity.CRITICAL,
-                address,
-                "The disk of this member does not answer. Writes may not be stored.",
-                "Look at the disk and at what it is mounted from; then start the member again.",
-                0);
+                        Kind.CHANGES_REFUSED,
+                        Severity.CRITICAL,
+                        address,
+                        "The disk of this member does not answer. Writes may not be stored.",
+                        "Look at the disk and at what it is mounted from; then start the member again.",
+                        0)
+                .because("disk-hangs");
         Problem stuck = new Problem(
-                Kind.NOT_SERVING,
-                Severity.CRITICAL,
-                address,
-                "The event loop of this member is stuck.",
-                "Save a thread dump and the log, then start the member again.",
-                0);
+                        Kind.NOT_SERVING,
+                        Severity.CRITICAL,
+                        address,
+                        "The event loop of this member is stuck.",
+                        "Save a thread dump and the log, then start the member again.",
+                        0)
+                .because("loop-stuck");
         return new ProblemWatch(loop, clock, threads.disk(), sources, blocking, hanging, stuck);
     }
 
@@ -127,23 +135,27 @@ final class ProblemSources {
         if (endsMillis - nowMillis < CERTIFICATE_ENDS.toMillis()) {
             boolean over = endsMillis <= nowMillis;
             return List.of(new Problem(
-                    Kind.CERTIFICATE,
-                    over ? Severity.CRITICAL : Severity.WARNING,
-                    address,
-                    "The certificate of this server " + (over ? "ended" : "ends") + " at "
-                            + Instant.ofEpochMilli(endsMillis) + ".",
-                    "Replace its files. They are read again by themselves.",
-                    0));
+                            Kind.CERTIFICATE,
+                            over ? Severity.CRITICAL : Severity.WARNING,
+                            address,
+                            "The certificate of this server " + (over ? "ended" : "ends") + " at "
+                                    + Instant.ofEpochMilli(endsMillis) + ".",
+                            "Replace its files. They are read again by themselves.",
+                            0)
+                    .because(over ? "certificate-ended" : "certificate-ends")
+                    .with("endsMillis", endsMillis));
         }
         return certificates.isFailing()
                 ? List.of(new Problem(
-                        Kind.CERTIFICATE,
-                        Severity.WARNING,
-                        address,
-                        "The new certificate cannot be used; the old one is, until " + Instant.ofEpochMilli(endsMillis)
-                                + ".",
-                        "The log shows what is wrong with the files.",
-                        0))
+                                Kind.CERTIFICATE,
+                                Severity.WARNING,
+                                address,
+                                "The new certificate cannot be used; the old one is, until "
+                                        + Instant.ofEpochMilli(endsMillis) + ".",
+                                "The log shows what is wrong with the files.",
+                                0)
+                        .because("certificate-unusable")
+                        .with("endsMillis", endsMillis))
                 : List.of();
     }
 }

@@ -310,7 +310,14 @@ final class RegistryNode {
                 new ConsoleFeature(
                         context,
                         new ConsoleFeature.Sources(
-                                udp.subscriptions(), config.polls(), recent, state.sampler(), access, auth.denials()),
+                                udp.subscriptions(),
+                                config.polls(),
+                                recent,
+                                state.sampler(),
+                                access,
+                                auth.denials(),
+                                AboutCommand.version(),
+                                info.startedMillis()),
                         info.address(),
                         httpAuth,
                         capacity.httpLimits.streams(),

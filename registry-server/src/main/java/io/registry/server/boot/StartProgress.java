@@ -34,13 +34,38 @@ final class StartProgress {
         if (readiness.phase() != Readiness.Phase.STARTING) {
             return null;
         }
+        if (cluster.alone() || membership.includesSelf()) {
+            return starting("loading", LOADING, "Wait; if it lasts, read its log.");
+        }
+        List<ClusterMember> members = membership.members();
+        if (members.isEmpty()) {
+            String awaited = raft.waitingFor();
+            return starting(
+                            "forming",
+                            "To form the cluster it is waiting for " + awaited + ".",
+                            "Start every member, with the same list of members and the same secret.")
+                    .with("members", awaited);
+        }
+        String others =
+                String.join(", ", members.stream().map(ClusterMember::http).toList());
+        return starting(
+                        "joining",
+                        "It is waiting to be added to the cluster of " + others + ".",
+                        "Add it with POST /nacos/v3/admin/core/cluster/member?address=" + cluster.advertise()
+                                + " on a member.")
+                .with("members", others)
+                .with("address", String.valueOf(cluster.advertise()));
+    }
+
+    private Problem starting(String reason, String state, String advice) {
         return new Problem(
-                Problem.Kind.NOT_SERVING,
-                Problem.Severity.CRITICAL,
-                info.address(),
-                "This server is starting. " + describe(),
-                advice(),
-                info.startedMillis());
+                        Problem.Kind.NOT_SERVING,
+                        Problem.Severity.CRITICAL,
+                        info.address(),
+                        "This server is starting. " + state,
+                        advice,
+                        info.startedMillis())
+                .because(reason);
     }
 
     /** One sentence for callers who are not logged in: it names no member, file or connection error. */
@@ -51,28 +76,5 @@ final class StartProgress {
         return membership.members().isEmpty()
                 ? "To form the cluster it is waiting for other members; its log names them."
                 : "It is waiting to be added to its cluster.";
-    }
-
-    /** One sentence. */
-    private String describe() {
-        List<ClusterMember> members = membership.members();
-        if (cluster.alone() || membership.includesSelf()) {
-            return LOADING;
-        }
-        if (members.isEmpty()) {
-            return "To form the cluster it is waiting for " + raft.waitingFor() + ".";
-        }
-        return "It is waiting to be added to the cluster of "
-                + String.join(", ", members.stream().map(ClusterMember::http).toList()) + ".";
-    }
-
-    private String advice() {
-        if (cluster.alone() || membership.includesSelf()) {
-            return "Wait; if it lasts, read its log.";
-        }
-        return membership.members().isEmpty()
-                ? "Start every member, with the same list of members and the same secret."
-                : "Add it with POST /nacos/v3/admin/core/cluster/member?address=" + cluster.advertise()
-                        + " on a member.";
     }
 }

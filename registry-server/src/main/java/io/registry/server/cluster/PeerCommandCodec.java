@@ -365,6 +365,8 @@ final class PeerCommandCodec {
                 .setText(problem.text())
                 .setAdvice(problem.advice())
                 .setSinceMillis(problem.sinceMillis())
+                .setReason(problem.reason())
+                .putAllValues(problem.values())
                 .build();
     }
 
@@ -375,7 +377,9 @@ final class PeerCommandCodec {
                 problem.getSubject(),
                 problem.getText(),
                 problem.getAdvice(),
-                problem.getSinceMillis());
+                problem.getSinceMillis(),
+                problem.getReason(),
+                problem.getValuesMap());
     }
 
     private static ForwardProto.ServiceRecords toMessage(ServiceRecords records) {

@@ -1,6 +1,10 @@
 package io.registry.server.cluster;
 
+import io.registry.api.model.ServiceKey;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * A current problem that needs an operator's attention. Long texts are truncated.
@@ -9,8 +13,18 @@ import java.util.Arrays;
  * @param text one sentence on the problem and its cause
  * @param advice one sentence on the remedy
  * @param sinceMillis when it began, in epoch milliseconds; 0 if the source does not track that
+ * @param reason names the sentences, so that they can be translated; empty from a member of version 0.1
+ * @param values what the sentences say beyond the subject, by name
  */
-public record Problem(Kind kind, Severity severity, String subject, String text, String advice, long sinceMillis) {
+public record Problem(
+        Kind kind,
+        Severity severity,
+        String subject,
+        String text,
+        String advice,
+        long sinceMillis,
+        String reason,
+        Map<String, String> values) {
 
     private static final int TEXT_MAX = 600;
 
@@ -18,6 +32,13 @@ public record Problem(Kind kind, Severity severity, String subject, String text,
         subject = truncate(subject);
         text = truncate(text);
         advice = truncate(advice);
+        Map<String, String> sorted = new TreeMap<>();
+        values.forEach((name, value) -> sorted.put(name, truncate(value)));
+        values = Collections.unmodifiableMap(sorted);
+    }
+
+    public Problem(Kind kind, Severity severity, String subject, String text, String advice, long sinceMillis) {
+        this(kind, severity, subject, text, advice, sinceMillis, "", Map.of());
     }
 
     private static String truncate(String text) {
@@ -28,14 +49,32 @@ public record Problem(Kind kind, Severity severity, String subject, String text,
         return text.length() <= max ? text : text.substring(0, max - 3) + "...";
     }
 
-    /** Appends to the text, truncating the existing text if necessary. */
-    public Problem with(String more) {
+    /** The console needs a text and an advice for each reason. */
+    public Problem because(String name) {
+        return new Problem(kind, severity, subject, text, advice, sinceMillis, name, values);
+    }
+
+    public Problem with(String name, Object value) {
+        Map<String, String> more = new TreeMap<>(values);
+        more.put(name, value.toString());
+        return new Problem(kind, severity, subject, text, advice, sinceMillis, reason, more);
+    }
+
+    public Problem about(ServiceKey service) {
+        return with("namespaceId", service.namespace())
+                .with("groupName", service.group())
+                .with("serviceName", service.name());
+    }
+
+    /** Says how many more of this kind are not listed, truncating the existing text if necessary. */
+    public Problem omitting(int count) {
+        String more = " And " + count + " more of this kind.";
         String whole = truncate(text, TEXT_MAX - more.length()) + more;
-        return new Problem(kind, severity, subject, whole, advice, sinceMillis);
+        return new Problem(kind, severity, subject, whole, advice, sinceMillis, reason, values).with("omitted", count);
     }
 
     public Problem since(long millis) {
-        return new Problem(kind, severity, subject, text, advice, millis);
+        return new Problem(kind, severity, subject, text, advice, millis, reason, values);
     }
 
     /** Ordered from most to least severe. */

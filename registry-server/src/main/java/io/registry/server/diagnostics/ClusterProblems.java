@@ -74,12 +74,14 @@ public final class ClusterProblems {
         ClusterMember member = result.member();
         boolean older = result.isUnknownCall();
         return new Problem(
-                older ? Problem.Kind.MEMBER_OLDER : Problem.Kind.MEMBER_DOWN,
-                older ? Problem.Severity.NOTICE : Problem.Severity.WARNING,
-                member.http(),
-                "Member " + member.http() + " did not report its problems: " + result.problem() + ".",
-                older ? "Upgrade it to the version of the others." : "Check that it is running and reachable.",
-                clock.wallMillis());
+                        older ? Problem.Kind.MEMBER_OLDER : Problem.Kind.MEMBER_DOWN,
+                        older ? Problem.Severity.NOTICE : Problem.Severity.WARNING,
+                        member.http(),
+                        "Member " + member.http() + " did not report its problems: " + result.problem() + ".",
+                        older ? "Upgrade it to the version of the others." : "Check that it is running and reachable.",
+                        clock.wallMillis())
+                .because(older ? "older" : "no-report")
+                .with("cause", String.valueOf(result.problem()));
     }
 
     private static List<Report> seen(List<Problem> problems, String member) {

@@ -61,14 +61,18 @@ public final class DeniedCalls implements Consumer<RegistryEvent>, ProblemSource
         callers.values().removeIf(last -> now - last.atMillis() > REPORT_FOR.toMillis());
         callers.forEach((caller, last) -> {
             found.accept(new Problem(
-                    Kind.REFUSED,
-                    Severity.NOTICE,
-                    caller,
-                    "Denied " + last.count() + (last.count() == 1 ? " call" : " calls") + " from " + caller
-                            + ", most recently " + LogSanitizer.sanitize(last.action()) + ": " + last.reason(),
-                    "As an administrator, find the user with GET /nacos/v3/admin/core/ops/flight?kind=refused. Then"
-                            + " correct the application's credentials, or grant the missing permission.",
-                    last.sinceMillis()));
+                            Kind.REFUSED,
+                            Severity.NOTICE,
+                            caller,
+                            "Denied " + last.count() + (last.count() == 1 ? " call" : " calls") + " from " + caller
+                                    + ", most recently " + LogSanitizer.sanitize(last.action()) + ": " + last.reason(),
+                            "As an administrator, find the user with GET /nacos/v3/admin/core/ops/flight?kind=refused. Then"
+                                    + " correct the application's credentials, or grant the missing permission.",
+                            last.sinceMillis())
+                    .because("denied")
+                    .with("count", last.count())
+                    .with("action", LogSanitizer.sanitize(last.action()))
+                    .with("cause", last.reason()));
         });
     }
 }

@@ -105,13 +105,18 @@ public final class HealthWatch implements Consumer<RegistryEvent>, ProblemSource
                 ? "Heartbeats timed out, or the client registered it as unhealthy."
                 : "Health checks fail, or an operator marked it unhealthy.";
         found.accept(new Problem(
-                Kind.UNHEALTHY,
-                unhealthyCount >= all ? Severity.WARNING : Severity.NOTICE,
-                view.key().toString(),
-                share(unhealthyCount, all) + view.key() + (all == 1 ? " is" : " are") + " unhealthy: " + names + ". "
-                        + why,
-                "Check that they are running and that the registry can reach them.",
-                since.values().iterator().next()));
+                        Kind.UNHEALTHY,
+                        unhealthyCount >= all ? Severity.WARNING : Severity.NOTICE,
+                        view.key().toString(),
+                        share(unhealthyCount, all) + view.key() + (all == 1 ? " is" : " are") + " unhealthy: " + names
+                                + ". " + why,
+                        "Check that they are running and that the registry can reach them.",
+                        since.values().iterator().next())
+                .because(view.ephemeral() ? "heartbeats-missed" : "checks-fail")
+                .about(view.key())
+                .with("count", unhealthyCount)
+                .with("total", all)
+                .with("addresses", String.join(", ", named)));
     }
 
     private static String share(int unhealthyCount, int all) {

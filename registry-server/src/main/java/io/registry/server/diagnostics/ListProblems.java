@@ -37,16 +37,25 @@ public final class ListProblems implements ProblemSource {
         WithheldList lowest = Collections.min(
                 withheld, Comparator.comparingLong(each -> each.limit().bytes()));
         long others = withheld.stream().map(WithheldList::client).distinct().count() - 1;
+        String subscriber = SubscriberProblems.describe(clients, lowest.client());
         return new Problem(
-                Kind.LIST_TOO_LARGE,
-                Severity.WARNING,
-                lowest.service().toString(),
-                "The list of " + lowest.service() + " needs " + lowest.bytes() + " bytes, but subscriber "
-                        + SubscriberProblems.describe(clients, lowest.client()) + " receives at most "
-                        + lowest.limit().bytes() + ". It" + (others == 0 ? " gets" : " and " + others + " more get")
-                        + " no changes, and may still call instances that have gone.",
-                "Register fewer instances or less metadata, or raise "
-                        + lowest.limit().settings() + ".",
-                0);
+                        Kind.LIST_TOO_LARGE,
+                        Severity.WARNING,
+                        lowest.service().toString(),
+                        "The list of " + lowest.service() + " needs " + lowest.bytes() + " bytes, but subscriber "
+                                + subscriber + " receives at most "
+                                + lowest.limit().bytes() + ". It"
+                                + (others == 0 ? " gets" : " and " + others + " more get")
+                                + " no changes, and may still call instances that have gone.",
+                        "Register fewer instances or less metadata, or raise "
+                                + lowest.limit().settings() + ".",
+                        0)
+                .because("list-too-large")
+                .about(lowest.service())
+                .with("bytes", lowest.bytes())
+                .with("limit", lowest.limit().bytes())
+                .with("count", others + 1)
+                .with("subscriber", subscriber)
+                .with("settings", lowest.limit().settings());
     }
 }

@@ -21,16 +21,21 @@ public final class LossProblems implements ProblemSource {
         for (RetainedLoss loss : protection.list()) {
             int lost = loss.lost().size();
             found.accept(new Problem(
-                    Kind.LOSS_HELD,
-                    Severity.WARNING,
-                    loss.service().toString(),
-                    lost + " of " + (lost + loss.living()) + " instances of " + loss.service()
-                            + " were lost at once, from " + loss.addresses()
-                            + " addresses. Consumers are still shown them, for " + loss.endsInMillis() / 1000
-                            + " s at most.",
-                    "Find out whether they have died, or cannot reach the registry. If they are gone, end it with DELETE"
-                            + " /nacos/v3/admin/ns/hold.",
-                    loss.sinceMillis()));
+                            Kind.LOSS_HELD,
+                            Severity.WARNING,
+                            loss.service().toString(),
+                            lost + " of " + (lost + loss.living()) + " instances of " + loss.service()
+                                    + " were lost at once, from " + loss.addresses()
+                                    + " addresses. Consumers are still shown them, for " + loss.endsInMillis() / 1000
+                                    + " s at most.",
+                            "Find out whether they have died, or cannot reach the registry. If they are gone, end it with DELETE"
+                                    + " /nacos/v3/admin/ns/hold.",
+                            loss.sinceMillis())
+                    .because("loss-held")
+                    .about(loss.service())
+                    .with("count", lost)
+                    .with("total", lost + loss.living())
+                    .with("seconds", loss.endsInMillis() / 1000));
         }
     }
 }

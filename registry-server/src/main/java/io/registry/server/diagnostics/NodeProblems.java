@@ -25,41 +25,43 @@ public final class NodeProblems implements ProblemSource {
     public void collect(Consumer<Problem> found) {
         String set = switches.overriddenServerStatus();
         if (set != null && !set.equals("UP")) {
-            off(
-                    found,
-                    "An operator has set the status of this member to " + set + ", so it rejects clients.",
-                    "entry=" + Switches.OVERRIDDEN_SERVER_STATUS + "&value=null");
+            found.accept(off(
+                            "status-set",
+                            "An operator has set the status of this member to " + set + ", so it rejects clients.",
+                            "entry=" + Switches.OVERRIDDEN_SERVER_STATUS + "&value=null")
+                    .with("status", set));
         } else if (readiness.phase() == Readiness.Phase.OUTSIDE) {
-            notServing(
-                    found,
+            found.accept(notServing(
+                    "removed",
                     "This server is no longer a member of its cluster.",
-                    "Stop it, or start it with an empty data directory and add it again.");
+                    "Stop it, or start it with an empty data directory and add it again."));
         } else if (readiness.isBehind()) {
-            notServing(
-                    found,
-                    "This member was paused and is catching up with the others.",
-                    "Wait some seconds. If it comes again, look for pauses of the machine or of the garbage collector.");
+            found.accept(
+                    notServing(
+                            "paused",
+                            "This member was paused and is catching up with the others.",
+                            "Wait some seconds. If it comes again, look for pauses of the machine or of the garbage collector."));
         }
         if (!switches.pushEnabled()) {
-            off(
-                    found,
+            found.accept(off(
+                    "pushes-off",
                     "An operator has switched off pushes: consumers receive changes late.",
-                    "entry=" + Switches.PUSH_ENABLED + "&value=true");
+                    "entry=" + Switches.PUSH_ENABLED + "&value=true"));
         }
         if (!switches.bool(Switches.CHECK, true)) {
-            off(
-                    found,
+            found.accept(off(
+                    "checks-off",
                     "An operator has switched off health checks: dead instances stay healthy.",
-                    "entry=" + Switches.CHECK + "&value=true");
+                    "entry=" + Switches.CHECK + "&value=true"));
         }
     }
 
-    private void notServing(Consumer<Problem> found, String text, String advice) {
-        found.accept(new Problem(Kind.NOT_SERVING, Severity.CRITICAL, address, text, advice, 0));
+    private Problem notServing(String reason, String text, String advice) {
+        return new Problem(Kind.NOT_SERVING, Severity.CRITICAL, address, text, advice, 0).because(reason);
     }
 
-    private static void off(Consumer<Problem> found, String text, String how) {
+    private static Problem off(String reason, String text, String how) {
         String advice = "Undo it with PUT /nacos/v1/ns/operator/switches?" + how + ".";
-        found.accept(new Problem(Kind.SWITCHED_OFF, Severity.WARNING, how, text, advice, 0));
+        return new Problem(Kind.SWITCHED_OFF, Severity.WARNING, how, text, advice, 0).because(reason);
     }
 }

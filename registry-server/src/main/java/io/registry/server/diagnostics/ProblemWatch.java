@@ -162,14 +162,10 @@ public final class ProblemWatch {
                 limited.add(problem);
             } else if (place == OF_A_KIND_MAX) {
                 int more = counts.getOrDefault(problem.kind(), 0) - OF_A_KIND_MAX;
-                limited.add(more == 0 ? problem : more(problem, more));
+                limited.add(more == 0 ? problem : problem.omitting(more));
             }
         }
         return List.copyOf(limited);
-    }
-
-    private static Problem more(Problem last, int more) {
-        return last.with(" And " + more + " more of this kind.");
     }
 
     /** Needs no turn of the loop, and so also answers while it is stuck. */

@@ -51,12 +51,15 @@ public final class Shortages implements ProblemSource {
                     clock,
                     REPORT_FOR,
                     (count, since) -> new Problem(
-                            Problem.Kind.AT_LIMIT,
-                            Problem.Severity.WARNING,
-                            address + " " + resource.name(),
-                            resource.effect() + " Cases so far: " + count + ".",
-                            resource.advice(),
-                            since));
+                                    Problem.Kind.AT_LIMIT,
+                                    Problem.Severity.WARNING,
+                                    address + " " + resource.name(),
+                                    resource.effect() + " Cases so far: " + count + ".",
+                                    resource.advice(),
+                                    since)
+                            .because(resource.name())
+                            .with("count", count)
+                            .with("member", address));
         }
 
         void collect(Consumer<Problem> found) {

@@ -34,30 +34,36 @@ public final class StorageProblems implements ProblemSource {
                 + staleness.age().toSeconds() + " s old.";
         if (staleness.isBehind()) {
             found.accept(new Problem(
-                    Kind.STATE_STALE,
-                    Severity.CRITICAL,
-                    address,
-                    "This member does not catch up with the leader, so it sends its clients away. " + age,
-                    "Look at its disk, its log, and the way from the leader to its Raft port.",
-                    0));
+                            Kind.STATE_STALE,
+                            Severity.CRITICAL,
+                            address,
+                            "This member does not catch up with the leader, so it sends its clients away. " + age,
+                            "Look at its disk, its log, and the way from the leader to its Raft port.",
+                            0)
+                    .because("behind-leader")
+                    .with("seconds", staleness.age().toSeconds()));
         } else if (readiness.isServing() && staleness.age().compareTo(UNCONFIRMED_MAX) > 0) {
             found.accept(new Problem(
-                    Kind.STATE_STALE,
-                    Severity.WARNING,
-                    address,
-                    "This member reaches no leader of the Raft log. " + age,
-                    "Bring back a majority of the members, and the ways between their Raft ports.",
-                    0));
+                            Kind.STATE_STALE,
+                            Severity.WARNING,
+                            address,
+                            "This member reaches no leader of the Raft log. " + age,
+                            "Bring back a majority of the members, and the ways between their Raft ports.",
+                            0)
+                    .because("no-leader")
+                    .with("seconds", staleness.age().toSeconds()));
         }
         String trouble = backups.get();
         if (trouble != null) {
             found.accept(new Problem(
-                    Kind.BACKUP,
-                    Severity.WARNING,
-                    address,
-                    "Scheduled backups of this member are not up to date: " + trouble + ".",
-                    "Look at registry.backup.directory and its disk. The member retries every minute.",
-                    0));
+                            Kind.BACKUP,
+                            Severity.WARNING,
+                            address,
+                            "Scheduled backups of this member are not up to date: " + trouble + ".",
+                            "Look at registry.backup.directory and its disk. The member retries every minute.",
+                            0)
+                    .because("backup-late")
+                    .with("cause", trouble));
         }
     }
 }

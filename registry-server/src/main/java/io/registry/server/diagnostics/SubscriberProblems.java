@@ -42,15 +42,18 @@ public final class SubscriberProblems implements ProblemSource {
         byClient.forEach((client, behind) -> {
             String name = describe(clients, client);
             found.accept(new Problem(
-                    Kind.SUBSCRIBER_BEHIND,
-                    Severity.WARNING,
-                    name,
-                    "Subscriber " + name + " does not acknowledge changes of "
-                            + behind.get(0).service()
-                            + (behind.size() == 1 ? "" : " and " + (behind.size() - 1) + " more services")
-                            + ". It may still call instances that have gone.",
-                    "Check whether the application hangs, or is short of memory or CPU.",
-                    behind.get(0).sinceMillis()));
+                            Kind.SUBSCRIBER_BEHIND,
+                            Severity.WARNING,
+                            name,
+                            "Subscriber " + name + " does not acknowledge changes of "
+                                    + behind.get(0).service()
+                                    + (behind.size() == 1 ? "" : " and " + (behind.size() - 1) + " more services")
+                                    + ". It may still call instances that have gone.",
+                            "Check whether the application hangs, or is short of memory or CPU.",
+                            behind.get(0).sinceMillis())
+                    .because("subscriber-behind")
+                    .about(behind.get(0).service())
+                    .with("count", behind.size()));
         });
     }
 

@@ -11,6 +11,7 @@ import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,8 @@ final class ProblemRoutes {
             String text,
             String advice,
             long sinceMillis,
+            @Nullable String reason,
+            Map<String, String> values,
             List<String> members) {}
 
     private final ClusterProblems problems;
@@ -61,6 +64,8 @@ final class ProblemRoutes {
                 problem.text(),
                 problem.advice(),
                 problem.sinceMillis(),
+                problem.reason().isEmpty() ? null : problem.reason(),
+                problem.values(),
                 members);
     }
 }

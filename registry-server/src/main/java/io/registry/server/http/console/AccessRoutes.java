@@ -3,6 +3,7 @@ package io.registry.server.http.console;
 import io.registry.server.auth.AccessConfig;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.DenialReport;
+import io.registry.server.auth.Grant;
 import io.registry.server.auth.Principal;
 import io.registry.server.core.persistent.Account;
 import io.registry.server.core.query.Page;
@@ -21,7 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The access reports of all members as one list, with the permission that each denied call lacks. */
+/** The access mode, the caller's permissions, and the access reports of all members as one list. */
 final class AccessRoutes {
     private record Denial(String user, String address, String action, String resource, String reason) {}
 
@@ -81,6 +82,13 @@ final class AccessRoutes {
                         "/mode",
                         Operation.of("Returns the access mode.", call -> RecordJson.success(mode))
                                 .returns(Mode.class))
+                .with(Access.ANY_USER)
+                .get(
+                        "/grants",
+                        Operation.of(
+                                        "Lists the caller's permissions; one for everything, unless the mode is required.",
+                                        call -> RecordJson.success(policy.grants(call.caller())))
+                                .returns(Grant[].class))
                 .with(Access.ADMINISTER)
                 .get(
                         "/denials",

@@ -58,7 +58,9 @@ public final class ConsoleFeature implements Feature {
             RecentChanges recent,
             DistroSampler sampler,
             AccessConfig access,
-            DenialReport denials) {}
+            DenialReport denials,
+            String version,
+            long startedMillis) {}
 
     private final NodeContext node;
     private final Sources sources;
@@ -95,8 +97,7 @@ public final class ConsoleFeature implements Feature {
         new BrowseRoutes(services, instances, consumers, node.policy()).addTo(routes);
         new ExplainRoutes(services, instances, consumers, node.policy()).addTo(routes);
         new HistoryRoutes(node.audit(), services, core.clientCatalog(), cluster).addTo(routes);
-        new SummaryRoutes(core, node.members().membership(), sources.sampler(), sources.recent(), cluster)
-                .addTo(routes);
+        new SummaryRoutes(core, node.members().membership(), sources, cluster).addTo(routes);
         new AccessRoutes(node.policy(), sources.access(), sources.denials(), cluster).addTo(routes);
         new ListenerRoutes(core, sources.polls(), cluster).addTo(routes);
         streams.addTo(routes, LOCAL_CALLS, CLUSTER_CALLS, this::version);

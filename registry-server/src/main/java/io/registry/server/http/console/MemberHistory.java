@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,9 @@ final class MemberHistory {
 
     /** Bounds a part, in characters, and with it the cache and the message to another member. */
     private static final int TEXT_MAX = 200_000;
+
+    private static final Pattern NAMESPACE_IN_DETAIL =
+            Pattern.compile("(?:outcome unknown: \\w+ )?(?:namespaceId=)?([^ @=]+)(?:@@| |$)");
 
     /** The audit log's fields; absent ones are null. */
     record Event(
@@ -159,7 +164,7 @@ final class MemberHistory {
         private boolean isInScope(AuditEntry entry) {
             ServiceName service = filter.service();
             if (service == null) {
-                return filter.namespace() == null || filter.namespace().equals(entry.namespace());
+                return filter.namespace() == null || isIn(filter.namespace(), entry);
             }
             if (entry.kind() == AuditEntry.Kind.DRAINED || entry.kind() == AuditEntry.Kind.DRAIN_ENDED) {
                 // A drain names no service, so go by the service's present addresses.
@@ -167,6 +172,15 @@ final class MemberHistory {
                         .anyMatch(new Consumers.Address(entry.ip(), entry.port())::matches);
             }
             return service.equals(serviceOf(entry));
+        }
+
+        /** A call that names no service has its namespace in its detail, as a parameter or in the key of an entry. */
+        private static boolean isIn(String namespace, AuditEntry entry) {
+            if (entry.kind() != AuditEntry.Kind.OPERATED || !entry.service().isEmpty()) {
+                return namespace.equals(entry.namespace());
+            }
+            Matcher named = NAMESPACE_IN_DETAIL.matcher(entry.detail());
+            return named.lookingAt() && namespace.equals(named.group(1));
         }
 
         private static boolean isPublic(AuditEntry entry) {

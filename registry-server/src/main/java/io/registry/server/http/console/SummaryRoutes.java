@@ -1,7 +1,6 @@
 package io.registry.server.http.console;
 
 import io.registry.server.cluster.ClusterMember;
-import io.registry.server.cluster.DistroSampler;
 import io.registry.server.cluster.Membership;
 import io.registry.server.core.Core;
 import io.registry.server.core.command.MassLossOperator;
@@ -28,8 +27,16 @@ final class SummaryRoutes {
     /** One member's view of its replication to another. */
     private record Link(String address, boolean up, long waiting, long lagMillis, long differing) {}
 
+    /** A member of version 0.1 reports neither its version nor its start. */
     private record Figures(
-            String status, int services, int instances, int connections, int subscriptions, List<Link> peers) {}
+            String status,
+            int services,
+            int instances,
+            int connections,
+            int subscriptions,
+            List<Link> peers,
+            @Nullable String version,
+            @Nullable Long startedMillis) {}
 
     /** {@code figures} is null for a member that did not answer. */
     private record MemberRow(
@@ -51,16 +58,14 @@ final class SummaryRoutes {
 
     private final Core core;
     private final Membership membership;
-    private final DistroSampler sampler;
-    private final RecentChanges recent;
+    private final ConsoleFeature.Sources sources;
     private final Function<Nothing, ClusterCalls.Results<Figures>> figures;
     private final Function<ServiceName, ClusterCalls.Results<Integer>> release;
 
-    SummaryRoutes(Core core, Membership membership, DistroSampler sampler, RecentChanges recent, ClusterCalls cluster) {
+    SummaryRoutes(Core core, Membership membership, ConsoleFeature.Sources sources, ClusterCalls cluster) {
         this.core = core;
         this.membership = membership;
-        this.sampler = sampler;
-        this.recent = recent;
+        this.sources = sources;
         figures = cluster.define("figures", Nothing.class, Figures.class, nothing -> localFigures());
         MassLossOperator losses = core.operators().losses();
         release = cluster.define(
@@ -95,7 +100,7 @@ final class SummaryRoutes {
     }
 
     private Figures localFigures() {
-        List<Link> links = HttpCall.await(sampler.now(), "replication status").peers().stream()
+        List<Link> links = HttpCall.await(sources.sampler().now(), "replication status").peers().stream()
                 .map(peer -> new Link(
                         membership.httpOf(peer.member().id()),
                         peer.member().up(),
@@ -110,7 +115,9 @@ final class SummaryRoutes {
                 services.instanceCount(),
                 core.clients().connections().size(),
                 core.pushes().slots(),
-                links);
+                links,
+                sources.version(),
+                sources.startedMillis());
     }
 
     private Response summary() {
@@ -133,7 +140,7 @@ final class SummaryRoutes {
                         all.stream().mapToInt(Figures::connections).sum(),
                         all.stream().mapToInt(Figures::subscriptions).sum(),
                         members,
-                        recent.activity()),
+                        sources.recent().activity()),
                 results.unreachable());
     }
 }

@@ -1,0 +1,19 @@
+package io.registry.server.auth;
+
+import java.util.List;
+
+/**
+ * A permission in its parts. The names may hold {@code *}, which stands for any text.
+ *
+ * @param name the service name or data id
+ * @param services whether it covers services
+ * @param configuration whether it covers configuration entries
+ * @param actions of {@code register}, {@code discover} and {@code operate}
+ */
+public record Grant(
+        String namespaceId,
+        String groupName,
+        String name,
+        boolean services,
+        boolean configuration,
+        List<String> actions) {}
