@@ -36,7 +36,10 @@ import {button, command, failed} from './ui.js';
  * @property {(values: Values) => Call | Call[] | Promise<Call>} [undo]
  * @property {{seen: unknown, read: () => Promise<Result<unknown>>}} [guard] The state that the change replaces. Neither
  *   it nor its undo is sent if that has changed. The check is a call of its own, so it misses simultaneous changes.
- * @property {(result: Result<any>, values: Values) => unknown} [done] Runs after success, with the last call's result.
+ * @property {(values: Values) => boolean} [ready] While false, the action cannot be confirmed.
+ * @property {(result: Result<any>, values: Values, results: Result<any>[]) => unknown} [done] Runs after success, with
+ *   the last call's result and those of all calls.
+ * @property {(result: Result<any>, values: Values, results: Result<any>[]) => unknown} [report] Replaces "Done".
  * @property {boolean} [dangerous]
  */
 
@@ -123,13 +126,13 @@ export function propose(action) {
   /** @param {Event} event */
   async function submit(event) {
     event.preventDefault();
-    if (busy) return;
+    if (busy || action.ready?.(values()) === false) return;
     busy = true;
     draw();
     resume = undefined;
     announce(undefined);
     const sent = values();
-    const result = await sendAll(action, action.guard?.seen, action.calls(sent, files));
+    const {result, results} = await sendAll(action, action.guard?.seen, action.calls(sent, files));
     failure = result.failure;
     busy = false;
     refresh();
@@ -142,8 +145,8 @@ export function propose(action) {
     }
     if (failure) return dialog.open ? draw() : announce(failed(failure, need));
     dialog.close();
-    await announceDone(action, sent, result);
-    action.done?.(result, sent);
+    await announceDone(action, sent, result, action.report?.(result, sent, results));
+    action.done?.(result, sent, results);
   }
 
   function dismiss() {
@@ -172,7 +175,7 @@ export function propose(action) {
     /** @param {string} value */
     function set(value) {
       entered[field.name] = value;
-      draw();
+      redraw();
     }
     if (field.control) return html`<div class="field wide">${field.control(current, set)}</div>`;
     return input(field, current, event => {
@@ -187,7 +190,13 @@ export function propose(action) {
       ? html`<strong role="alert">${t('discardTyped')}</strong>
           ${button(t('keepTyping'), () => ask(false))}${button(t('discard'), () => dialog.close(), 'danger')}`
       : html`${button(t('cancel'), cancel)}
-          <button class=${action.dangerous ? 'danger' : 'primary'} aria-disabled=${busy}>${title}</button>`;
+          <button
+            class=${action.dangerous ? 'danger' : 'primary'}
+            aria-disabled=${busy}
+            ?disabled=${action.ready?.(values()) === false}
+          >
+            ${title}
+          </button>`;
     render(
       html`<form @submit=${submit}>
         <h2>${title} <span>${subject}</span></h2>
@@ -199,7 +208,9 @@ export function propose(action) {
       dialog,
     );
   }
+  dialog.addEventListener('draw', draw);
   draw();
+  redraw();
 }
 
 /** @param {Field} field */
@@ -214,14 +225,17 @@ async function sendAll({guard}, expected, calls) {
   let result = (await guard?.read()) ?? {};
   if (!result.failure && JSON.stringify(result.data) !== JSON.stringify(expected))
     result = {failure: {status: 409, message: t('conflict')}};
+  const results = [];
   for (const call of [calls].flat()) {
-    if (!result.failure) result = await send(call);
+    if (result.failure) break;
+    result = await send(call);
+    results.push(result);
   }
-  return result;
+  return {result, results};
 }
 
-/** @param {Action} action @param {Values} values @param {Result<unknown>} result */
-async function announceDone(action, values, {unreachable}) {
+/** @param {Action} action @param {Values} values @param {Result<unknown>} result @param {unknown} report */
+async function announceDone(action, values, {unreachable}, report) {
   const {title, subject = '', undo, need} = action;
   const after = await action.guard?.read();
   /** @type {unknown} */
@@ -229,12 +243,13 @@ async function announceDone(action, values, {unreachable}) {
     undo &&
     button(t('undo'), async () => {
       announce(undefined);
-      const {failure} = await sendAll(action, after?.data, await undo(values));
+      const {failure} = (await sendAll(action, after?.data, await undo(values))).result;
       announce(failure ? [failed(failure, need), revert] : t('undone'));
       refresh();
     });
   announce(
-    html`<span>${t('done', title, subject)} ${unreachable && t('unreachable', unreachable.join(', '))}</span>${revert}`,
+    html`<span>${report ?? t('done', title, subject)} ${unreachable && t('unreachable', unreachable.join(', '))}</span
+      >${revert}`,
   );
 }
 

@@ -106,7 +106,7 @@ function formField([name, value]) {
 
 /** @param {Call} call */
 function isForm({method, file, json}) {
-  return (method === 'POST' || method === 'PUT') && !file && json === undefined;
+  return method !== 'GET' && !file && json === undefined;
 }
 
 /** @param {string} text */

@@ -62,6 +62,13 @@ function retry(slot, failed) {
   redraw();
 }
 
+/** Has `once` repeat these calls. Their old responses stay meanwhile. @param {...(keyof Responses)} paths */
+export function repeatCalls(...paths) {
+  for (const [key, slot] of slots) {
+    if (paths.some(path => key.startsWith(`${path}?`))) slot.request = undefined;
+  }
+}
+
 /** Reads everything anew, so that the screen shows a write that has just returned. */
 export function refresh() {
   connection.paused = false;

@@ -2,38 +2,15 @@
 import {outcome} from './action.js';
 import {icon} from './icons.js';
 import {html, keyed, nothing, render} from './lit.js';
-import {connection, followRendered, once} from './live.js';
-import {namespaces} from './namespaces.js';
-import {chosenNamespace, here, link, redraw, route} from './route.js';
+import {connection, followRendered, once, repeatCalls} from './live.js';
+import {entrance, home, menuItems, SCREENS, selector} from './menu.js';
+import {NAMESPACES} from './namespaces.js';
+import {grants, mayOpen} from './rights.js';
+import {here, link, redraw, route} from './route.js';
 import {session, setUser} from './session.js';
 import {language, switchLanguage, t} from './text.js';
-import {badge, button, heading, loaded, notice, valueOf} from './ui.js';
+import {badge, button, heading, linkButton, loaded, notice} from './ui.js';
 
-const MENU = /** @type {const} */ ([
-  'now',
-  'services',
-  'address',
-  'consumers',
-  'history',
-  'configuration',
-  'cluster',
-  'access',
-]);
-const PARENTS = new Map([
-  ['service', 'services'],
-  ['graph', 'services'],
-  ['entry', 'configuration'],
-  ['edit', 'configuration'],
-  ['versions', 'configuration'],
-  ['deleted', 'configuration'],
-  ['rewind', 'configuration'],
-  ['import', 'configuration'],
-  ['compare', 'configuration'],
-  ['namespaces', 'configuration'],
-]);
-const SCREENS = new Set([...MENU, ...PARENTS.keys(), 'login']);
-/** These show one service or entry, which another namespace does not have. */
-const DETAILS = new Set(['service', 'graph', 'entry', 'edit', 'versions']);
 const THEME = 'registry.theme';
 const SHORTCUT = 'registry.shortcut';
 
@@ -92,13 +69,9 @@ function showMenu(open) {
   redraw();
 }
 
-/** @param {string} screen */
-function menu(screen) {
-  const current = PARENTS.get(screen) ?? screen;
+/** @param {string} screen @param {boolean} ready */
+function menu(screen, ready) {
   const loggingIn = screen === 'login';
-  /** @param {(typeof MENU)[number]} name */
-  const item = name =>
-    html`<a href=${link(name)} aria-current=${name === current ? 'page' : nothing}>${icon(name)}${t(name)}</a>`;
   const account = session.user
     ? button([icon('logOut'), t('logOut', session.user.username)], () => setUser(null))
     : html`<a href=${here({login: true})}>${icon('user')}${t('logIn')}</a>`;
@@ -108,7 +81,7 @@ function menu(screen) {
     <button class="toggle" aria-label=${t('menu')} aria-expanded=${menuOpen} @click=${() => showMenu(!menuOpen)}>
       ${icon(menuOpen ? 'close' : 'menu')}
     </button>
-    <div class="screens" @click=${() => showMenu(false)}>${loggingIn ? nothing : MENU.map(item)}</div>
+    <div class="screens" @click=${() => showMenu(false)}>${ready ? menuItems(screen) : nothing}</div>
     <div class="preferences">
       <button lang=${language === 'zh' ? 'en' : 'zh-CN'} @click=${switchLanguage}>
         ${icon('language')}${language === 'zh' ? 'English' : '中文'}
@@ -120,33 +93,10 @@ function menu(screen) {
 }
 
 /** @param {string} screen */
-function selector(screen) {
-  const {params} = route();
-  const single = PARENTS.get(screen) === 'configuration' || screen === 'configuration' || params.serviceName;
-  const chosen = single ? chosenNamespace() : (params.namespaceId ?? '');
-  const options = [...(single ? [] : [{id: '', name: t('allNamespaces')}]), ...namespaces()];
-  if (!options.some(({id}) => id === chosen)) options.push({id: chosen, name: chosen});
-  /** @param {Event} event */
-  function changed(event) {
-    const namespaceId = valueOf(event);
-    location.hash = DETAILS.has(screen) ? link(PARENTS.get(screen) ?? '', {namespaceId}) : here({namespaceId});
-    // A screen with unsaved edits may refuse to be left.
-    /** @type {HTMLSelectElement} */ (event.target).value = chosen;
-  }
-  const choices = options.map(({id, name}) => html`<option value=${id} .selected=${id === chosen}>${name}</option>`);
-  return html`<div class="selector">
-    ${icon('namespace')}<select aria-label=${t('namespace')} @change=${changed}>
-      ${choices}
-    </select>
-  </div>`;
-}
-
-/** @param {string} screen */
 function bar(screen) {
-  if (screen === 'login') return nothing;
   const running = connection.lost ? badge('bad', t('offline')) : badge('good', t('live'));
   return html`<header class="bar">
-    ${once('admin/core/access/mode').data ? selector(screen) : nothing}
+    ${selector(screen)}
     <button class="search" aria-label=${t('searchAll')} @click=${search}>
       ${icon('search')}<span>${t('searchAll')}</span><kbd aria-hidden="true">/</kbd>
     </button>
@@ -158,25 +108,47 @@ function bar(screen) {
   </header>`;
 }
 
+/** Asks for what the frame must know before a screen makes its calls. Returns whether that is there. */
+function prepare() {
+  return [grants(), once(NAMESPACES)].every(result => result.data ?? result.failure);
+}
+
+/** Leads from a link to nothing in particular to what the user may see. */
+function land() {
+  const {screen, params} = route();
+  if (SCREENS.has(screen) && mayOpen(location.hash)) return;
+  const general = !SCREENS.has(screen) || screen === 'now';
+  const target = general ? home() : !Object.keys(params).length && entrance(screen);
+  if (target) history.replaceState(null, '', target);
+}
+
+function closed() {
+  const lead = t('closedLead', session.user?.username ?? '');
+  return heading(t('closed'), lead, linkButton(t('yourPermissions'), link('access')));
+}
+
 function draw() {
   scheduled = false;
   const mode = once('admin/core/access/mode');
-  const {screen: wanted, params} = route();
-  const loggingIn = !session.user && Boolean(params.login || mode.data?.loginRequired);
-  const known = SCREENS.has(wanted) ? wanted : 'now';
-  const screen = loggingIn ? 'login' : known;
+  const loggingIn = !session.user && Boolean(route().params.login || mode.data?.loginRequired);
+  const ready = !loggingIn && Boolean(mode.data ?? mode.failure) && prepare();
+  if (ready) land();
+  const screen = loggingIn ? 'login' : route().screen;
   // Before the bar, because asking for new data ends a pause.
-  const body = mode.data || mode.failure ? content(screen) : loaded({}, () => nothing);
+  let body = loaded({}, () => nothing);
+  if (loggingIn || ready) body = html`${loggingIn || mayOpen(location.hash) ? content(screen) : closed()}`;
   const active = document.activeElement;
   document.documentElement.dataset.theme = localStorage.getItem(THEME) ?? '';
   render(
-    html`${menu(screen)}${bar(screen)}
+    html`${menu(screen, ready)}${ready ? bar(screen) : nothing}
       <main>
         ${connection.lost && !loggingIn ? notice('bad', t('stale')) : nothing}
         ${session.expired ? notice('warn', t('sessionEnded')) : nothing} ${body}${outcome()}
       </main>`,
     document.body,
   );
+  // A dialog may ask for data too.
+  document.querySelector('dialog')?.dispatchEvent(new Event('draw'));
   followRendered();
   const title = document.querySelector('h1');
   if (!title) return;
@@ -190,7 +162,10 @@ addEventListener('redraw', () => {
   if (!scheduled) queueMicrotask(draw);
   scheduled = true;
 });
-addEventListener('hashchange', () => showMenu(false));
+addEventListener('hashchange', () => {
+  repeatCalls(NAMESPACES, 'admin/core/access/grants');
+  showMenu(false);
+});
 // Keeps times like "5 minutes ago" true.
 setInterval(redraw, 30_000);
 // The chart is a canvas, so it does not follow the theme by itself.

@@ -1,10 +1,11 @@
 // The namespaces that the user may see. Links and calls hold the id; people read the name.
 import {once} from './live.js';
 
+export const NAMESPACES = 'admin/core/namespace/list';
+
 /** @returns {{id: string, name: string}[]} Empty while loading. */
 export function namespaces() {
-  const rows = once('admin/core/namespace/list').data ?? [];
-  return rows.map(row => ({id: row.namespace, name: row.namespaceShowName}));
+  return (once(NAMESPACES).data ?? []).map(row => ({id: row.namespace, name: row.namespaceShowName}));
 }
 
 /** @param {string} id */

@@ -1,8 +1,8 @@
 // The fragment of the URL holds all state of a screen, so every view is a link.
 /** @import {Params, Service} from './types.js' */
 
-export function route() {
-  const [path = '', ...rest] = location.hash.replace(/^#\/?/, '').split('?');
+export function route(hash = location.hash) {
+  const [path = '', ...rest] = hash.replace(/^#\/?/, '').split('?');
   /** @type {Record<string, string | undefined>} */
   const params = Object.fromEntries(new URLSearchParams(rest.join('?')));
   return {screen: path || 'now', params};

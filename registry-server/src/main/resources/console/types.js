@@ -26,7 +26,11 @@
  * @typedef {{services: number, instances: number, connections: number, subscriptions: number}} Figures
  * @typedef {{address: string, up: boolean, waiting: number, lagMillis: number, differing: number}} Peer
  * @typedef {{id: string, address: string, leader: boolean, self: boolean,
- *   figures?: Figures & {status: string, peers: Peer[]}}} Member
+ *   figures?: Figures & {status: string, peers: Peer[], version?: string, startedMillis?: number}}} Member
+ * @typedef {{namespaceId: string, groupName: string, name: string, services: boolean, configuration: boolean,
+ *   actions: string[]}} Grant
+ * @typedef {{severity: string, kind: string, subject: string, text: string, advice: string, sinceMillis: number,
+ *   reason?: string, values?: Record<string, string>}} Problem
  * @typedef {{fromMillis: number, stepMillis: number, came: number[], gone: number[]}} Activity
  * @typedef {{denial: {user: string, address: string, action: string, resource: string, reason: string},
  *   count: number, lastMillis: number, granted: boolean, roles: string[]}} Denial
@@ -34,18 +38,19 @@
 
 /**
  * @typedef {{
- *   'admin/ns/search': {services: Service[], addresses: string[], applications: string[], users: string[]},
+ *   'admin/ns/search': {services: Service[], addresses: string[], applications: string[], users: string[],
+ *     entries?: {namespaceId: string, groupName: string, dataId: string}[]},
  *   'admin/ns/history': History,
  *   'admin/ns/history/service': {complete: boolean,
  *     instances: Page<{ip: string, port: number, clusterName: string, clientId: string, healthy?: boolean}>},
  *   'admin/core/state/summary': Figures & {members: Member[], activity: Activity},
- *   'admin/core/state/problems': {severity: string, kind: string, subject: string, text: string, advice: string,
- *     sinceMillis: number}[],
+ *   'admin/core/state/problems': Problem[],
  *   'admin/core/namespace/list': {namespace: string, namespaceShowName: string, namespaceDesc?: string,
  *     configCount: number, type: number}[],
  *   'admin/core/cluster/distro/service/verify': {equal: boolean, differences: number,
  *     members: {address: string, records?: number, reason?: string}[]},
  *   'admin/core/access/mode': {clients: string, loginRequired: boolean},
+ *   'admin/core/access/grants': Grant[],
  *   'admin/core/access/denials': Page<Denial>,
  *   'auth/user/list': Page<{username: string}>,
  *   'auth/role/list': Page<{role: string, username: string}>,

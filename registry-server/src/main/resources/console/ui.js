@@ -4,6 +4,7 @@ import {curl, lacksLogin, lacksPermission} from './api.js';
 import {icon} from './icons.js';
 import {html, nothing, repeat} from './lit.js';
 import {namespaceName} from './namespaces.js';
+import {mayOpen} from './rights.js';
 import {here, link, listing, redraw, route} from './route.js';
 import {session} from './session.js';
 import {count, fromNow, t, time} from './text.js';
@@ -28,8 +29,12 @@ export const notice = (tone, content) => html`<div class="notice ${tone}">${cont
 export const button = (label, act, kind = '') =>
   html`<button type="button" class=${kind} @click=${act}>${label}</button>`;
 
-/** @param {unknown} label @param {string} target */
-export const linkButton = (label, target, kind = '') => html`<a class="button ${kind}" href=${target}>${label}</a>`;
+/** Absent if the user may not open the target. @param {unknown} label @param {string} target */
+export const linkButton = (label, target, kind = '') =>
+  mayOpen(target) ? html`<a class="button ${kind}" href=${target}>${label}</a>` : nothing;
+
+/** Plain text if the user may not open the target. @param {unknown} label @param {string} target */
+export const textLink = (label, target) => (mayOpen(target) ? html`<a href=${target}>${label}</a>` : html`${label}`);
 
 /**
  * @param {string} title @param {unknown} lead @param {unknown} [tools]
@@ -46,12 +51,12 @@ export const heading = (title, lead, tools, trail) =>
   </div>`;
 
 /** @param {[string, string]} step */
-const crumb = ([label, target]) => html`<a href=${target}>${label}</a>${icon('next')}`;
+const crumb = ([label, target]) => html`${textLink(label, target)}${icon('next')}`;
 
 /** @param {[string, string][]} links Labels with their links. @param {string} current */
 export const tabs = (links, current) =>
   html`<div class="tabs">
-    ${links.map(([label, target]) => html`<a href=${target} aria-current=${target === current ? 'page' : nothing}>${label}</a>`)}
+    ${links.filter(([, target]) => mayOpen(target)).map(([label, target]) => html`<a href=${target} aria-current=${target === current ? 'page' : nothing}>${label}</a>`)}
   </div>`;
 
 /** @param {{serving: number, unhealthy: number, disabled: number}} instances */
@@ -129,16 +134,17 @@ export const progress = (total, behind) =>
 /** @param {Service} service */
 export function serviceLink(service) {
   const usual = service.namespaceId === 'public' && service.groupName === 'DEFAULT_GROUP';
-  return html`<a href=${link('service', service)}>${service.serviceName}</a
-    >${usual ? nothing : html`<small>${namespaceName(service.namespaceId)} / ${service.groupName}</small>`}`;
+  return html`${textLink(service.serviceName, link('service', service))}${usual ? nothing : html`<small>${namespaceName(service.namespaceId)} / ${service.groupName}</small>`}`;
 }
 
 /** @param {{ip?: string, port?: number}} at */
 export function addressLink({ip, port}) {
-  return ip ? html`<a class="address" href=${link('address', {ip})}>${port ? `${ip}:${port}` : ip}</a>` : nothing;
+  return ip
+    ? html`<span class="address">${textLink(port ? `${ip}:${port}` : ip, link('address', {ip}))}</span>`
+    : nothing;
 }
 
-export const loginLink = () => linkButton(t('logIn'), here({login: true}));
+export const loginLink = () => html`<a class="button" href=${here({login: true})}>${t('logIn')}</a>`;
 
 /** Describes a permission, for the case that it is missing. @param {string} action @param {Partial<Service>} [on] */
 export function permission(action, {namespaceId = '*', groupName = '*', serviceName = '*'} = {}) {

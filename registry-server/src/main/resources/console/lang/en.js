@@ -45,6 +45,9 @@ const texts = {
   permissionOn: 'the permission "{0}" on {1}',
   administrator: "the administrator's role",
   lacks: '{0} lacks {1}.',
+  closed: 'No permission',
+  closedLead: '{0} may not see this here. An administrator can grant the permission.',
+  yourPermissions: 'Your permissions',
   needsLogin: 'This needs a login with {0}.',
 
   // Lists and dialogs

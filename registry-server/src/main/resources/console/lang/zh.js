@@ -45,6 +45,9 @@ const texts = {
   permissionOn: '对 {1} 的 {0} 权限',
   administrator: '管理员角色',
   lacks: '{0} 没有{1}。',
+  closed: '没有权限',
+  closedLead: '{0} 无权查看此内容，可请管理员授权。',
+  yourPermissions: '我的权限',
   needsLogin: '需要登录并具有{0}。',
 
   // Lists and dialogs

@@ -28,6 +28,6 @@ async function logIn(event) {
     return redraw();
   }
   error = '';
-  history.replaceState(null, '', here({login: undefined}).replace('#/login', '#/now'));
+  history.replaceState(null, '', here({login: undefined}));
   setUser({...data, endsAt: Date.now() + data.tokenTtl * 1000});
 }

@@ -1,0 +1,91 @@
+// What the user may see. The server decides; this only keeps the console from offering or making calls that it denies.
+/** @import {Grant, Result} from './types.js' */
+import {once} from './live.js';
+import {route} from './route.js';
+import {session} from './session.js';
+
+/** @typedef {{namespaceId?: string, groupName?: string, serviceName?: string, dataId?: string}} Names Absent means all. */
+/** @typedef {'services' | 'configuration'} Area */
+
+/** @type {Grant} */
+const EVERYTHING = {
+  namespaceId: '*',
+  groupName: '*',
+  name: '*',
+  services: true,
+  configuration: true,
+  actions: ['register', 'discover', 'operate'],
+};
+
+/** @returns {Result<Grant[]>} */
+export function grants() {
+  if (!session.user || session.user.globalAdmin) return {data: [EVERYTHING]};
+  const result = once('admin/core/access/grants');
+  return result.failure ? {data: [EVERYTHING]} : result;
+}
+
+/** @param {string} pattern `*` stands for any text. */
+function fits(pattern, text = '*') {
+  const [first = '', ...rest] = pattern.split('*');
+  const last = rest.pop();
+  if (last === undefined) return text === first;
+  let at = first.length;
+  for (const part of rest) {
+    const found = text.indexOf(part, at);
+    if (found < 0) return false;
+    at = found + part.length;
+  }
+  return text.startsWith(first) && text.slice(at).endsWith(last);
+}
+
+/** @param {string} action @param {Area} area */
+const held = (action, area) => (grants().data ?? []).filter(grant => grant[area] && grant.actions.includes(action));
+
+/** @param {'register' | 'discover' | 'operate'} action @param {Area} area @param {Names} [names] */
+export function may(action, area, {namespaceId, groupName, serviceName, dataId} = {}) {
+  return held(action, area).some(
+    grant =>
+      fits(grant.namespaceId, namespaceId) &&
+      fits(grant.groupName, groupName) &&
+      fits(grant.name, area === 'services' ? serviceName : dataId),
+  );
+}
+
+/** Whether the user may see anything in a namespace, or in any. @param {Area} area @param {string} [namespaceId] */
+export const seesAny = (area, namespaceId) =>
+  held('discover', area).some(grant => !namespaceId || fits(grant.namespaceId, namespaceId));
+
+/** Whether the screen behind a link has anything to show to the user. @param {string} target */
+export function mayOpen(target) {
+  const {screen, params} = route(target);
+  const {namespaceId, groupName = 'DEFAULT_GROUP', serviceName, dataId} = params;
+  const one = namespaceId ?? 'public';
+  switch (screen) {
+    case 'now':
+    case 'address':
+    case 'cluster':
+      return may('discover', 'services');
+    case 'services':
+      return seesAny('services', namespaceId);
+    case 'service':
+    case 'graph':
+    case 'consumers':
+    case 'history':
+      return may('discover', 'services', serviceName ? {namespaceId: one, groupName, serviceName} : {namespaceId});
+    case 'configuration':
+      return seesAny('configuration', one);
+    case 'entry':
+    case 'edit':
+    case 'versions':
+      return dataId
+        ? may('discover', 'configuration', {namespaceId: one, groupName, dataId})
+        : seesAny('configuration', one);
+    case 'deleted':
+    case 'rewind':
+    case 'import':
+    case 'compare':
+      return may('discover', 'configuration', {namespaceId: one});
+    default:
+      return true;
+  }
+}
