@@ -278,12 +278,14 @@ final class RegistryNode {
                 properties.balance().leaveWithin());
         SubscriberSearch subscribers = new SubscriberSearch(
                 local.clock(), core.clients(), core.pushes(), udp.subscriptions(), members, threads.lists());
+        HealthFeature health =
+                new HealthFeature(context, properties.healthCheck().newProbe(capacity.checkResolver));
 
         features = new Features(
                 sdk,
                 udp,
                 config,
-                new HealthFeature(context, properties.healthCheck().newProbe(capacity.checkResolver)),
+                health,
                 new NamingFeature(context, udp.subscriptions(), subscribers),
                 new MonitoringFeature(
                         context,
@@ -313,6 +315,7 @@ final class RegistryNode {
                                 udp.subscriptions(),
                                 config.polls(),
                                 recent,
+                                health.results(),
                                 state.sampler(),
                                 access,
                                 auth.denials(),

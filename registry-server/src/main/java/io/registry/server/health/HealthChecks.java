@@ -14,6 +14,7 @@ import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.Switches;
+import io.registry.server.diagnostics.CheckResults;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -40,9 +42,9 @@ import org.slf4j.LoggerFactory;
  * ({@link Switches}, {@code healthCheckTimes}). Instances with the same target share a check. If a cluster has no
  * check, its instances keep the health that was registered or set by an operator.
  *
- * <p><b>Threading</b>: on the timer's thread; {@link #accept} and {@link #checks} from any thread.
+ * <p><b>Threading</b>: on the timer's thread; {@link #accept}, {@link #checks} and the results from any thread.
  */
-public final class HealthChecks implements Consumer<RegistryEvent> {
+public final class HealthChecks implements Consumer<RegistryEvent>, CheckResults {
 
     private static final Logger LOG = LoggerFactory.getLogger(HealthChecks.class);
 
@@ -65,6 +67,7 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
         final Set<Watched> watched = new LinkedHashSet<>();
         int successes;
         int failures;
+        volatile @Nullable Last last;
 
         @Nullable
         Cancellable next;
@@ -85,11 +88,11 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
     private final BooleanSupplier responsible;
 
     private final Map<HealthProbe.Target, Check> checks = new HashMap<>();
-    private final Map<ServiceKey, Map<Watched, Check>> byService = new HashMap<>();
-    private final Set<ServiceKey> changed = new LinkedHashSet<>();
 
-    /** The services that have checks, so that changes of others cost nothing here. */
-    private final Set<ServiceKey> followed = ConcurrentHashMap.newKeySet();
+    /** The services that have checks. The inner maps are replaced, never changed. */
+    private final Map<ServiceKey, Map<Watched, Check>> byService = new ConcurrentHashMap<>();
+
+    private final Set<ServiceKey> changed = new LinkedHashSet<>();
 
     /** Instances with an uncommitted health change, to avoid duplicate proposals. */
     private final Set<Watched> proposed = new LinkedHashSet<>();
@@ -145,7 +148,7 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
     @Override
     public void accept(RegistryEvent event) {
         if (event instanceof RegistryEvent.ServiceChanged change
-                && (followed.contains(change.service())
+                && (byService.containsKey(change.service())
                         || !store.state().service(change.service()).instances().isEmpty())) {
             timer.after(Duration.ZERO, () -> changed(change.service()));
         }
@@ -154,6 +157,17 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
     /** Returns how many targets are checked. From any thread. */
     public int checks() {
         return size;
+    }
+
+    @Override
+    public boolean isChecking() {
+        return switches.checkEnabled() && responsible.getAsBoolean();
+    }
+
+    @Override
+    public @Nullable Last last(ServiceKey service, String ip, int port) {
+        Check check = byService.getOrDefault(service, Map.of()).get(new Watched(service, ip, port));
+        return check == null ? null : check.last;
     }
 
     private void changed(ServiceKey service) {
@@ -203,10 +217,8 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
         });
         if (now.isEmpty()) {
             byService.remove(service);
-            followed.remove(service);
         } else {
             byService.put(service, now);
-            followed.add(service);
         }
         size = checks.size();
     }
@@ -247,21 +259,32 @@ public final class HealthChecks implements Consumer<RegistryEvent> {
         if (checks.get(check.target) != check) {
             return;
         }
-        if (!switches.checkEnabled() || !responsible.getAsBoolean()) {
+        if (!isChecking()) {
+            check.last = null;
             check.successes = 0;
             check.failures = 0;
             schedule(check);
             return;
         }
         long start = clock.monotonicMillis();
-        probe.check(check.target, result -> {
+        probe.check(check.target, outcome -> {
             if (checks.get(check.target) != check) {
                 return;
             }
-            check.interval.took(result, clock.monotonicMillis() - start);
+            check.interval.took(outcome.result(), clock.monotonicMillis() - start);
             schedule(check);
-            count(check, result);
+            remember(check, outcome);
+            count(check, outcome.result());
         });
+    }
+
+    private void remember(Check check, HealthProbe.Outcome outcome) {
+        Last last = check.last;
+        if (last == null || last.reason() != outcome.reason() || !Objects.equals(last.status(), outcome.status())) {
+            HealthProbe.Result result = outcome.result();
+            Boolean passed = result == HealthProbe.Result.NOT_ASKED ? null : result == HealthProbe.Result.SUCCESS;
+            check.last = new Last(passed, outcome.reason(), outcome.status(), clock.wallMillis());
+        }
     }
 
     private void count(Check check, HealthProbe.Result result) {

@@ -1,6 +1,7 @@
 package io.registry.server.health;
 
 import io.registry.server.core.event.RegistryEvent;
+import io.registry.server.diagnostics.CheckResults;
 import io.registry.server.feature.Feature;
 import io.registry.server.feature.NodeContext;
 import io.registry.server.metrics.Meters;
@@ -24,6 +25,10 @@ public final class HealthFeature implements Feature {
                 node.log(),
                 node.switches(),
                 node.log()::leads);
+    }
+
+    public CheckResults results() {
+        return checks;
     }
 
     @Override

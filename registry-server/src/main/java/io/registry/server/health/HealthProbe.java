@@ -1,7 +1,9 @@
 package io.registry.server.health;
 
 import io.registry.server.core.persistent.HealthCheck;
+import io.registry.server.diagnostics.CheckResults;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Carries out one check over the network. */
 public interface HealthProbe {
@@ -18,6 +20,17 @@ public interface HealthProbe {
         NOT_ASKED
     }
 
+    /** A result with its reason, and the HTTP status if one arrived. */
+    record Outcome(
+            Result result,
+            CheckResults.Reason reason,
+            @Nullable Integer status) {
+
+        public Outcome(Result result, CheckResults.Reason reason) {
+            this(result, reason, null);
+        }
+    }
+
     /**
      * The target of a check. Instances with equal targets share one check.
      *
@@ -29,7 +42,7 @@ public interface HealthProbe {
     /**
      * Checks a target without blocking or throwing. The check is queued if too many are running.
      *
-     * @param result called once, on the thread of {@link HealthChecks}
+     * @param outcome called once, on the thread of {@link HealthChecks}
      */
-    void check(Target target, Consumer<Result> result);
+    void check(Target target, Consumer<Outcome> outcome);
 }

@@ -6,6 +6,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.ConnectTimeoutException;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
@@ -25,6 +26,7 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.ScheduledFuture;
 import io.registry.distro.port.Cancellable;
 import io.registry.distro.port.DistroTimer;
 import io.registry.server.core.persistent.HealthCheck;
+import io.registry.server.diagnostics.CheckResults.Reason;
 import io.registry.server.net.IpAddresses;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -59,7 +61,9 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
     /** Limit for the status line and for the headers. */
     private static final int ANSWER_BYTES_MAX = 8_192;
 
-    private record QueuedCheck(Target target, InetSocketAddress address, Consumer<Result> result) {}
+    private static final Outcome BAD_RESPONSE = new Outcome(Result.FAILURE, Reason.BAD_RESPONSE);
+
+    private record QueuedCheck(Target target, InetSocketAddress address, Consumer<Outcome> result) {}
 
     /** Prefer epoll, because NIO channels release their sockets only some time after close. */
     private final boolean epoll = Epoll.isAvailable();
@@ -102,7 +106,7 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
     }
 
     @Override
-    public void check(Target target, Consumer<Result> result) {
+    public void check(Target target, Consumer<Outcome> result) {
         InetAddress literal = IpAddresses.literal(target.host());
         if (literal != null) {
             resolved(target, result, literal);
@@ -113,11 +117,13 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
         }
     }
 
-    private void resolved(Target target, Consumer<Result> result, @Nullable InetAddress address) {
+    private void resolved(Target target, Consumer<Outcome> result, @Nullable InetAddress address) {
         if (address == null) {
-            result.accept(Result.FAILURE);
-        } else if (!networks.allows(address) || target.port() < 1 || target.port() > 65_535) {
-            result.accept(Result.NOT_ASKED);
+            result.accept(new Outcome(Result.FAILURE, Reason.UNKNOWN_HOST));
+        } else if (!networks.allows(address)) {
+            result.accept(new Outcome(Result.NOT_ASKED, Reason.NOT_ALLOWED));
+        } else if (target.port() < 1 || target.port() > 65_535) {
+            result.accept(new Outcome(Result.NOT_ASKED, Reason.BAD_PORT));
         } else {
             // Queue only after the lookup, so slow DNS does not delay checks of IP addresses.
             waiting.add(new QueuedCheck(target, new InetSocketAddress(address, target.port()), result));
@@ -155,33 +161,36 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
         bootstrap.connect(address).addListener(future -> {
             Channel channel = ((io.grpc.netty.shaded.io.netty.channel.ChannelFuture) future).channel();
             if (!future.isSuccess()) {
-                once.complete(
-                        future.cause() instanceof ConnectException refused && isRefusal(refused)
-                                ? Result.REFUSED
-                                : Result.FAILURE);
+                once.complete(notConnected(future.cause()));
             } else if (http) {
                 ScheduledFuture<?> late = loop.schedule(
                         () -> {
-                            once.complete(Result.FAILURE);
+                            once.complete(new Outcome(Result.FAILURE, Reason.RESPONSE_TIMEOUT));
                             channel.close();
                         },
                         TIME_MAX.toMillis(),
                         TimeUnit.MILLISECONDS);
                 channel.closeFuture().addListener(closed -> {
                     late.cancel(false);
-                    once.complete(Result.FAILURE);
+                    once.complete(BAD_RESPONSE);
                 });
                 channel.writeAndFlush(request(target));
             } else {
-                once.complete(Result.SUCCESS);
+                once.complete(new Outcome(Result.SUCCESS, Reason.CONNECTED));
                 channel.close();
             }
         });
     }
 
-    /** Timeouts and unreachable hosts also throw {@link ConnectException}; only the message differs. */
-    private static boolean isRefusal(ConnectException e) {
-        return e.getMessage() != null && e.getMessage().contains("refused");
+    private static Outcome notConnected(Throwable cause) {
+        if (cause instanceof ConnectTimeoutException) {
+            return new Outcome(Result.FAILURE, Reason.CONNECT_TIMEOUT);
+        }
+        // An unreachable host also throws ConnectException; only the message differs.
+        return cause instanceof ConnectException
+                        && String.valueOf(cause.getMessage()).contains("refused")
+                ? new Outcome(Result.REFUSED, Reason.REFUSED)
+                : new Outcome(Result.FAILURE, Reason.UNREACHABLE);
     }
 
     private DefaultFullHttpRequest request(Target target) {
@@ -215,7 +224,7 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
         return path.toString();
     }
 
-    private void complete(Consumer<Result> result, Result how) {
+    private void complete(Consumer<Outcome> result, Outcome how) {
         open--;
         if (!waiting.isEmpty()) {
             loop.execute(this::connectNext);
@@ -225,14 +234,14 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
 
     /** Reports only the first result. */
     private final class Once {
-        private @Nullable Consumer<Result> result;
+        private @Nullable Consumer<Outcome> result;
 
-        Once(Consumer<Result> result) {
+        Once(Consumer<Outcome> result) {
             this.result = result;
         }
 
-        void complete(Result how) {
-            Consumer<Result> callback = result;
+        void complete(Outcome how) {
+            Consumer<Outcome> callback = result;
             if (callback != null) {
                 result = null;
                 NetworkProbe.this.complete(callback, how);
@@ -254,7 +263,8 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
         public void channelRead(ChannelHandlerContext context, Object message) {
             if (message instanceof HttpResponse response) {
                 boolean read = response.decoderResult().isSuccess();
-                once.complete(read ? resultOf(response.status().code()) : Result.FAILURE);
+                int status = response.status().code();
+                once.complete(read ? new Outcome(resultOf(status), Reason.STATUS, status) : BAD_RESPONSE);
                 context.close();
             }
             ReferenceCountUtil.release(message);
@@ -269,7 +279,7 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            once.complete(Result.FAILURE);
+            once.complete(BAD_RESPONSE);
             context.close();
         }
     }

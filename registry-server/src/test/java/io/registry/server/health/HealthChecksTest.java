@@ -18,6 +18,7 @@ import io.registry.server.core.persistent.HealthCheck;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.Staleness;
+import io.registry.server.diagnostics.CheckResults;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,9 +80,9 @@ class HealthChecksTest {
         };
     }
 
-    private void answer(HealthProbe.Target target, Consumer<HealthProbe.Result> told) {
+    private void answer(HealthProbe.Target target, Consumer<HealthProbe.Outcome> told) {
         asked.add(target);
-        told.accept(result);
+        told.accept(new HealthProbe.Outcome(result, CheckResults.Reason.CONNECTED));
     }
 
     /** A log that has lost its leader on demand. */

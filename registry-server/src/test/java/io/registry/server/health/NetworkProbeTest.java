@@ -60,7 +60,9 @@ class NetworkProbeTest {
                     probe.check(new HealthProbe.Target("name-" + i, 80, HealthCheck.TCP), unused -> {});
                 }
                 String address = there.getInetAddress().getHostAddress();
-                probe.check(new HealthProbe.Target(address, there.getLocalPort(), HealthCheck.TCP), result::complete);
+                probe.check(
+                        new HealthProbe.Target(address, there.getLocalPort(), HealthCheck.TCP),
+                        outcome -> result.complete(outcome.result()));
             });
 
             assertThat(result).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(HealthProbe.Result.SUCCESS);

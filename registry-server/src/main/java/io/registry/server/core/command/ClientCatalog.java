@@ -72,8 +72,7 @@ public final class ClientCatalog {
         if (connection != null) {
             return new Summary(id, true, connection);
         }
-        boolean named = id.endsWith(EPHEMERAL) || id.endsWith(PERSISTENT);
-        return named && !publishedBy(id).isEmpty() ? new Summary(id, id.endsWith(EPHEMERAL), null) : null;
+        return !isConnection(id) && !publishedBy(id).isEmpty() ? new Summary(id, id.endsWith(EPHEMERAL), null) : null;
     }
 
     public List<Published> publishedBy(String id) {
@@ -97,6 +96,11 @@ public final class ClientCatalog {
     /** Returns the id by which operators know a client. */
     public static String publicId(ClientId client) {
         return HeartbeatIds.isBeat(client) ? HeartbeatIds.publicName(client) : client.value();
+    }
+
+    /** Returns whether a public id is that of a connection. */
+    public static boolean isConnection(String id) {
+        return !id.endsWith(EPHEMERAL) && !id.endsWith(PERSISTENT);
     }
 
     private void publications(ServiceKey service, BiConsumer<String, Instance> each) {

@@ -5,6 +5,10 @@ import io.registry.api.model.ServiceKey;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Principal;
 import io.registry.server.auth.Resource;
+import io.registry.server.auth.Rule;
+import io.registry.server.core.LocalState;
+import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.core.persistent.ServiceMetadata;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.ServiceManager;
@@ -30,22 +34,30 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Searches and lists services, instances and consumers. */
 final class BrowseRoutes {
     private static final int HITS_MAX = 8;
 
-    /** {@code serving} counts instances that are healthy and enabled. */
-    private record ServiceRow(
-            ServiceName service, boolean ephemeral, int instances, int serving, int unhealthy, int disabled) {}
-
+    /** {@code protectThreshold} is null while nothing is set for the service, which is like a negative one. */
     private record ServiceDetail(
-            ServiceRow summary, long revision, boolean reachProtectionThreshold, Page<InstanceRows.Row> instances) {}
+            ServiceRow summary,
+            long revision,
+            @Nullable Float protectThreshold,
+            boolean reachProtectionThreshold,
+            Page<InstanceRows.Row> instances) {}
 
     private record AtAddress(Page<InstanceRows.Row> instances, Page<Consumers.Row> subscriptions) {}
 
     private record Hits(
-            List<ServiceName> services, Collection<String> addresses, List<String> applications, List<String> users) {}
+            List<ServiceName> services,
+            Collection<String> addresses,
+            List<String> applications,
+            List<String> users,
+            List<EntryName> entries) {}
+
+    private record EntryName(String namespaceId, String groupName, String dataId) {}
 
     private static final Comparator<ServiceRow> BY_NAME = Comparator.comparing(ServiceRow::service, ServiceName.ORDER);
     private static final Map<String, Comparator<ServiceRow>> COLUMNS = Map.of(
@@ -77,12 +89,14 @@ final class BrowseRoutes {
     private static final Param.Given<SearchTerms> SEARCH = SearchTerms.PARAM.required();
 
     private final ServiceManager services;
+    private final PersistentStore store;
     private final InstanceRows instances;
     private final Consumers consumers;
     private final AccessPolicy policy;
 
-    BrowseRoutes(ServiceManager services, InstanceRows instances, Consumers consumers, AccessPolicy policy) {
-        this.services = services;
+    BrowseRoutes(LocalState local, InstanceRows instances, Consumers consumers, AccessPolicy policy) {
+        this.services = local.services();
+        this.store = local.store();
         this.instances = instances;
         this.consumers = consumers;
         this.policy = policy;
@@ -100,7 +114,7 @@ final class BrowseRoutes {
                 .get(
                         "/search",
                         Operation.of(
-                                        "Finds up to 8 each of services, addresses, applications and users.",
+                                        "Finds up to 8 each of services, addresses, applications, users and configuration entries.",
                                         routes.limitedAcrossMembers(this::search))
                                 .params(SEARCH)
                                 .returns(Hits.class))
@@ -146,7 +160,7 @@ final class BrowseRoutes {
                 .filter(key -> listing.search().match(key.name(), key.group(), key.namespace()))
                 .filter(visibleTo(call.caller()))
                 .toList();
-        Function<ServiceKey, ServiceRow> row = key -> row(services.viewOrAbsent(key));
+        Function<ServiceKey, ServiceRow> row = key -> ServiceRow.of(services.viewOrAbsent(key));
         // In the index's own order, only the services on the page need their instances counted.
         return RecordJson.success(
                 listing.sort().isEmpty()
@@ -154,28 +168,14 @@ final class BrowseRoutes {
                         : listing.page(found.stream().map(row).toList(), order, found.size()));
     }
 
-    private static ServiceRow row(ServiceView view) {
-        int unhealthy = 0;
-        int disabled = 0;
-        for (Instance instance : view.instances()) {
-            disabled += instance.enabled() ? 0 : 1;
-            unhealthy += instance.enabled() && !instance.healthy() ? 1 : 0;
-        }
-        return new ServiceRow(
-                ServiceName.of(view.key()),
-                view.ephemeral(),
-                view.size(),
-                view.size() - unhealthy - disabled,
-                unhealthy,
-                disabled);
-    }
-
     private Response service(HttpCall call) {
         Params params = call.params();
         ServiceView view = services.viewOrAbsent(params.get(ServiceNames.SERVICE));
+        ServiceMetadata settings = view.metadata();
         return RecordJson.success(new ServiceDetail(
-                row(view),
+                ServiceRow.of(view),
                 view.revision(),
+                settings == null ? null : settings.protectThreshold(),
                 view.payload(Selection.ALL).reachProtectionThreshold(),
                 InstanceRows.page(instances.of(view.key()), params.get(InstanceRows.LISTING))));
     }
@@ -240,8 +240,19 @@ final class BrowseRoutes {
                 named,
                 seesAll ? addresses(search) : List.of(),
                 seesAll ? consumers.applications(search, unreachable) : List.of(),
-                users);
+                users,
+                entries(search, caller));
         return RecordJson.success(hits, unreachable);
+    }
+
+    private List<EntryName> entries(SearchTerms search, Principal caller) {
+        return store.state().configuration().keySet().stream()
+                .filter(key -> search.match(key.dataId()))
+                .filter(key -> !policy.clientsMustLogIn() || policy.allows(caller, Rule.DISCOVER, Resource.of(key)))
+                .sorted(Comparator.comparingInt(key -> key.dataId().length()))
+                .limit(HITS_MAX)
+                .map(key -> new EntryName(key.namespace(), key.group(), key.dataId()))
+                .toList();
     }
 
     private Collection<String> addresses(SearchTerms search) {

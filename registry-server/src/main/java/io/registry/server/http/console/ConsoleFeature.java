@@ -9,6 +9,7 @@ import io.registry.server.core.Core;
 import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.core.push.HttpSubscriptions;
 import io.registry.server.core.service.ServiceManager;
+import io.registry.server.diagnostics.CheckResults;
 import io.registry.server.diagnostics.RecentChanges;
 import io.registry.server.feature.Feature;
 import io.registry.server.feature.NodeContext;
@@ -28,6 +29,7 @@ public final class ConsoleFeature implements Feature {
     private static final List<String> LOCAL_CALLS = List.of(
             "/v3/admin/ns/catalog",
             "/v3/admin/ns/catalog/service",
+            "/v3/admin/ns/service",
             "/v3/admin/ns/drain/list",
             "/v3/admin/ns/hold/list",
             "/v3/admin/ns/override/list",
@@ -45,6 +47,8 @@ public final class ConsoleFeature implements Feature {
             "/v3/admin/ns/address",
             "/v3/admin/ns/consumers",
             "/v3/admin/ns/explain",
+            "/v3/admin/ns/graph",
+            "/v3/admin/ns/checks",
             "/v3/admin/ns/history",
             "/v3/admin/core/state/summary",
             "/v3/admin/core/state/problems",
@@ -56,6 +60,7 @@ public final class ConsoleFeature implements Feature {
             HttpSubscriptions subscriptions,
             ConfigListeners.Polls polls,
             RecentChanges recent,
+            CheckResults checks,
             DistroSampler sampler,
             AccessConfig access,
             DenialReport denials,
@@ -94,8 +99,10 @@ public final class ConsoleFeature implements Feature {
         InstanceRows instances = new InstanceRows(core.local(), core.clientCatalog(), sources.recent());
         Consumers consumers = new Consumers(core, sources.subscriptions(), cluster, node.nanos());
         new ConsoleFiles().addTo(routes);
-        new BrowseRoutes(services, instances, consumers, node.policy()).addTo(routes);
+        new BrowseRoutes(core.local(), instances, consumers, node.policy()).addTo(routes);
         new ExplainRoutes(services, instances, consumers, node.policy()).addTo(routes);
+        new GraphRoutes(core, consumers, cluster, node.policy()).addTo(routes);
+        new CheckRoutes(core.local().store(), sources.checks(), cluster).addTo(routes);
         new HistoryRoutes(node.audit(), services, core.clientCatalog(), cluster).addTo(routes);
         new SummaryRoutes(core, node.members().membership(), sources, cluster).addTo(routes);
         new AccessRoutes(node.policy(), sources.access(), sources.denials(), cluster).addTo(routes);

@@ -83,7 +83,7 @@ final class Consumers {
 
     private record Applications(List<String> names) {}
 
-    private record Identity(String ip, String clientIp, String application, String agent, String protocol) {}
+    record Identity(String ip, String clientIp, String application, String agent, String protocol) {}
 
     private static final Comparator<Row> BY_LAG =
             Comparator.comparingLong(row -> row.behindSeconds() == null ? -1 : row.behindSeconds());
@@ -149,6 +149,24 @@ final class Consumers {
 
     private static List<String> first(Stream<String> names) {
         return names.distinct().sorted().limit(APPLICATIONS_MAX).toList();
+    }
+
+    /** Returns null if the subscriber has just left. */
+    @Nullable
+    Identity identify(SubscriptionState state) {
+        ConnectionDetails connection = core.clients().details(state.client());
+        if (connection != null) {
+            return new Identity(
+                    connection.remoteIp(),
+                    truncate(connection.clientIp()),
+                    truncate(connection.appName()),
+                    truncate(connection.version()),
+                    "grpc");
+        }
+        HttpSubscriptions.Endpoint endpoint = http.endpoint(state);
+        return endpoint == null
+                ? null
+                : new Identity(endpoint.ip(), "", truncate(endpoint.app()), truncate(endpoint.agent()), "udp");
     }
 
     static String truncate(String name) {
@@ -238,23 +256,6 @@ final class Consumers {
                     && query.listing()
                             .search()
                             .match(state.service().name(), who.application(), who.ip(), who.clientIp(), who.agent());
-        }
-
-        /** Returns null if the subscriber has just left. */
-        private @Nullable Identity identify(SubscriptionState state) {
-            ConnectionDetails connection = core.clients().details(state.client());
-            if (connection != null) {
-                return new Identity(
-                        connection.remoteIp(),
-                        truncate(connection.clientIp()),
-                        truncate(connection.appName()),
-                        truncate(connection.version()),
-                        "grpc");
-            }
-            HttpSubscriptions.Endpoint endpoint = http.endpoint(state);
-            return endpoint == null
-                    ? null
-                    : new Identity(endpoint.ip(), "", truncate(endpoint.app()), truncate(endpoint.agent()), "udp");
         }
 
         private @Nullable Boolean holds(SubscriptionState state, Address address) {

@@ -1,0 +1,41 @@
+package io.registry.server.http.console;
+
+import io.registry.api.model.Instance;
+import io.registry.server.core.persistent.ServiceMetadata;
+import io.registry.server.core.service.ServiceView;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A service in a list.
+ *
+ * @param serving the instances that are healthy and enabled
+ * @param metadata null if it has none
+ */
+record ServiceRow(
+        ServiceName service,
+        boolean ephemeral,
+        int instances,
+        int serving,
+        int unhealthy,
+        int disabled,
+        @Nullable Map<String, String> metadata) {
+
+    static ServiceRow of(ServiceView view) {
+        int unhealthy = 0;
+        int disabled = 0;
+        for (Instance instance : view.instances()) {
+            disabled += instance.enabled() ? 0 : 1;
+            unhealthy += instance.enabled() && !instance.healthy() ? 1 : 0;
+        }
+        ServiceMetadata settings = view.metadata();
+        return new ServiceRow(
+                ServiceName.of(view.key()),
+                view.ephemeral(),
+                view.size(),
+                view.size() - unhealthy - disabled,
+                unhealthy,
+                disabled,
+                settings == null || settings.metadata().isEmpty() ? null : settings.metadata());
+    }
+}
