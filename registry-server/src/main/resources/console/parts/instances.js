@@ -1,63 +1,73 @@
-// The table of instances, and the changes that it offers.
-/** @import {Call, Page, Params} from '../types.js' */
-/** @import {Instance, Override, Patch} from '../types/naming.js' */
-import {expiryField, propose} from '../action.js';
+// The table of instances, and the changes of their registrations.
+/** @import {Call, Page, Params, Service} from '../types.js' */
+/** @import {Check, Instance, Settings} from '../types/naming.js' */
+import {propose} from '../action.js';
 import {get} from '../api.js';
 import {html, nothing} from '../lit.js';
 import {link} from '../route.js';
 import {t, term, time} from '../text.js';
-import {addressLink, badge, button, pager, permission, serviceLink, table} from '../ui.js';
+import {addressLink, badge, button, notice, pager, permission, serviceLink, table, textLink} from '../ui.js';
+import {checkReason} from './checks.js';
+import {editedMetadata, metadata, metadataField, metadataParam} from './metadata.js';
+import {adjust, disable, enable, weightField} from './overrides.js';
+
+const PATH = 'admin/ns/instance';
 
 /** @type {Record<string, import('../ui.js').Tone>} */
 const TONES = {serving: 'good', unhealthy: 'bad', gone: 'plain'};
 
-/** @param {Page<Instance>} page @param {boolean} withService */
-export function instanceTable(page, withService) {
+/** @param {Page<Instance>} page @param {{withService?: boolean, checks?: Check[], empty?: unknown}} options */
+export function instanceTable(page, {withService = false, checks = [], empty}) {
   return [
     table(
       page.pageItems,
       [
         withService && {title: t('service'), sort: 'service', cell: row => serviceLink(row.service)},
-        {title: t('address'), sort: 'address', cell: addressLink},
-        {title: t('state'), sort: 'state', cell: state},
+        {title: t('address'), sort: 'address', cell: row => [addressLink(row), client(row)]},
+        {
+          title: t('state'),
+          sort: 'state',
+          cell: row =>
+            html`${badge(TONES[row.state] ?? 'warn', term('state', row.state))}<small class="why"
+                >${why(row, checks)}</small
+              >`,
+        },
         {title: t('instanceCluster'), sort: 'cluster', cell: row => row.clusterName},
         {title: t('weight'), sort: 'weight', kind: 'number', cell: weight},
         {title: t('metadata'), cell: row => metadata(row.shown?.metadata)},
-        {
-          title: t('client'),
-          cell: ({clientId}) =>
-            clientId &&
-            html`<a href=${link('address', {clientId})}>${term('client', clientId.split('#')[1] ?? 'gRPC')}</a>`,
-        },
         {title: t('actions'), kind: 'actions', cell: actions},
       ],
-      {key: row => JSON.stringify(target(row)), faded: row => row.state === 'gone'},
+      {key: row => JSON.stringify(target(row)), faded: row => row.state === 'gone', empty},
     ),
     pager(page),
   ];
 }
 
 /** @param {Instance} row */
-function state(row) {
-  const loss = row.atMillis ? `${term('cause', row.cause)}, ${time(row.atMillis)}` : '';
-  const disabled = row.state === 'disabled' ? t(row.registered?.enabled === false ? 'byClient' : 'byOperator') : '';
-  return html`${badge(TONES[row.state] ?? 'warn', term('state', row.state))}<small>${loss || disabled}</small>`;
+const isPersistent = row => Boolean(row.clientId?.endsWith('#false'));
+
+/** @param {Instance} row */
+function client({clientId}) {
+  if (!clientId) return nothing;
+  const kind = term('client', clientId.split('#')[1] ?? 'gRPC');
+  return html`<small class="client">${textLink(kind, link('address', {clientId}))}</small>`;
+}
+
+/** @param {Instance} row @param {Check[]} checks */
+function why(row, checks) {
+  if (row.atMillis) return `${term('cause', row.cause)}, ${time(row.atMillis)}`;
+  if (row.state === 'disabled') return t(row.registered?.enabled === false ? 'byClient' : 'byOperator');
+  if (row.state !== 'unhealthy') return nothing;
+  if (!isPersistent(row)) return t(row.clientId?.endsWith('#true') ? 'noHeartbeat' : 'byClient');
+  const last = checks.find(each => each.ip === row.ip && each.port === row.port)?.last;
+  const details = link('service', {...row.service, tab: 'checks', search: `${row.ip}:${row.port}`});
+  return html`<a href=${details}>${last?.passed === false ? checkReason(last) : t('seeCheck')}</a>`;
 }
 
 /** @param {Instance} row */
 function weight({shown, registered}) {
-  return html`${shown?.weight}${registered && registered.weight !== shown?.weight ? html`<small>${t('registeredAs', registered.weight)}</small>` : nothing}`;
-}
-
-/** @param {Record<string, string>} [pairs] */
-export function metadata(pairs = {}) {
-  const tags = Object.entries(pairs).map(([key, value]) => html`<code class="tag">${key}=${value}</code>`);
-  return JSON.stringify(pairs).length > 80
-    ? html`<details>
-        <summary>${t('keys', tags.length)}</summary>
-        ${tags}
-      </details>`
-    : tags;
+  if (!shown) return nothing;
+  return html`${shown.weight}${registered && registered.weight !== shown.weight ? html`<small>${t('registeredAs', registered.weight)}</small>` : nothing}`;
 }
 
 /** @param {Instance} row */
@@ -69,8 +79,12 @@ function actions(row) {
   const toggle = row.shown.enabled ? button(t('disable'), () => disable(row)) : button(t('enable'), () => enable(row));
   // Only its own connection can deregister an instance that came over gRPC.
   const removable = row.registered && row.clientId?.includes('#');
-  return html`${row.state === 'drained' ? history : toggle}${button(t('edit'), () => edit(row))}${removable ? button(t('remove'), () => remove(row)) : nothing}
-  ${explain}`;
+  return [
+    row.state === 'drained' ? history : toggle,
+    button(t('edit'), () => (isPersistent(row) ? edit(row) : adjust(row))),
+    removable ? button(t('remove'), () => remove(row)) : nothing,
+    explain,
+  ];
 }
 
 /** @param {Instance} row */
@@ -82,109 +96,77 @@ const common = row => ({
   need: permission('operate', row.service),
 });
 
-/** @param {Patch} [patch] */
-export function patchParams({weight, enabled, metadata = {}, expiresAtMillis} = {}) {
-  return {weight, enabled, metadata: Object.keys(metadata).length ? JSON.stringify(metadata) : '', expiresAtMillis};
+/** @param {Settings} [settings] Without the health, which changes by itself. */
+const chosen = settings =>
+  settings && {weight: settings.weight, enabled: settings.enabled, metadata: metadataParam(settings.metadata)};
+
+/** Registers an instance again. @param {Instance} row @param {Params} [changes] @returns {Call} */
+function registration(row, changes) {
+  const kept = {ephemeral: !isPersistent(row), ...chosen(row.registered), healthy: row.registered?.healthy};
+  return {method: 'POST', path: PATH, params: {...target(row), ...kept, ...changes}};
 }
 
-/** Changes the instance's override, or removes it if nothing remains. @param {Instance} row @param {Params} [changes] @returns {Call} */
-function override(row, changes) {
-  const scope = {...target(row), scope: 'incarnation'};
-  const set = {...patchParams(row.override), ...changes};
-  const empty = [set.weight, set.enabled, set.metadata].every(value => value === undefined || value === '');
-  return {method: empty ? 'DELETE' : 'PUT', path: 'admin/ns/override', params: empty ? scope : {...scope, ...set}};
-}
-
-/** @param {Override} scope @param {Patch} [seen] */
-export function overrideGuard({namespaceId, groupName, serviceName, scope, ip, port, clusterName}, seen) {
-  async function read() {
-    const search = ip ? `${ip}:${port}` : 'all';
-    const {data, failure} = await get('admin/ns/override/list', {
-      namespaceId,
-      groupName,
-      serviceName,
-      search,
-      sort: '-scope',
-    });
-    const found = data?.pageItems.find(
-      each => each.scope === scope && each.ip === ip && each.port === port && each.clusterName === clusterName,
-    );
-    return {data: patchParams(found), failure};
-  }
-  return {seen: patchParams(seen), read};
-}
-
-/** An existing override keeps its expiry, which applies to all its settings. @param {Instance} row @param {string} effect */
-function overriding(row, effect) {
-  const until = row.override?.expiresAtMillis;
-  const kept = row.override ? t('keepsExpiry', until ? time(until) : t('never')) : '';
-  return {
-    ...common(row),
-    fields: row.override ? [] : [expiryField()],
-    effect: () => `${effect} ${kept}`,
-    undo: () => override(row),
-    guard: overrideGuard({...target(row), scope: 'incarnation'}, row.override),
-  };
-}
-
-/** @param {Instance} row */
-function disable(row) {
+/** @param {Service} service */
+export function register(service) {
   propose({
-    ...overriding(row, t('disableEffect')),
-    title: t('disable'),
-    dangerous: true,
-    calls: values => override(row, {...values, enabled: false}),
-  });
-}
-
-/** @param {Instance} row */
-async function enable(row) {
-  const {data} = await get('admin/ns/override/list', {...row.service, sort: '-scope', pageSize: 500});
-  const wider = data?.pageItems.some(
-    each =>
-      each.enabled === false &&
-      (each.scope === 'service' || (each.scope === 'address' && each.ip === row.ip && each.port === row.port)),
-  );
-  // Dropping the setting is enough unless a lower layer disables the instance too.
-  const enabled = wider === false && row.registered?.enabled ? undefined : true;
-  propose({
-    ...overriding(row, ''),
-    title: t('enable'),
-    effect: () => t('enableEffect'),
-    calls: values => override(row, {...values, enabled}),
-  });
-}
-
-/** @param {Instance} row */
-function edit(row) {
-  const base = overriding(row, t('editEffect'));
-  const now = patchParams(row.override);
-  propose({
-    ...base,
-    title: t('save'),
+    title: t('registerInstance'),
+    subject: service.serviceName,
+    need: permission('operate', service),
     fields: [
-      {name: 'weight', label: t('weight'), type: 'number', value: now.weight, optional: true},
-      {name: 'metadata', label: t('metadataJson'), value: now.metadata, optional: true},
-      ...base.fields,
+      {name: 'ip', label: t('ipOrHost')},
+      {name: 'port', label: t('port'), type: 'number', min: 1, max: 65535},
+      {name: 'clusterName', label: t('instanceCluster'), value: 'DEFAULT'},
+      weightField(),
+      metadataField(),
     ],
-    calls: values => override(row, values),
+    effect: () => t('registerEffect'),
+    calls: values => ({
+      method: 'POST',
+      path: PATH,
+      params: {
+        ...service,
+        ...values,
+        ip: values.ip?.trim(),
+        ephemeral: false,
+        metadata: metadataParam(editedMetadata(values.metadata)),
+      },
+    }),
+  });
+}
+
+/** No client would restore a persistent instance's values, so the registration itself changes. @param {Instance} row */
+function edit(row) {
+  const {registered, shown} = row;
+  const overridden =
+    registered?.weight !== shown?.weight || metadataParam(registered?.metadata) !== metadataParam(shown?.metadata);
+  async function read() {
+    const search = `${row.ip}:${row.port}`;
+    const {data, failure} = await get('admin/ns/catalog/service', {...row.service, search});
+    const now = data?.instances.pageItems.find(
+      each => each.clientId === row.clientId && each.clusterName === row.clusterName,
+    );
+    return {data: chosen(now?.registered), failure};
+  }
+  propose({
+    ...common(row),
+    title: t('save'),
+    fields: [weightField(registered?.weight), metadataField(registered?.metadata)],
+    effect: () => [html`<p>${t('editPersistent')}</p>`, overridden ? notice('warn', t('stillOverridden')) : nothing],
+    calls: values =>
+      registration(row, {weight: values.weight, metadata: metadataParam(editedMetadata(values.metadata))}),
+    undo: () => registration(row),
+    guard: {seen: chosen(registered), read},
   });
 }
 
 /** @param {Instance} row */
 function remove(row) {
-  const ephemeral = row.clientId?.endsWith('#true');
-  const call = {path: 'admin/ns/instance', params: {...target(row), ephemeral}};
   propose({
     ...common(row),
     title: t('remove'),
     dangerous: true,
-    effect: () => t(ephemeral ? 'removeEphemeral' : 'removePersistent'),
-    calls: () => ({...call, method: 'DELETE'}),
-    undo: () => ({
-      ...call,
-      method: 'POST',
-      params: {...call.params, ...patchParams(row.registered), healthy: row.registered?.healthy},
-    }),
+    effect: () => t(isPersistent(row) ? 'removePersistent' : 'removeEphemeral'),
+    calls: () => ({method: 'DELETE', path: PATH, params: {...target(row), ephemeral: !isPersistent(row)}}),
+    undo: () => registration(row),
   });
 }

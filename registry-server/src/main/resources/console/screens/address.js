@@ -15,6 +15,7 @@ import {
   filter,
   filters,
   heading,
+  icon,
   linkButton,
   loaded,
   notice,
@@ -33,12 +34,17 @@ export function view() {
   const target = clientId ? {clientId} : address;
   const drains = watch('admin/ns/drain/list', {ip: address.ip}, listing('extra.'));
   const tools = name && [
-    clientId ? nothing : linkButton(t('whoHasIt'), link('consumers', address)),
-    linkButton(t('history'), link('history', clientId ? {search: clientId} : address)),
+    clientId
+      ? nothing
+      : linkButton([icon('consumers'), t('whoHasIt')], link('consumers', {...address, namespaceId: ''})),
+    linkButton(
+      [icon('history'), t('history')],
+      link('history', {...(clientId ? {search: clientId} : address), namespaceId: ''}),
+    ),
     button(t('drain'), () => drain(name, target), 'danger'),
   ];
   return [
-    heading(name ?? t('address'), t('addressLead'), tools),
+    heading(name ?? t('address'), t('addressLead'), tools, name ? [[t('address'), link('address')]] : undefined),
     clientId ? nothing : filters(filter('ip', t('ipOrHost'), '10.0.0.7'), filter('port', t('port'), t('all'))),
     !name || drains.data?.totalCount
       ? card(t('drains'), loaded(drains, drainTable), name ? nothing : filter('extra.search', t('search')))
@@ -54,7 +60,7 @@ function contents(target, consumer) {
   return [
     card(
       t('instances'),
-      loaded(found, data => instanceTable(data.instances, true)),
+      loaded(found, data => instanceTable(data.instances, {withService: true})),
       filter('search', t('search')),
     ),
     subscriptions &&
@@ -62,7 +68,7 @@ function contents(target, consumer) {
         t('subscriptions'),
         subscriptionTable(subscriptions.pageItems, false),
         subscriptions.pagesAvailable > 1
-          ? linkButton(t('showAll', subscriptions.totalCount), link('consumers', {consumer}))
+          ? linkButton(t('showAll', subscriptions.totalCount), link('consumers', {consumer, namespaceId: ''}))
           : nothing,
       ),
   ];

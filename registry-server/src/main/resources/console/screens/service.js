@@ -1,101 +1,73 @@
-/** @import {Override} from '../types/naming.js' */
-/** @import {Page, Service} from '../types.js' */
+/** @import {ServiceDetail} from '../types/naming.js' */
+/** @import {Service} from '../types.js' */
 import {propose} from '../action.js';
 import {nothing} from '../lit.js';
 import {watch} from '../live.js';
-import {instanceTable, metadata, overrideGuard, patchParams} from '../parts/instances.js';
-import {chosenService, link, listing} from '../route.js';
-import {t, term, time} from '../text.js';
-import {
-  addressLink,
-  button,
-  card,
-  figures,
-  filter,
-  heading,
-  linkButton,
-  loaded,
-  notice,
-  pager,
-  permission,
-  table,
-} from '../ui.js';
+import {checksView} from '../parts/checks.js';
+import {instanceTable, register} from '../parts/instances.js';
+import {overrideTable} from '../parts/overrides.js';
+import {noServiceChosen, serviceHeading} from '../parts/service-frame.js';
+import {createService, settingsView} from '../parts/service-settings.js';
+import {chosenService, listing, route} from '../route.js';
+import {t, term} from '../text.js';
+import {button, card, figures, filter, filters, icon, loaded, notice, permission} from '../ui.js';
 
 export function view() {
   const service = chosenService();
-  if (!service) return heading(t('service'), t('noRows'), linkButton(t('services'), link('services')));
-  const detail = watch('admin/ns/catalog/service', service, listing());
+  if (!service) return noServiceChosen();
+  const tab = ['checks', 'settings'].find(each => each === route().params.tab);
+  const detail = watch('admin/ns/catalog/service', service, tab ? {} : listing());
+
+  /** @param {ServiceDetail} data */
+  function content(data) {
+    const absent =
+      !data.revision &&
+      notice('plain', [t('noService'), button(t('createService'), () => createService(data.summary.service))]);
+    if (!tab) return [absent || nothing, instancesView(data)];
+    if (absent) return absent;
+    return tab === 'checks'
+      ? checksView(data.summary.service, data.protectThreshold === undefined)
+      : settingsView(data);
+  }
+  return [
+    serviceHeading(service, detail.data?.revision ? detail.data.summary : undefined, tab),
+    loaded(detail, content, permission('discover', service)),
+    detail.failure && listing().search ? filters(filter('search', t('search'))) : nothing,
+  ];
+}
+
+/** @param {ServiceDetail} detail */
+function instancesView({summary, instances, reachProtectionThreshold}) {
+  const {service, ephemeral} = summary;
   const hold = watch('admin/ns/hold/list', service).data?.pageItems[0];
   const overrides = watch('admin/ns/override/list', service, listing('extra.')).data;
-  const summary = detail.data?.summary;
+  const checks =
+    !ephemeral && summary.unhealthy
+      ? watch('admin/ns/checks', {...service, pageSize: 500}).data?.instances.pageItems
+      : undefined;
+  const empty = listing().search ? undefined : t(ephemeral ? 'noEphemeral' : 'noPersistent');
   return [
-    heading(service.serviceName, `${service.namespaceId} / ${service.groupName}`, [
-      linkButton(t('consumers'), link('consumers', service)),
-      linkButton(t('history'), link('history', service)),
-      linkButton(t('compare'), link('cluster', service)),
-    ]),
     hold
       ? notice('warn', [
           t('holding', hold.held, Math.ceil(hold.endsInMillis / 1000)),
           button(t('letGo'), () => letGo(service)),
         ])
       : nothing,
-    detail.data?.reachProtectionThreshold ? notice('warn', t('threshold')) : nothing,
-    detail.data?.revision === 0 ? notice('plain', t('noService')) : nothing,
-    summary &&
-      figures([
-        [t('instances'), summary.instances],
-        [term('state', 'serving'), summary.serving],
-        [term('state', 'unhealthy'), summary.unhealthy],
-        [t('outOfTraffic'), summary.disabled],
-      ]),
-    card(
-      t('instances'),
-      loaded(detail, data => instanceTable(data.instances, false), permission('discover', service)),
+    reachProtectionThreshold ? notice('warn', t('threshold')) : nothing,
+    figures([
+      [t('instances'), summary.instances],
+      [term('state', 'serving'), summary.serving],
+      [term('state', 'unhealthy'), summary.unhealthy],
+      [t('outOfTraffic'), summary.disabled],
+    ]),
+    card(t('instances'), instanceTable(instances, {checks, empty}), [
       filter('search', t('search')),
-    ),
+      ephemeral ? nothing : button([icon('plus'), t('registerInstance')], () => register(service), 'primary'),
+    ]),
     overrides && (overrides.totalCount || listing('extra.').search)
       ? card(t('overrides'), overrideTable(service, overrides), filter('extra.search', t('search')))
       : nothing,
   ];
-}
-
-/** @param {Service} service @param {Page<Override>} page */
-function overrideTable(service, page) {
-  return [
-    table(
-      page.pageItems,
-      [
-        {title: t('scope'), sort: 'scope', cell: row => term('scope', row.scope)},
-        {title: t('address'), sort: 'address', cell: addressLink},
-        {
-          title: t('state'),
-          cell: row => (row.enabled === undefined ? '' : t(row.enabled ? 'enabled' : 'state.disabled')),
-        },
-        {title: t('weight'), kind: 'number', cell: row => row.weight},
-        {title: t('metadata'), cell: row => metadata(row.metadata)},
-        {title: t('expires'), cell: row => (row.expiresAtMillis ? time(row.expiresAtMillis) : t('never'))},
-        {title: t('actions'), kind: 'actions', cell: row => button(t('endOverride'), () => endOverride(service, row))},
-      ],
-      {prefix: 'extra.'},
-    ),
-    pager(page, 'extra.pageNo'),
-  ];
-}
-
-/** @param {Service} service @param {Override} row */
-function endOverride(service, row) {
-  const params = {...service, scope: row.scope, ip: row.ip, port: row.port, clusterName: row.clusterName};
-  const path = 'admin/ns/override';
-  propose({
-    title: t('endOverride'),
-    subject: row.ip ?? service.serviceName,
-    need: permission('operate', service),
-    effect: () => t('endOverrideEffect'),
-    guard: overrideGuard(row, row),
-    calls: () => ({method: 'DELETE', path, params}),
-    undo: () => ({method: 'PUT', path, params: {...params, ...patchParams(row)}}),
-  });
 }
 
 /** @param {Service} service */

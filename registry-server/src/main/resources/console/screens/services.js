@@ -1,38 +1,55 @@
-/** @import {ServiceRow} from '../types/naming.js' */
+import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
-import {listing, route} from '../route.js';
+import {namespaceName} from '../namespaces.js';
+import {metadata} from '../parts/metadata.js';
+import {serviceHealth, serviceState} from '../parts/service-frame.js';
+import {createService} from '../parts/service-settings.js';
+import {link, listing, route} from '../route.js';
 import {count, t, term} from '../text.js';
-import {badge, card, filter, filters, heading, loaded, pager, serviceLink, table} from '../ui.js';
+import {button, card, filter, heading, icon, loaded, pager, table} from '../ui.js';
+
+/** @param {number} value */
+const unlessZero = value => (value ? count(value) : nothing);
 
 export function view() {
-  const services = watch('admin/ns/catalog', {}, {...listing(), namespaceId: route().params.namespaceId});
+  const {namespaceId, search} = route().params;
+  const services = watch('admin/ns/catalog', {}, {...listing(), namespaceId});
   return [
-    heading(t('services'), t('servicesLead')),
-    filters(filter('search', t('search')), filter('namespaceId', t('namespace'), t('all'))),
-    loaded(services, page =>
-      card(t('found', page.totalCount), [
+    heading(
+      t('services'),
+      namespaceId ? t('servicesIn', namespaceName(namespaceId)) : t('servicesLead'),
+      button([icon('plus'), t('createService')], () => createService(), 'primary'),
+    ),
+    card(
+      services.data ? t('found', services.data.totalCount) : t('services'),
+      loaded(services, page => [
         table(
           page.pageItems,
           [
-            {title: t('service'), sort: 'service', cell: row => serviceLink(row.service)},
-            {title: t('state'), cell: state},
+            {
+              title: t('service'),
+              sort: 'service',
+              cell: ({service}) =>
+                html`<a href=${link('service', service)}>${service.serviceName}</a>
+                  <small>${namespaceId ? '' : `${namespaceName(service.namespaceId)} / `}${service.groupName}</small>`,
+            },
+            {title: t('state'), cell: serviceState},
+            {title: t('instances'), sort: 'instances', cell: serviceHealth},
+            {
+              title: term('state', 'unhealthy'),
+              sort: 'unhealthy',
+              kind: 'number',
+              cell: row => unlessZero(row.unhealthy),
+            },
+            {title: t('outOfTraffic'), sort: 'disabled', kind: 'number', cell: row => unlessZero(row.disabled)},
             {title: t('type'), cell: row => t(row.ephemeral ? 'ephemeral' : 'persistent')},
-            {title: t('instances'), sort: 'instances', kind: 'number', cell: row => count(row.instances)},
-            {title: term('state', 'serving'), sort: 'serving', kind: 'number', cell: row => count(row.serving)},
-            {title: term('state', 'unhealthy'), sort: 'unhealthy', kind: 'number', cell: row => count(row.unhealthy)},
-            {title: t('outOfTraffic'), sort: 'disabled', kind: 'number', cell: row => count(row.disabled)},
+            page.pageItems.some(row => row.metadata) && {title: t('metadata'), cell: row => metadata(row.metadata, 3)},
           ],
-          {key: row => JSON.stringify(row.service), faded: row => !row.instances},
+          {key: row => JSON.stringify(row.service), empty: search ? undefined : t('noServicesHere')},
         ),
         pager(page),
       ]),
+      filter('search', t('search')),
     ),
   ];
-}
-
-/** @param {ServiceRow} row */
-function state({instances, serving}) {
-  if (!instances) return badge('plain', t('empty'));
-  if (!serving) return badge('bad', t('noneServing'));
-  return serving < instances ? badge('warn', t('partly')) : badge('good', term('state', 'serving'));
 }

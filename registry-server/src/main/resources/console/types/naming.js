@@ -8,15 +8,28 @@
  * @typedef {{service: Service, ip: string, port: number, clusterName: string, state: string, clientId?: string,
  *   registered?: Settings, shown?: Settings, override?: Patch, cause?: string, atMillis?: number}} Instance
  * @typedef {{service: Service, ephemeral: boolean, instances: number, serving: number, unhealthy: number,
- *   disabled: number}} ServiceRow
+ *   disabled: number, metadata?: Record<string, string>}} ServiceRow
+ * @typedef {{summary: ServiceRow, revision: number, protectThreshold?: number, reachProtectionThreshold: boolean,
+ *   instances: Page<Instance>}} ServiceDetail
+ * @typedef {{clusterName: string, healthyCheckPort: number, useInstancePortForCheck: boolean,
+ *   healthChecker: {type: string, path?: string, headers?: string, expectedResponseCode?: number},
+ *   metadata: Record<string, string>}} ClusterSettings
+ * @typedef {{passed?: boolean, reason: string, status?: number, sinceMillis: number}} LastCheck
+ * @typedef {{ip: string, port: number, clusterName: string, healthy: boolean, last?: LastCheck}} Check
+ * @typedef {{application?: string, summary?: ServiceRow, subscriptions: number, guessed: boolean}} GraphNode
+ * @typedef {{summary: ServiceRow, ownSubscriptions: number, callers: GraphNode[], callersOmitted: number,
+ *   callees: GraphNode[], calleesOmitted: number, calleesHidden: number}} Graph
  * @typedef {{service: Service, clusters: string, clientId: string, ip: string, application: string, agent: string,
  *   protocol: string, member: string, revision: number, sentRevision: number, acknowledgedRevision: number,
  *   behindSeconds?: number, holds?: boolean, clientIp?: string}} Consumer
  * @typedef {{id: string, addresses: string[], expiresAtMillis?: number}} Drain
  * @typedef {{
  *   'admin/ns/catalog': Page<ServiceRow>,
- *   'admin/ns/catalog/service': {summary: ServiceRow, revision: number, reachProtectionThreshold: boolean,
- *     instances: Page<Instance>},
+ *   'admin/ns/catalog/service': ServiceDetail,
+ *   'admin/ns/service': {protectThreshold: number, metadata: Record<string, string>,
+ *     selector: {type: string, expression?: string}, clusterMap: Record<string, ClusterSettings>},
+ *   'admin/ns/checks': {member?: string, instances: Page<Check>},
+ *   'admin/ns/graph': Graph,
  *   'admin/ns/address': {instances: Page<Instance>, subscriptions: Page<Consumer>},
  *   'admin/ns/consumers': {behind: number, consumers: Page<Consumer>},
  *   'admin/ns/explain': {shown: boolean, reason: string, text: string},

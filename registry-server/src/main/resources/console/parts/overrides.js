@@ -1,0 +1,177 @@
+// What operators set on top of a registration. The narrower scope wins: incarnation, then address, then service.
+/** @import {Action, Values} from '../action.js' */
+/** @import {Call, Page, Params, Service} from '../types.js' */
+/** @import {Instance, Override, Patch} from '../types/naming.js' */
+import {announce, expiryField, propose} from '../action.js';
+import {get} from '../api.js';
+import {html, nothing} from '../lit.js';
+import {t, term, time} from '../text.js';
+import {addressLink, button, failed, notice, pager, permission, table} from '../ui.js';
+import {editedMetadata, metadata, metadataField, metadataParam} from './metadata.js';
+
+/**
+ * @typedef {{service: Service, ip?: string, port?: number, clusterName?: string}} Place
+ * @typedef {Record<string, Override | undefined>} Layers By scope.
+ */
+
+const PATH = 'admin/ns/override';
+
+/** @param {Patch} [patch] */
+function patchParams({weight, enabled, metadata, expiresAtMillis} = {}) {
+  return {weight, enabled, metadata: metadataParam(metadata), expiresAtMillis};
+}
+
+/** Reads the overrides that apply to an instance. @param {Place} place */
+async function readLayers({service, ip, port, clusterName}) {
+  const results = await Promise.all(
+    ['all', ...(ip ? [`${ip}:${port}`] : [])].map(search =>
+      get('admin/ns/override/list', {...service, search, sort: '-scope', pageSize: 500}),
+    ),
+  );
+  const applying = results
+    .flatMap(result => result.data?.pageItems ?? [])
+    .filter(each => !each.ip || (each.ip === ip && each.port === port))
+    .filter(each => !each.clusterName || each.clusterName === clusterName);
+  /** @type {Layers} */
+  const data = Object.fromEntries(applying.map(each => [each.scope, each]));
+  return {data, failure: results.find(result => result.failure)?.failure};
+}
+
+/** Replaces an override, or removes it if nothing is set. @param {Place} place @param {string} scope @param {Params} set @returns {Call} */
+function put({service, ip, port, clusterName}, scope, set) {
+  const target = {...service, scope, ip, port, clusterName: scope === 'incarnation' ? clusterName : undefined};
+  const empty = [set.weight, set.enabled, set.metadata].every(value => value === undefined || value === '');
+  return {method: empty ? 'DELETE' : 'PUT', path: PATH, params: empty ? target : {...target, ...set}};
+}
+
+/**
+ * Opens a dialog whose `changes` name, by scope, what differs from the present overrides.
+ * @param {Place} place
+ * @param {(layers: Layers) => Omit<Action, 'need' | 'calls'> & {changes: (values: Values) => Record<string, Params>}} plan
+ */
+async function proposeOverrides(place, plan) {
+  const {data: layers, failure} = await readLayers(place);
+  if (failure) return announce(failed(failure, permission('discover', place.service)));
+  const {changes, ...action} = plan(layers);
+  /** @param {string} scope */
+  const present = scope => patchParams(layers[scope]);
+  propose({
+    ...action,
+    subject: [place.service.serviceName, place.ip && `${place.ip}:${place.port}`].join(' '),
+    need: permission('operate', place.service),
+    calls: values =>
+      Object.entries(changes(values)).map(([scope, set]) => put(place, scope, {...present(scope), ...set})),
+    undo: values => Object.keys(changes(values)).map(scope => put(place, scope, present(scope))),
+    guard: {seen: layers, read: () => readLayers(place)},
+  });
+}
+
+/** Uses the scope `address`, because an incarnation's override ends when its application stays down. @param {Instance} row */
+export const disable = row =>
+  proposeOverrides(row, ({address, incarnation}) => ({
+    title: t('disable'),
+    dangerous: true,
+    fields: [expiryField()],
+    effect: ({expiresAfterSeconds}) => [
+      html`<p>
+        ${t('disableEffect')}
+        <strong>${t(expiresAfterSeconds ? 'disabledUntilExpiry' : 'disabledUntilEnabled')}</strong>
+      </p>`,
+      html`<p>${t('disableScope', `${row.ip}:${row.port}`)}</p>`,
+      address && (address.weight !== undefined || metadataParam(address.metadata))
+        ? notice('warn', t('sharesExpiry', expiry(address)))
+        : nothing,
+    ],
+    changes: values => ({
+      address: {...values, enabled: false, expiresAtMillis: undefined},
+      ...(incarnation?.enabled ? {incarnation: {enabled: undefined}} : {}),
+    }),
+  }));
+
+/** @param {Instance} row */
+export const enable = row =>
+  proposeOverrides(row, ({service, address, incarnation}) => {
+    // Dropping the instance's own settings is enough, unless its client or the whole service disables it too.
+    const outvotes = !(address?.enabled || (service?.enabled ?? row.registered?.enabled ?? true));
+    return {
+      title: t('enable'),
+      effect: () => `${t('enableEffect')} ${outvotes ? t('untilUnregistered') : ''}`,
+      changes: () => ({
+        ...(address?.enabled === false ? {address: {enabled: undefined}} : {}),
+        ...(outvotes || incarnation?.enabled === false ? {incarnation: {enabled: outvotes || undefined}} : {}),
+      }),
+    };
+  });
+
+/** Shows the values that consumers get, and stores only those that differ from the registered ones. @param {Instance} row */
+export const adjust = row =>
+  proposeOverrides(row, ({service, address, incarnation}) => {
+    const registered = row.registered ?? row.shown;
+    const weight = address?.weight ?? service?.weight ?? registered?.weight;
+    const under = {...registered?.metadata, ...service?.metadata, ...address?.metadata};
+    const expires = expiryField();
+    const until = incarnation?.expiresAtMillis;
+    if (until) Object.assign(expires, {value: 'keep', options: [['keep', time(until)], ...(expires.options ?? [])]});
+
+    /** @param {Values} values @returns {Record<string, Params>} */
+    function changes(values) {
+      const pairs = Object.entries(editedMetadata(values.metadata)).filter(([key, value]) => under[key] !== value);
+      const set = {
+        weight: Number(values.weight) === weight ? undefined : values.weight,
+        metadata: metadataParam(Object.fromEntries(pairs)),
+        ...(values.expiresAfterSeconds === 'keep'
+          ? {}
+          : {expiresAtMillis: undefined, expiresAfterSeconds: values.expiresAfterSeconds}),
+      };
+      return incarnation || set.weight !== undefined || set.metadata ? {incarnation: set} : {};
+    }
+    return {
+      title: t('save'),
+      fields: [weightField(incarnation?.weight ?? weight), expires, metadataField(incarnation?.metadata, under)],
+      effect: () => `${t('editEffect')} ${t('untilUnregistered')}`,
+      changes,
+    };
+  });
+
+/** @returns {import('../action.js').Field} */
+export const weightField = (value = 1) => ({
+  name: 'weight',
+  label: t('weight'),
+  type: 'number',
+  min: 0,
+  max: 10000,
+  value,
+});
+
+/** @param {Patch} patch */
+const expiry = ({expiresAtMillis}) => (expiresAtMillis ? time(expiresAtMillis) : t('never'));
+
+/** @param {Service} service @param {Page<Override>} page */
+export function overrideTable(service, page) {
+  /** @param {Override} row */
+  const end = ({scope, ip, port, clusterName}) =>
+    proposeOverrides({service, ip, port, clusterName}, () => ({
+      title: t('endOverride'),
+      effect: () => t('endOverrideEffect'),
+      changes: () => ({[scope]: patchParams()}),
+    }));
+  return [
+    table(
+      page.pageItems,
+      [
+        {title: t('scope'), sort: 'scope', cell: row => term('scope', row.scope)},
+        {title: t('address'), sort: 'address', cell: addressLink},
+        {
+          title: t('state'),
+          cell: row => (row.enabled === undefined ? nothing : t(row.enabled ? 'enabled' : 'state.disabled')),
+        },
+        {title: t('weight'), kind: 'number', cell: row => row.weight ?? nothing},
+        {title: t('metadata'), cell: row => metadata(row.metadata)},
+        {title: t('expires'), cell: expiry},
+        {title: t('actions'), kind: 'actions', cell: row => button(t('endOverride'), () => end(row))},
+      ],
+      {prefix: 'extra.'},
+    ),
+    pager(page, 'extra.pageNo'),
+  ];
+}

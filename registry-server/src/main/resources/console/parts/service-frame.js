@@ -1,0 +1,61 @@
+// What the screens of a service have in common.
+/** @import {Service} from '../types.js' */
+/** @import {ServiceRow} from '../types/naming.js' */
+import {html} from '../lit.js';
+import {namespaceName} from '../namespaces.js';
+import {link} from '../route.js';
+import {t, term} from '../text.js';
+import {badge, heading, healthBar, icon, linkButton, tabs} from '../ui.js';
+
+/** @param {ServiceRow} row @returns {import('../ui.js').Tone} */
+export function serviceTone({instances, serving}) {
+  if (!instances) return 'plain';
+  if (!serving) return 'bad';
+  return serving < instances ? 'warn' : 'good';
+}
+
+/** @param {ServiceRow} row */
+export const serviceState = row => badge(serviceTone(row), term('serviceState', serviceTone(row)));
+
+/** @param {ServiceRow} row */
+export const serviceHealth = row =>
+  html`<span class="service-health"
+    >${healthBar(row)}<span
+      >${row.instances ? t('servingOf', row.serving, row.instances) : t('serviceState.plain')}</span
+    ></span
+  >`;
+
+export const noServiceChosen = () => heading(t('service'), t('noRows'), linkButton(t('services'), link('services')));
+
+/** @param {Service} service @param {ServiceRow | undefined} summary @param {string} [tab] None for the instances. */
+export function serviceHeading(service, summary, tab) {
+  /** @param {string} [tab] */
+  const to = tab => (tab === 'graph' ? link('graph', service) : link('service', {...service, tab}));
+  /** @type {[string, string][]} */
+  const links = [
+    [t('instances'), to()],
+    [t('whoCallsWhom'), to('graph')],
+    [t('serviceSettings'), to('settings')],
+  ];
+  if (summary?.ephemeral === false) links.splice(2, 0, [t('healthChecks'), to('checks')]);
+  return [
+    heading(
+      service.serviceName,
+      summary && html`${serviceState(summary)} ${t(summary.ephemeral ? 'ephemeral' : 'persistent')}`,
+      [
+        linkButton([icon('consumers'), t('consumers')], link('consumers', service)),
+        linkButton([icon('history'), t('history')], link('history', service)),
+        linkButton([icon('compare'), t('compare')], link('cluster', service)),
+      ],
+      serviceTrail(service),
+    ),
+    tabs(links, to(tab)),
+  ];
+}
+
+/** @param {Service} service @returns {[string, string][]} */
+export const serviceTrail = ({namespaceId, groupName}) => [
+  [t('services'), link('services', {namespaceId: ''})],
+  [namespaceName(namespaceId), link('services', {namespaceId})],
+  [groupName, link('services', {namespaceId, search: groupName})],
+];

@@ -1,0 +1,150 @@
+// Creates, configures and deletes a service.
+/** @import {Field, Values} from '../action.js' */
+/** @import {Call, Service} from '../types.js' */
+/** @import {ServiceDetail} from '../types/naming.js' */
+import {announce, propose} from '../action.js';
+import {get} from '../api.js';
+import {html} from '../lit.js';
+import {namespaceName, namespaces} from '../namespaces.js';
+import {chosenNamespace, link} from '../route.js';
+import {t} from '../text.js';
+import {button, card, failed, icon, permission} from '../ui.js';
+import {editedMetadata, metadata, metadataField, metadataParam} from './metadata.js';
+
+const PATH = 'admin/ns/service';
+
+/** Returns nothing for a threshold that is off. @param {number} [share] */
+const percent = (share = -1) => (share < 0 ? '' : String(Number((share * 100).toPrecision(7))));
+
+/** @param {string} [percentage] */
+const thresholdEffect = percentage => (percentage ? t('thresholdEffect', percentage) : t('noThresholdEffect'));
+
+/** @param {string} [value] @returns {Field} */
+const thresholdField = value => ({
+  name: 'threshold',
+  label: t('thresholdPercent'),
+  value,
+  type: 'number',
+  min: 0,
+  max: 100,
+  optional: true,
+  placeholder: t('off'),
+});
+
+/** @param {Values} values */
+const settingParams = ({threshold, metadata}) => ({
+  protectThreshold: threshold ? Number((Number(threshold) / 100).toPrecision(7)) : -1,
+  metadata: metadataParam(editedMetadata(metadata)),
+});
+
+/** @param {Service} [named] */
+export function createService(named) {
+  /** @param {Values} values @returns {Service} */
+  const service = ({namespaceId = '', groupName = '', serviceName = ''}) => ({
+    namespaceId,
+    groupName: groupName.trim(),
+    serviceName: serviceName.trim(),
+  });
+  const ids = new Set([chosenNamespace(), ...namespaces().map(each => each.id)]);
+  propose({
+    title: t('createService'),
+    need: permission('operate', {namespaceId: chosenNamespace()}),
+    fields: [
+      {name: 'serviceName', label: t('service'), value: named?.serviceName},
+      {name: 'groupName', label: t('group'), value: named?.groupName ?? 'DEFAULT_GROUP'},
+      {name: 'namespaceId', label: t('namespace'), options: [...ids].map(id => [id, namespaceName(id)])},
+      {
+        name: 'ephemeral',
+        label: t('type'),
+        options: [
+          ['true', t('ephemeral')],
+          ['false', t('persistent')],
+        ],
+      },
+      thresholdField(),
+      metadataField(),
+    ],
+    effect: ({ephemeral, threshold}) =>
+      html`<p>${t(ephemeral === 'true' ? 'ephemeralEffect' : 'persistentEffect')} ${t('createdStays')}</p>
+        <p>${thresholdEffect(threshold)}</p>`,
+    calls: values => ({
+      method: 'POST',
+      path: PATH,
+      params: {...service(values), ephemeral: values.ephemeral, ...settingParams(values)},
+    }),
+    done: (_, values) => location.assign(link('service', service(values))),
+  });
+}
+
+/** @param {ServiceDetail} detail */
+export function settingsView(detail) {
+  const {service, ephemeral, instances, metadata: pairs} = detail.summary;
+  const threshold = percent(detail.protectThreshold);
+  /** @param {string} name @param {unknown} value @param {string} [note] */
+  const fact = (name, value, note) =>
+    html`<dt>${name}</dt>
+      <dd>${value}<small>${note}</small></dd>`;
+  return [
+    card(
+      t('serviceSettings'),
+      html`<dl class="service-facts">
+        ${fact(t('type'), t(ephemeral ? 'ephemeral' : 'persistent'), t(ephemeral ? 'ephemeralEffect' : 'persistentEffect'))}
+        ${fact(t('protectionThreshold'), threshold ? `${threshold}%` : t('off'), thresholdEffect(threshold))}
+        ${fact(t('metadata'), pairs ? metadata(pairs, Infinity) : t('noMetadata'))}
+      </dl>`,
+      button([icon('edit'), t('edit')], () => editService(detail)),
+    ),
+    card(
+      t('deleteService'),
+      html`<p class="footnote">${t(instances ? 'deleteNeedsEmpty' : 'deleteServiceEffect')}</p>`,
+      html`<button type="button" class="danger" ?disabled=${instances > 0} @click=${() => deleteService(service)}>
+        ${icon('remove')}${t('deleteService')}
+      </button>`,
+    ),
+  ];
+}
+
+/** @param {Service} service */
+async function readSettings(service) {
+  const {data, failure} = await get(PATH, service);
+  return {data: data && {share: data.protectThreshold, pairs: data.metadata, selector: data.selector}, failure};
+}
+
+/** @param {ServiceDetail} detail */
+async function editService({summary: {service}, protectThreshold}) {
+  const {data: seen, failure} = await readSettings(service);
+  if (!seen) return announce(failure && failed(failure, permission('discover', service)));
+  // This call reports 0 for a service without settings, which has no threshold.
+  const threshold = percent(seen.share || protectThreshold);
+  const pairs = metadataField(seen.pairs);
+  // The call replaces all settings, so it repeats the selector.
+  const {type, expression} = seen.selector;
+  const selector = type === 'none' ? undefined : JSON.stringify({type, expression});
+  /** @param {Values} values @returns {Call} */
+  const call = values => ({method: 'PUT', path: PATH, params: {...service, ...settingParams(values), selector}});
+  propose({
+    title: t('save'),
+    subject: service.serviceName,
+    need: permission('operate', service),
+    fields: [thresholdField(threshold), pairs],
+    effect: values =>
+      html`<p>${thresholdEffect(values.threshold)}</p>
+        <p>${t('createdStays')}</p>`,
+    calls: call,
+    undo: () => call({threshold, metadata: String(pairs.value)}),
+    guard: {seen, read: () => readSettings(service)},
+  });
+}
+
+/** @param {Service} service */
+function deleteService(service) {
+  propose({
+    title: t('deleteService'),
+    subject: service.serviceName,
+    need: permission('operate', service),
+    dangerous: true,
+    effect: () => t('deleteServiceEffect'),
+    calls: () => ({method: 'DELETE', path: PATH, params: service}),
+    done: () => location.assign(link('services')),
+  });
+}

@@ -1,0 +1,161 @@
+// Who calls whom: the subscribers of a service, and what its own clients subscribe to.
+/** @import {Service} from '../types.js' */
+/** @import {Graph, GraphNode, ServiceRow} from '../types/naming.js' */
+import {html, nothing} from '../lit.js';
+import {watch} from '../live.js';
+import {namespaceName} from '../namespaces.js';
+import {noServiceChosen, serviceHeading, serviceHealth, serviceState, serviceTone} from '../parts/service-frame.js';
+import {chosenService, link} from '../route.js';
+import {count, t} from '../text.js';
+import {card, loaded, permission, table} from '../ui.js';
+
+/** Boxes per side, including the one that counts the rest. The tables have more. */
+const BOXES_MAX = 8;
+
+export function view() {
+  const service = chosenService();
+  if (!service) return noServiceChosen();
+  const graph = watch('admin/ns/graph', service);
+  return [
+    serviceHeading(service, graph.data?.summary, 'graph'),
+    loaded(graph, content, permission('discover', service)),
+  ];
+}
+
+/** @param {Graph} graph */
+function content(graph) {
+  const {summary, callers, callees, callersOmitted, calleesOmitted, calleesHidden, ownSubscriptions} = graph;
+  const {service} = summary;
+  /** @param {unknown} shown @param {string} text */
+  const note = (shown, text) => (shown ? html`<p class="footnote">${text}</p>` : nothing);
+  return [
+    html`<section class="card">
+      <div class="graph">
+        <h2 class="callers">${t('callers')}</h2>
+        ${side('callers', service, callers, callersOmitted)}
+        <div class="centre">
+          <div class="box ${serviceTone(summary)}">
+            <strong title=${service.serviceName}>${service.serviceName}</strong>${serviceHealth(summary)}
+          </div>
+        </div>
+        <h2 class="callees">${t('callees')}</h2>
+        ${side('callees', service, callees, calleesOmitted + calleesHidden)}
+      </div>
+      ${note(
+        [...callers, ...callees].some(node => node.guessed),
+        t('dashedNote'),
+      )}
+      ${note(ownSubscriptions, t('ownSubscriptions', ownSubscriptions))}
+    </section>`,
+    callers.length
+      ? card(t('callers'), [
+          nodeTable(t('application'), service, callers),
+          note(callersOmitted, t('leftOut', callersOmitted)),
+          note(
+            callers.some(node => !node.summary && !node.application),
+            t('unnamedNote'),
+          ),
+        ])
+      : nothing,
+    callees.length || calleesHidden
+      ? card(t('callees'), [
+          callees.length ? nodeTable(t('service'), service, callees) : nothing,
+          note(calleesOmitted, t('leftOut', calleesOmitted)),
+          note(calleesHidden, t('calleesHidden', calleesHidden)),
+        ])
+      : nothing,
+    note(true, t('graphNote')),
+  ];
+}
+
+/** A service leads to its own picture, any other caller to its subscriptions. @param {GraphNode} node @param {Service} centre */
+function describe({application, summary}, centre) {
+  if (!summary)
+    return {name: application ?? t('unnamedClients'), target: link('consumers', {...centre, consumer: application})};
+  const {namespaceId, groupName, serviceName} = summary.service;
+  const differing = [
+    namespaceId !== centre.namespaceId && namespaceName(namespaceId),
+    groupName !== centre.groupName && groupName,
+    application && application !== serviceName && serviceName,
+  ];
+  return {
+    name: application ?? serviceName,
+    detail: differing.filter(Boolean).join(' / '),
+    target: link('graph', summary.service),
+  };
+}
+
+/** Dubbo also subscribes to spellings of an interface that nobody provides. @param {ServiceRow} [summary] */
+const isDown = summary =>
+  summary?.serving === 0 && (summary.instances > 0 || !summary.service.serviceName.startsWith('providers:'));
+
+/** @param {'callers' | 'callees'} direction @param {Service} centre @param {GraphNode[]} nodes @param {number} omitted */
+function side(direction, centre, nodes, omitted) {
+  const total = nodes.length + omitted;
+  if (!total)
+    return html`<p class="side none ${direction}">${t(direction === 'callers' ? 'noCallers' : 'noCallees')}</p>`;
+  const drawn = nodes.slice(0, total > BOXES_MAX ? BOXES_MAX - 1 : BOXES_MAX);
+  const rest = total - drawn.length;
+  const kinds = drawn.map(node => {
+    if (direction === 'callees' && isDown(node.summary)) return node.guessed ? 'bad guessed' : 'bad';
+    return node.guessed ? 'guessed' : '';
+  });
+  if (rest) kinds.push('');
+  // All boxes have one height, so one unit of the drawing is one box. The stylesheet mirrors it for callees.
+  /** @param {string} kind */
+  const curves = kind =>
+    kinds
+      .map((each, at) =>
+        each === kind ? `M0 ${at + 0.5}C1 ${at + 0.5} 1 ${kinds.length / 2} 2 ${kinds.length / 2}` : '',
+      )
+      .join('');
+  return html`<div class="side ${direction}">
+    <ul>
+      ${drawn.map(node => html`<li>${box(node, centre)}</li>`)}
+      ${rest ? html`<li><span class="box rest">${t('moreNodes', rest)}</span></li>` : nothing}
+    </ul>
+    <div class="edges">
+      <svg viewBox="0 0 2 ${kinds.length}" preserveAspectRatio="none" aria-hidden="true">
+        <path d=${curves('')}></path>
+        <path class="guessed" d=${curves('guessed')}></path>
+        <path class="bad" d=${curves('bad')}></path>
+        <path class="bad guessed" d=${curves('bad guessed')}></path>
+      </svg>
+    </div>
+  </div>`;
+}
+
+/** @param {GraphNode} node @param {Service} centre */
+function box(node, centre) {
+  const {name, detail, target} = describe(node, centre);
+  const {summary} = node;
+  const tone = summary ? serviceTone(summary) : 'plain';
+  return html`<a
+    class="box ${isDown(summary) ? 'bad' : tone} ${node.guessed ? 'guessed' : ''}"
+    href=${target}
+    title=${[name, detail].join(' ').trim()}
+  >
+    <strong>${name} <span>${detail}</span></strong>
+    ${summary ? serviceHealth(summary) : html`<small>${t('subscriptionCount', node.subscriptions)}</small>`}
+  </a>`;
+}
+
+/** @param {string} title @param {Service} centre @param {GraphNode[]} nodes */
+function nodeTable(title, centre, nodes) {
+  /** @param {GraphNode} node */
+  function named(node) {
+    const {name, detail, target} = describe(node, centre);
+    return html`<a href=${target}>${name}</a
+      ><small>${[detail, node.guessed && t('byAddress')].filter(Boolean).join(' · ')}</small>`;
+  }
+  return table(
+    nodes,
+    [
+      {title, cell: named},
+      {title: t('state'), cell: ({summary}) => (summary ? serviceState(summary) : nothing)},
+      {title: t('instances'), cell: ({summary}) => (summary ? serviceHealth(summary) : nothing)},
+      {title: t('subscriptions'), kind: 'number', cell: node => count(node.subscriptions)},
+    ],
+    {key: node => JSON.stringify(node.summary?.service ?? [node.application])},
+  );
+}

@@ -1,0 +1,224 @@
+package io.registry.server.console;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.AriaRole;
+import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Ports;
+import io.registry.server.testkit.TestServer;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** Services, their instances and who calls whom, in Chromium. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class NamingScreensIT {
+
+    private final Deque<Runnable> closers = new ArrayDeque<>();
+    private AdminApi api;
+    private Tab tab;
+
+    @BeforeAll
+    void start() {
+        Chromium chromium = Chromium.launch();
+        closers.push(chromium::close);
+        TestServer server = TestServer.start(
+                "--registry.health-check.networks=127.7.0.0/16",
+                "--registry.override.incarnation-gap=1s",
+                "--registry.empty-service.expire-after=1s");
+        closers.push(server::close);
+        api = AdminApi.of(server);
+        tab = chromium.open(server, "en", "services?login=true");
+        tab.logIn("nacos", Administrator.PASSWORD).sees("Create service");
+    }
+
+    /** The undo or the open dialog of an earlier test must not disturb this one. */
+    @BeforeEach
+    void tidy() {
+        tab.page().evaluate("document.querySelector('dialog')?.close()");
+        tab.page().locator(".toast button:last-child").all().forEach(Locator::click);
+    }
+
+    @AfterAll
+    void stop() {
+        try {
+            if (tab != null) {
+                tab.close();
+            }
+        } finally {
+            closers.forEach(Runnable::run);
+        }
+    }
+
+    @Test
+    void aPersistentServiceIsCreatedCheckedAndDeleted() throws IOException {
+        tab.go("services").click("Create service");
+        field("Service").fill("db");
+        select("Type", "Persistent");
+        tab.click("Add key");
+        field("Key 1").fill("owner");
+        field("Value 1").fill("dba");
+        tab.checkAccessibility("en-create-service");
+        tab.confirm().sees("Register the first one").click("Register instance");
+        field("IP or host name").fill("127.7.0.1");
+        field("Port").fill(String.valueOf(Ports.free()));
+        tab.checkAccessibility("en-register");
+        tab.confirm().seesRow("127.7.0.1", "Connection refused").click("Edit");
+        field("Weight").fill("3");
+        tab.confirm().sees("Done: Save");
+        api.await("admin/ns/catalog/service?serviceName=db", "weight", "3.0", "3.0");
+
+        tab.click("Connection refused").seesRow("127.7.0.1", "Failed").checkAccessibility("en-checks");
+        tab.click("Edit");
+        select("Type", "HTTP request");
+        field("Path").fill("/ready");
+        tab.checkAccessibility("en-edit-check");
+        tab.confirm().seesRow("HTTP request", "GET /ready").click("Edit");
+        select("Type", "No check");
+        tab.confirm().click("Mark healthy").confirm().seesRow("127.7.0.1", "Mark unhealthy");
+
+        tab.click("Settings").sees("owner=dba").sees("Only a service without").checkAccessibility("en-settings");
+        tab.click("Instances").click("Remove").confirm().seesRow("127.7.0.1", "Gone");
+        tab.click("Settings").click("Delete service").confirm().sees("Done: Delete service");
+        api.await("admin/ns/catalog?search=db", "serviceName");
+    }
+
+    @Test
+    void settingsShowTheirValuesAndKeepWhatTheyDoNotShow() {
+        String service = "admin/ns/service?serviceName=tuned";
+        api.call(
+                "POST",
+                service + "&protectThreshold=0.3&metadata=a%3D1,b%3D2&selector="
+                        + AdminApi.encode("{\"type\":\"label\",\"expression\":\"CONSUMER.label.x\"}"));
+        tab.go("service?serviceName=tuned&tab=settings").sees("30%").click("Edit");
+        assertThat(field("Value 2")).hasValue("2");
+        field("Protection threshold (%)").fill("55");
+        field("Key 2").fill("a");
+        tab.confirm();
+        assertThat(field("Key 2")).hasJSProperty("validationMessage", "This key occurs twice.");
+        tab.page().getByLabel("Remove key a").first().click();
+        tab.confirm().sees("a=2").sees("Done: Save");
+
+        api.await(service, "protectThreshold", "0.55");
+        api.await(service, "expression", "CONSUMER.label.x");
+        tab.click("Undo").sees("b=2").sees("30%");
+    }
+
+    @Test
+    void aDisabledInstanceStaysDisabledWhenItsApplicationComesBack() throws IOException {
+        String overrides = "admin/ns/override/list?serviceName=faulty";
+        try (Application first = Application.connect(api, "faulty", "127.0.0.1")) {
+            first.publish("faulty", "127.0.2.1");
+            api.call(
+                    "PUT",
+                    "admin/ns/override?serviceName=faulty&scope=incarnation&ip=127.0.2.1&port=8080&weight=3&enabled=true");
+            tab.go("service?serviceName=faulty")
+                    .click("Disable")
+                    .sees("until you enable it")
+                    .checkAccessibility("en-disable");
+            tab.confirm().seesRow("127.0.2.1", "by an operator").click("Undo").seesRow("127.0.2.1", "Serving");
+            tab.click("Disable").confirm().seesRow("127.0.2.1", "by an operator");
+            api.await(overrides, "expiresAtMillis");
+        }
+        // It stays away until the override of its incarnation has ended, and the empty service is forgotten.
+        api.await(overrides, "scope", "address");
+        api.await("admin/ns/catalog?search=faulty", "serviceName");
+        try (Application second = Application.connect(api, "faulty", "127.0.0.1")) {
+            second.publish("faulty", "127.0.2.1");
+            tab.seesRow("127.0.2.1", "by an operator").click("Enable").confirm().seesRow("127.0.2.1", "Serving");
+            api.await(overrides, "scope");
+        }
+    }
+
+    @Test
+    void anEditStoresOnlyWhatDiffersAndItsUndoLeavesALaterChangeAlone() throws IOException {
+        try (Application application = Application.connect(api, "edited", "127.0.0.1")) {
+            application.publish("edited", "127.0.3.1");
+            tab.go("service?serviceName=edited")
+                    .seesRow("127.0.3.1", "version=2.4")
+                    .click("Edit");
+            assertThat(field("Weight")).hasValue("1");
+            assertThat(field("Value 1")).hasValue("2.4");
+            tab.click("Add key").page().keyboard().type("canary");
+            field("Value 2").fill("yes");
+            tab.checkAccessibility("en-edit-instance");
+            tab.confirm().seesRow("127.0.3.1", "canary=yes").sees("Done: Save");
+            assertThat(api.get("admin/ns/override/list?serviceName=edited").toString())
+                    .contains("\"metadata\":{\"canary\":\"yes\"}")
+                    .doesNotContain("weight", "expiresAtMillis");
+
+            api.call("PUT", "admin/ns/override?serviceName=edited&scope=incarnation&ip=127.0.3.1&port=8080&weight=7");
+            tab.click("Undo").sees("changed meanwhile").seesRow("127.0.3.1", "registered: 1");
+            tab.click("End override").confirm();
+            api.await("admin/ns/override/list?serviceName=edited", "scope");
+        }
+    }
+
+    @Test
+    void markupStaysTextAndTheShownCommandWorks() throws Exception {
+        String name = "<img/src=x/onerror=alert(1)>'$(false)&#?%";
+        api.register(
+                AdminApi.encode(name),
+                "127.0.4.1",
+                "&metadata="
+                        + AdminApi.encode("{\"<b>\":\"<script>alert(1)</script>\",\"enableClientBeat\":\"true\"}"));
+        Page page = tab.go("services?search=onerror")
+                .click("onerror")
+                .sees("<b>=<script>alert(1)</script>")
+                .page();
+        assertThat(page.locator("main :is(img, b, script)")).hasCount(0);
+
+        String command = Objects.requireNonNull(
+                tab.click("Disable").page().locator("dialog pre").textContent());
+        tab.click("Cancel");
+        Process curl = new ProcessBuilder("sh", "-c", command.replace("-u nacos", "-sf --noproxy '*'")).start();
+        assertThat(curl.waitFor()).isZero();
+        tab.seesRow("127.0.4.1", "Disabled").click("Who calls whom");
+        assertThat(page.locator(".graph .centre strong")).hasText(name);
+    }
+
+    @Test
+    void thePictureLeadsFromServiceToService() throws IOException {
+        try (Application shop = Application.connect(api, "unknown", "127.0.0.1");
+                Application orders = Application.connect(api, "unknown", "127.0.0.1");
+                Application job = Application.connect(api, "<b>job</b>", "127.0.0.1", "<b>pod-7</b>")) {
+            shop.publish("shop", "127.0.5.1").subscribe("orders", "");
+            orders.publish("orders", "127.0.5.2").subscribe("orders", "");
+            IntStream.range(0, 9).forEach(i -> orders.subscribe("store-" + i, ""));
+            job.subscribe("orders", "");
+            Page page = tab.go("graph?serviceName=shop")
+                    .sees("No other application")
+                    .page();
+
+            page.locator(".graph .callees a").press("Enter");
+            tab.seesRow("shop", "1 of 1 serving")
+                    .seesRow("store-8", "No instances")
+                    .sees("to itself (1)");
+            assertThat(page.locator(".graph .callees li").last()).hasText("and 2 more");
+            tab.checkAccessibility("en-graph");
+
+            tab.click("job").seesRow("job", "127.0.0.1").seesRow("job", "Declares <b>pod-7</b>");
+        }
+    }
+
+    private Locator field(String label) {
+        return tab.page().locator("dialog").getByLabel(label, new Locator.GetByLabelOptions().setExact(true));
+    }
+
+    private void select(String label, String option) {
+        tab.page()
+                .locator("dialog")
+                .getByRole(AriaRole.COMBOBOX, new Locator.GetByRoleOptions().setName(label))
+                .selectOption(option);
+    }
+}
