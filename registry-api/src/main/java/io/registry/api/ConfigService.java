@@ -1,5 +1,6 @@
 package io.registry.api;
 
+import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.listen.ConfigListener;
 import io.registry.api.model.Config;
@@ -25,7 +26,7 @@ public interface ConfigService extends AutoCloseable {
      * Config#fromDisk() disk copy}. It does not wait once every server has proved unreachable. For some seconds after a
      * reconnect, it also prefers that state to an answer that may be older.
      *
-     * @return empty only if a server has reported that the entry does not exist
+     * @return empty only if a server has reported that the entry does not exist, perhaps to an earlier process
      * @throws RegistryException a retryable one if no server can answer and there is no copy; another one if a server
      *     rejects the read, even if there is a copy
      */
@@ -34,6 +35,30 @@ public interface ConfigService extends AutoCloseable {
     /** As {@link #getConfig(String, String)}, in the default group. */
     default Optional<Config> getConfig(String dataId) {
         return getConfig(dataId, ServiceKey.DEFAULT_GROUP);
+    }
+
+    /**
+     * Keeps a text on disk as the last one that the application could use. The ordinary disk copy follows the servers,
+     * also to a malformed text. Needs no server; the file is written in the background.
+     *
+     * @param config an entry as it was read
+     */
+    default void markGood(Config config) {
+        throw withoutGoodCopies();
+    }
+
+    /**
+     * Returns what was last {@linkplain #markGood marked as good}, perhaps by an earlier process. Needs no server.
+     *
+     * @return empty if a server has since reported that the entry does not exist, which always counts as good
+     * @throws RegistryException with {@code NOT_FOUND} if the disk holds neither
+     */
+    default Optional<Config> getLastGood(String dataId, String group) {
+        throw withoutGoodCopies();
+    }
+
+    private RegistryException withoutGoodCopies() {
+        return new RegistryException(ErrorCode.UNSUPPORTED, getClass().getName() + " keeps no good copies");
     }
 
     /**
@@ -61,7 +86,7 @@ public interface ConfigService extends AutoCloseable {
      */
     boolean replaceConfig(Config expected, String text);
 
-    /** Removes an entry and its disk copy. Succeeds if the entry does not exist. */
+    /** Removes an entry, and its texts from the disk. Succeeds if the entry does not exist. */
     void removeConfig(String dataId, String group);
 
     /**

@@ -126,8 +126,11 @@ final class ClientCore {
         this.grpc = new GrpcClient(runtime, config(options, tls), servers, cache, new Connections(), counters);
         this.redo = new RedoService(loop, grpc, tokens, options.redoInterval(), counters);
         this.requests = new SingleRequests(grpc, tokens);
-        ConfigFiles copies = new ConfigFiles(runtime, directory, options.endpoint(), options.servers());
-        this.configs = new ConfigEntries(loop, grpc, redo, outage, copies, listeners.unshared());
+        ConfigFiles copies =
+                new ConfigFiles(runtime, directory.resolve("config"), options.endpoint(), options.servers());
+        ConfigFiles good =
+                new ConfigFiles(runtime, directory.resolve("config-good"), options.endpoint(), options.servers());
+        this.configs = new ConfigEntries(loop, grpc, redo, outage, copies, good, listeners.unshared());
         this.configWrites = new ConfigWrites(requests, configs);
         this.watches = new FuzzyWatches(loop, redo, options.namespace(), listeners);
         AskedLists queryCache = new AskedLists(loop, options.namespace());

@@ -59,6 +59,25 @@ final class DefaultConfigService implements ConfigService {
     }
 
     @Override
+    public void markGood(Config config) {
+        Entry key = key(config.dataId(), config.group());
+        if (!ConfigVersion.md5(config.text()).equals(config.md5())
+                || config.type().contains("\n")) {
+            throw ClientOptions.invalid("config", "an altered one", "an entry as it was read");
+        }
+        calls.await(calls.start(() -> {
+            core.configs().markGood(key, config);
+            return CompletableFuture.completedFuture(null);
+        }));
+    }
+
+    @Override
+    public Optional<Config> getLastGood(String dataId, String group) {
+        Entry key = key(dataId, group);
+        return calls.await(calls.start(() -> core.configs().lastGood(key), DISK_MAX), DISK_MAX);
+    }
+
+    @Override
     public void publishConfig(String dataId, String group, String text, String type) {
         publish(key(dataId, group), text, type, ConfigWrites.ANY);
     }

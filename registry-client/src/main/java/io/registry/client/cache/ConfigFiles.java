@@ -5,6 +5,8 @@ import io.registry.client.runtime.ClientRuntime;
 import io.registry.client.server.ServerAddress;
 import io.registry.proto.payload.ConfigRequest.Entry;
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -17,6 +19,7 @@ import java.nio.file.attribute.AclFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +32,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The disk copies of configuration entries: one file per entry, which only its owner can read and which is replaced
- * atomically. A file has the lines data id, group, type, MD5 and modification time, and then the text.
+ * atomically. A file has the lines data id, group, type, MD5 and modification time, and then the text. An empty
+ * file with the suffix {@code .absent} records that an entry does not exist.
  *
  * <p><b>Threading</b>: for the client loop. Files are read and written on the I/O thread, in the order of the calls.
  */
@@ -38,6 +42,9 @@ public final class ConfigFiles {
     private static final Logger log = LoggerFactory.getLogger(ConfigFiles.class);
 
     private static final int HEADER_LINES = 5;
+    private static final String ABSENT = ".absent";
+    /** An application may ask for any number of names. After so many new records of absence, only as many remain. */
+    private static final int ABSENCES_KEPT = 1_000;
 
     /** A pending write, which makes a new file only if {@code create} is set. */
     private record Change(ConfigVersion version, boolean create) {}
@@ -52,14 +59,16 @@ public final class ConfigFiles {
 
     /** Suppresses repeated warnings until a write succeeds. Used on the I/O thread. */
     private boolean failing;
+    /** Counts the records of absence, from the first, which also prunes. Used on the I/O thread. */
+    private long absences;
 
-    /** Takes the arguments of a {@link DiskCache}. */
-    public ConfigFiles(ClientRuntime runtime, Path ofNamespace, String endpoint, List<ServerAddress> servers) {
+    /** Keeps the files below {@code parent}, apart from those of other servers. */
+    public ConfigFiles(ClientRuntime runtime, Path parent, String endpoint, List<ServerAddress> servers) {
         this.runtime = runtime;
-        this.directory = ofNamespace.resolve("config").resolve(ServiceFiles.registry(endpoint, servers));
+        this.directory = parent.resolve(ServiceFiles.registry(endpoint, servers));
     }
 
-    /** Writes an entry's copy, or deletes it if the entry is absent. */
+    /** Writes an entry's copy, or replaces it by a record of absence. */
     public void save(Entry key, ConfigVersion version) {
         schedule(key, new Change(version, true));
     }
@@ -97,14 +106,20 @@ public final class ConfigFiles {
             return;
         }
         Path file = file(key);
+        if (!change.create && !Files.exists(file) && !Files.exists(absence(file))) {
+            return;
+        }
         Config config = change.version.config();
         try {
             if (config == null) {
+                // First, so that a full disk does not keep a deleted text.
                 Files.deleteIfExists(file);
-            } else if (change.create || Files.exists(file)) {
+                writeAbsence(file);
+            } else {
                 write(file, config, change.version.modifiedMillis());
-                failing = false;
+                Files.deleteIfExists(absence(file));
             }
+            failing = false;
         } catch (IOException e) {
             failed.add(key);
             if (!failing) {
@@ -114,9 +129,40 @@ public final class ConfigFiles {
         }
     }
 
-    private void write(Path file, Config config, long modifiedMillis) throws IOException {
+    private void writeAbsence(Path file) throws IOException {
+        createDirectory();
+        if (absences++ % ABSENCES_KEPT == 0) {
+            pruneAbsences();
+        }
+        Files.write(absence(file), new byte[0]);
+    }
+
+    private void pruneAbsences() throws IOException {
+        Map<Path, Long> written = new HashMap<>();
+        try (DirectoryStream<Path> records = Files.newDirectoryStream(directory, "*" + ABSENT)) {
+            for (Path each : records) {
+                // Unlike Files, this tolerates a file that another process has just deleted.
+                written.put(each, each.toFile().lastModified());
+            }
+        } catch (DirectoryIteratorException e) {
+            throw new IOException(e);
+        }
+        List<Map.Entry<Path, Long>> oldest = written.entrySet().stream()
+                .sorted(Map.Entry.<Path, Long>comparingByValue().reversed())
+                .skip(ABSENCES_KEPT)
+                .toList();
+        for (Map.Entry<Path, Long> each : oldest) {
+            Files.deleteIfExists(each.getKey());
+        }
+    }
+
+    private void createDirectory() throws IOException {
         Files.createDirectories(directory);
         restrictToOwner(directory, "rwx------");
+    }
+
+    private void write(Path file, Config config, long modifiedMillis) throws IOException {
+        createDirectory();
         Path unfinished = Files.createTempFile(directory, null, ".unfinished");
         try {
             restrictToOwner(unfinished, "rw-------");
@@ -164,11 +210,15 @@ public final class ConfigFiles {
             Config config = new Config(key.dataId(), key.group(), parts[HEADER_LINES], parts[2], parts[3], true);
             return new ConfigVersion(config, Long.parseLong(parts[4]));
         } catch (NoSuchFileException e) {
-            return null;
+            return Files.exists(absence(file)) ? ConfigVersion.ABSENT : null;
         } catch (IOException e) {
             log.warn("skipping unreadable disk copy: dataId={} file={} cause={}", key.dataId(), file, e.toString());
             return null;
         }
+    }
+
+    private static Path absence(Path file) {
+        return file.resolveSibling(file.getFileName() + ABSENT);
     }
 
     /** Names may be too long for a file, or differ only in case, as may those of namespaces. */

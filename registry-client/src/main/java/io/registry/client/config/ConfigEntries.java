@@ -1,6 +1,7 @@
 package io.registry.client.config;
 
 import io.registry.api.ClientStatus;
+import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.listen.ConfigListener;
 import io.registry.api.model.Config;
@@ -56,6 +57,9 @@ public final class ConfigEntries {
     private final RedoService redo;
     private final Outage outage;
     private final ConfigFiles files;
+    /** The texts that the application has marked as good. Absence replaces them, so that no deleted text stays. */
+    private final ConfigFiles good;
+
     private final ListenerThreads threads;
     private final Map<Entry, Tracked> entries = new ConcurrentHashMap<>();
     private final ConfigListenEntry listens = new ConfigListenEntry(this::stale);
@@ -68,12 +72,14 @@ public final class ConfigEntries {
             RedoService redo,
             Outage outage,
             ConfigFiles files,
+            ConfigFiles good,
             ListenerThreads threads) {
         this.loop = loop;
         this.client = client;
         this.redo = redo;
         this.outage = outage;
         this.files = files;
+        this.good = good;
         this.threads = threads;
     }
 
@@ -165,12 +171,34 @@ public final class ConfigEntries {
         }
     }
 
+    public void markGood(Entry key, Config config) {
+        ConfigVersion version = new ConfigVersion(config, 0);
+        track(key).marked = version;
+        good.save(key, version);
+    }
+
+    /** Reads what was last marked as good. */
+    public CompletableFuture<Optional<Config>> lastGood(Entry key) {
+        CompletableFuture<Optional<Config>> result = new CompletableFuture<>();
+        String none = "no text of configuration " + key.group() + "/" + key.dataId() + " is marked as good";
+        Outcome.of(
+                good.load(key),
+                (copy, never) -> copy.ifPresentOrElse(
+                        version -> result.complete(Optional.ofNullable(version.config())),
+                        () -> result.completeExceptionally(new RegistryException(ErrorCode.NOT_FOUND, none))));
+        return result;
+    }
+
     /** Records the client's own write, which a server has acknowledged. */
     void written(Entry key, ConfigVersion version, GrpcConnection connection) {
         Tracked entry = track(key);
         entry.view.written(version, connection, loop.nowMillis());
         entry.saved = null;
         files.update(key, version);
+        if (version.config() == null) {
+            entry.marked = null;
+            good.update(key, version);
+        }
     }
 
     /** Returns the client's own write if its server may not serve it yet; else null. */
@@ -199,6 +227,12 @@ public final class ConfigEntries {
             Tracked entry = entries.get(key);
             if (entry != null && entry.saved != null) {
                 files.save(key, entry.saved);
+            }
+        }
+        for (Entry key : good.takeFailed()) {
+            Tracked entry = entries.get(key);
+            if (entry != null && entry.marked != null) {
+                good.save(key, entry.marked);
             }
         }
         long oldestMillis = loop.nowMillis() - KEPT.toMillis();
@@ -263,6 +297,8 @@ public final class ConfigEntries {
 
         /** What was last given to the disk; null if the copy may hold something else. */
         private @Nullable ConfigVersion saved;
+        /** The same for the good copy. */
+        private @Nullable ConfigVersion marked;
 
         private ClientLoop.Timer compareAgain = () -> {};
         private long usedMillis;
@@ -291,6 +327,10 @@ public final class ConfigEntries {
             if (version.equals(view.latest()) && !version.equals(saved)) {
                 saved = version;
                 files.save(key, version);
+                if (version.config() == null) {
+                    marked = version;
+                    good.save(key, version);
+                }
             }
             boolean wasStale = staleOn != null;
             staleOn = null;

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -106,6 +107,69 @@ class ConfigTest {
         world.crash();
         assertThat(writer.getConfig("a").map(Config::text)).contains("three");
         assertThat(startWithDisk(cache).getConfig("a").map(Config::text)).contains("three");
+    }
+
+    @Test
+    void absenceIsKeptOnDiskUntilTheEntryAppears(@TempDir Path cache) {
+        assertThat(startWithDisk(cache).getConfig("a")).isEmpty();
+        world.crash();
+        edit("a", "one");
+
+        ConfigService restarted = startWithDisk(cache);
+        assertThat(restarted.getConfig("a")).isEmpty();
+        SimFixture.assertFails(ErrorCode.UNREACHABLE, () -> restarted.getConfig("b"));
+        var unused = restarted.subscribeAsync(
+                "a", GROUP, now -> heard.add(now.map(Config::text).orElse("absent")));
+        world.await(() -> heard.size() == 1);
+        world.server.start();
+        world.await(() -> heard.size() == 2);
+        assertThat(heard).containsExactly("absent", "one");
+
+        world.crash();
+        assertThat(startWithDisk(cache).getConfig("a").map(Config::text)).contains("one");
+    }
+
+    @Test
+    void anOwnWriteReplacesTheAbsenceOnDisk(@TempDir Path cache) {
+        ConfigService writer = startWithDisk(cache);
+        assertThat(writer.getConfig("a")).isEmpty();
+        writer.publishConfig("a", GROUP, "one", "text");
+        world.time.pass(100);
+        world.crash();
+
+        assertThat(startWithDisk(cache).getConfig("a").map(Config::text)).contains("one");
+    }
+
+    @Test
+    void theRecordsOfAbsenceAreBounded(@TempDir Path cache) throws IOException {
+        ConfigService reader = startWithDisk(cache);
+        IntStream.rangeClosed(0, 2_000).forEach(i -> reader.getConfig("e" + i));
+        world.time.pass(100);
+
+        try (Stream<Path> files = Files.walk(cache.resolve("public").resolve("config"))) {
+            assertThat(files.filter(Files::isRegularFile).count()).isEqualTo(1_001);
+        }
+    }
+
+    @Test
+    void theLastGoodTextOutlivesChangesButNotADeletion(@TempDir Path cache) {
+        edit("a", "one");
+        ConfigService first = startWithDisk(cache);
+        Config one = first.getConfig("a").orElseThrow();
+        SimFixture.assertFails(ErrorCode.NOT_FOUND, () -> first.getLastGood("a", GROUP));
+        SimFixture.assertFails(
+                ErrorCode.INVALID_PARAMETER,
+                () -> first.markGood(new Config("a", GROUP, "other", "text", one.md5(), false)));
+        first.markGood(one);
+        edit("a", "two");
+        assertThat(first.getConfig("a").map(Config::text)).contains("two");
+
+        assertThat(startWithDisk(cache).getLastGood("a", GROUP))
+                .contains(new Config("a", GROUP, "one", "text", one.md5(), true));
+
+        edit("a", null);
+        assertThat(first.getConfig("a")).isEmpty();
+        assertThat(startWithDisk(cache).getLastGood("a", GROUP)).isEmpty();
     }
 
     @Test
