@@ -11,7 +11,7 @@
 
   <artifactId>registry-spring-boot-starter</artifactId>
   <name>registry-spring-boot-starter</name>
-  <description>Registration and discovery of Spring Boot applications</description>
+  <description>Registration, discovery and configuration of Spring Boot applications</description>
 
   <dependencies>
     <dependency>
@@ -52,6 +52,11 @@
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-commons</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-context</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>

@@ -1,9 +1,11 @@
 package io.registry.spring;
 
+import io.registry.api.model.ServiceKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -11,7 +13,6 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.core.env.Environment;
 
 /**
  * Merges the typed settings and {@code registry.client.properties.*} into the client's properties.
@@ -35,10 +36,11 @@ final class ClientSettings {
     private final Binder binder;
     private final Map<String, String> merged = new TreeMap<>();
 
-    ClientSettings(RegistryClientProperties client, ClientOptionProperties options, Environment environment) {
-        binder = Binder.get(environment);
+    ClientSettings(RegistryClientProperties client, ClientOptionProperties options, Binder binder) {
+        this.binder = binder;
         new TreeMap<>(client.properties()).forEach(this::raw);
-        String application = environment.getProperty("spring.application.name", "");
+        String application =
+                binder.bind("spring.application.name", String.class).orElse("");
         if (!application.isBlank()
                 && ClientPropertyNames.synonyms("project.name").noneMatch(merged::containsKey)) {
             merged.put("project.name", application);
@@ -57,7 +59,18 @@ final class ClientSettings {
         tls(options.tls());
     }
 
-    /** Returns the properties for {@code NamingFactory}. */
+    /** Reads the settings before there are beans. Returns nothing if the client is disabled. */
+    static Optional<ClientSettings> bind(Binder binder) {
+        if (!binder.bind(PREFIX + "enabled", Boolean.class).orElse(true)) {
+            return Optional.empty();
+        }
+        return Optional.of(new ClientSettings(
+                binder.bindOrCreate("registry.client", RegistryClientProperties.class),
+                binder.bindOrCreate("registry.client", ClientOptionProperties.class),
+                binder));
+    }
+
+    /** Returns the properties for {@code NamingFactory} and {@code ConfigFactory}. */
     Properties properties() {
         Properties properties = new Properties();
         properties.putAll(merged);
@@ -67,6 +80,10 @@ final class ClientSettings {
     /** Returns the addresses of the servers, or else the host of their endpoint. */
     String servers() {
         return value(value("serverAddr").isEmpty() ? "endpoint" : "serverAddr");
+    }
+
+    String namespace() {
+        return value("namespace").isEmpty() ? ServiceKey.DEFAULT_NAMESPACE : value("namespace");
     }
 
     private void raw(String key, String value) {

@@ -1,6 +1,6 @@
 /**
- * Registration, discovery, health and meters of Spring Boot applications: configured by what is on the class path and in
- * properties.
+ * Registration, discovery, imported configuration, health and meters of Spring Boot applications: configured by what is on
+ * the class path and in properties.
  */
 @NullMarked
 package io.registry.spring;

@@ -188,6 +188,7 @@ class ClientSettingsTest {
                         "registry.client.tls.trust",
                         "registry.registration.linger",
                         "registry.health.failure-status",
+                        "registry.import.timeout",
                         "registry.grpc-resolver.enabled")
                 .allSatisfy((name, setting) -> {
                     assertThat(setting.path("description").asString(""))

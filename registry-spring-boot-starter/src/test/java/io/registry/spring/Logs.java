@@ -28,6 +28,11 @@ final class Logs extends AppenderBase<ILoggingEvent> implements BeforeEachCallba
 
     @Override
     public void beforeEach(ExtensionContext test) {
+        attach();
+    }
+
+    /** Must be called again after the start of an application has reset the logging. */
+    void attach() {
         start();
         logger.addAppender(this);
     }

@@ -2,6 +2,7 @@ package io.registry.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.api.ConfigService;
 import io.registry.api.NamingService;
 import io.registry.api.model.Instance;
 import io.registry.client.RegistryClient;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.web.client.RestClient;
 
-/** An application of Spring Boot 3.5 is registered, reports its health and leaves in order, as those of 4 do. */
+/** An application of Spring Boot 3.5 is registered, reports its health, follows an entry and leaves in order, as those of 4 do. */
 class SpringBoot3IT {
 
     /** What the starter brings; all of Spring is the application's. */
@@ -62,6 +63,11 @@ class SpringBoot3IT {
         String classPath = classPath(directory);
         assertThat(classPath).contains("spring-boot-3.5").doesNotContain("spring-boot-4");
         Path output = directory.resolve("output");
+        ConfigService editor = RegistryClient.builder()
+                .serverAddr(SERVER.serverAddr())
+                .requestTimeout(Duration.ofSeconds(30))
+                .buildConfig();
+        editor.publishConfig("older.properties", "", "word=grüß", "properties");
         Process application = run(
                 output,
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -72,15 +78,20 @@ class SpringBoot3IT {
                 setting,
                 "--server.port=0",
                 "--management.endpoint.health.show-details=always",
-                "--management.endpoints.web.exposure.include=health,serviceregistry",
+                "--management.endpoints.web.exposure.include=health,serviceregistry,env",
+                "--management.endpoint.env.show-values=always",
+                "--spring.config.import=registry:older.properties",
+                "--registry.import.timeout=90s",
+                "--registry.client.cache.directory=" + directory,
                 "--server.address=127.0.0.1",
                 "--spring.application.name=older",
                 "--registry.client.server-addr=" + SERVER.serverAddr(),
                 "--registry.registration.ip=127.0.0.1");
-        try (NamingService naming = RegistryClient.builder()
-                .serverAddr(SERVER.serverAddr())
-                .requestTimeout(Duration.ofSeconds(30))
-                .build()) {
+        try (editor;
+                NamingService naming = RegistryClient.builder()
+                        .serverAddr(SERVER.serverAddr())
+                        .requestTimeout(Duration.ofSeconds(30))
+                        .build()) {
             Applications.await("registered", () -> {
                 assertThat(application.isAlive()).as(() -> text(output)).isTrue();
                 return !naming.selectInstances("older", true).isEmpty();
@@ -101,6 +112,12 @@ class SpringBoot3IT {
                     "up",
                     () -> Applications.get(actuator, "/actuator/serviceregistry")
                             .equals("200 UP"));
+
+            assertThat(Applications.get(actuator, "/actuator/env/word")).contains("grüß");
+            editor.publishConfig("older.properties", "", "word=changed", "properties");
+            Applications.await(
+                    "changed",
+                    () -> Applications.get(actuator, "/actuator/env/word").contains("changed"));
 
             application.destroy();
             application.waitFor();

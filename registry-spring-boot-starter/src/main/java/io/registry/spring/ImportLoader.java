@@ -1,0 +1,14 @@
+package io.registry.spring;
+
+import org.springframework.boot.context.config.ConfigData;
+import org.springframework.boot.context.config.ConfigDataLoader;
+import org.springframework.boot.context.config.ConfigDataLoaderContext;
+
+/** Hands the property sources of an entry to Spring. An absent entry has one too, which holds its place. */
+final class ImportLoader implements ConfigDataLoader<ImportedEntry> {
+
+    @Override
+    public ConfigData load(ConfigDataLoaderContext context, ImportedEntry entry) {
+        return new ConfigData(entry.sources());
+    }
+}

@@ -1,0 +1,53 @@
+package io.registry.spring;
+
+import java.util.List;
+import org.springframework.boot.context.config.ConfigDataLocation;
+import org.springframework.boot.context.config.ConfigDataLocationNotFoundException;
+import org.springframework.boot.context.config.ConfigDataLocationResolver;
+import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
+import org.springframework.boot.context.config.Profiles;
+import org.springframework.core.io.ResourceLoader;
+
+/** Turns a {@code registry:} location into its entry and those of the active profiles. */
+final class ImportResolver implements ConfigDataLocationResolver<ImportedEntry> {
+
+    private final ResourceLoader resources;
+
+    ImportResolver(ResourceLoader resources) {
+        this.resources = resources;
+    }
+
+    @Override
+    public boolean isResolvable(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
+        return location.hasPrefix(ImportLocation.PREFIX);
+    }
+
+    @Override
+    public List<ImportedEntry> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
+        ImportLocation parsed = ImportLocation.parse(location);
+        Imports imports = imports(context);
+        ImportedEntry entry = imports.entry(parsed);
+        if (!parsed.optional() && entry.text().isAbsent() && imports.isEnabled()) {
+            throw new ConfigDataLocationNotFoundException(
+                    location, parsed.name() + " does not exist in " + imports.source(), null);
+        }
+        return List.of(entry);
+    }
+
+    @Override
+    public List<ImportedEntry> resolveProfileSpecific(
+            ConfigDataLocationResolverContext context, ConfigDataLocation location, Profiles profiles) {
+        ImportLocation parsed = ImportLocation.parse(location);
+        Imports imports = imports(context);
+        String extension = imports.parser().extension(parsed.dataId());
+        return profiles.getAccepted().stream()
+                .flatMap(profile -> parsed.ofProfile(profile, extension).stream())
+                .map(imports::entry)
+                .toList();
+    }
+
+    private Imports imports(ConfigDataLocationResolverContext context) {
+        return ImportBootstrap.imports(
+                context, () -> new Imports(context.getBinder(), new EntryParser(resources.getClassLoader())));
+    }
+}
