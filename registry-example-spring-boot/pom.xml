@@ -33,6 +33,11 @@
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-loadbalancer</artifactId>
     </dependency>
+    <dependency>
+      <!-- Rebinds @ConfigurationProperties when an imported entry changes. -->
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-context</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

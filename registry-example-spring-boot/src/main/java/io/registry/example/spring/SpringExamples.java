@@ -28,7 +28,7 @@ public final class SpringExamples {
             return;
         }
         new SpringApplicationBuilder(application)
-                .properties("spring.application.name=spring-" + name.toLowerCase(Locale.ROOT))
+                .properties("example=" + name.toLowerCase(Locale.ROOT))
                 .run(Arrays.copyOfRange(args, 1, args.length));
     }
 }

@@ -3,6 +3,7 @@ package io.registry.example.spring.greeter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.annotation.Bean;
@@ -11,9 +12,16 @@ import org.springframework.web.client.RestClient;
 
 /** Serves greetings; any number of these may run, come and go. */
 @SpringBootApplication
+@EnableConfigurationProperties(GreetingProperties.class)
 public class GreeterApplication {
 
     private static final Logger log = LoggerFactory.getLogger(GreeterApplication.class);
+
+    private final GreetingProperties greeting;
+
+    GreeterApplication(GreetingProperties greeting) {
+        this.greeting = greeting;
+    }
 
     @Bean
     @LoadBalanced
@@ -23,6 +31,9 @@ public class GreeterApplication {
 
     @EventListener
     void opened(WebServerInitializedEvent event) {
-        log.info("greeting on port {}; Ctrl-C ends this", event.getWebServer().getPort());
+        log.info(
+                "greeting on port {}; the word is {}; Ctrl-C ends this",
+                event.getWebServer().getPort(),
+                greeting.getWord());
     }
 }

@@ -17,16 +17,22 @@ class Greetings {
     private final DiscoveryClient services;
     private final RestClient visitor;
     private final Environment environment;
+    private final GreetingProperties greeting;
 
-    Greetings(DiscoveryClient services, @LoadBalanced RestClient.Builder byName, Environment environment) {
+    Greetings(
+            DiscoveryClient services,
+            @LoadBalanced RestClient.Builder byName,
+            Environment environment,
+            GreetingProperties greeting) {
         this.services = services;
         this.visitor = byName.clone().baseUrl("http://" + VISITOR).build();
         this.environment = environment;
+        this.greeting = greeting;
     }
 
     @GetMapping("/greeting")
     String greeting() {
-        return "hello " + name() + " from " + environment.getProperty("local.server.port");
+        return greeting.getWord() + " " + name() + " from " + environment.getProperty("local.server.port");
     }
 
     private @Nullable String name() {
