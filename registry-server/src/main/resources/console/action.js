@@ -119,6 +119,8 @@ export function propose(action) {
   let failure;
   let busy = false;
   let discarding = false;
+  /** How far an action of several calls is. @type {{done: number, total: number} | undefined} */
+  let steps;
 
   const shown = () => fields.filter(field => field.when?.(entered) ?? true);
   const values = () => Object.fromEntries(shown().map(({name}) => [name, entered[name]]));
@@ -132,9 +134,13 @@ export function propose(action) {
     resume = undefined;
     announce(undefined);
     const sent = values();
-    const {result, results} = await sendAll(action, action.guard?.seen, action.calls(sent, files));
+    const {result, results} = await sendAll(action, action.guard?.seen, action.calls(sent, files), (done, total) => {
+      steps = total > 1 ? {done, total} : undefined;
+      draw();
+    });
     failure = result.failure;
     busy = false;
+    steps = undefined;
     refresh();
     if (failure && lacksLogin(failure)) {
       resume = () => {
@@ -203,7 +209,9 @@ export function propose(action) {
         <div class="fields">${repeat(shown(), field => field.name, edit)}</div>
         <div class="effect">${action.effect(values())}</div>
         ${command(action.calls(values(), files))} ${failure ? failed(failure, need) : nothing}
-        <div class="tools">${choices}</div>
+        <div class="tools">
+          ${steps && html`<label class="progress"><progress max=${steps.total} value=${steps.done}></progress>${t('stepOf', steps.done + 1, steps.total)}</label>`}${choices}
+        </div>
       </form>`,
       dialog,
     );
@@ -220,14 +228,20 @@ const initialValue = ({value, type, options}) =>
 /** @param {Field} field */
 const isTyped = ({type, options}) => !options && type !== 'checkbox' && type !== 'file';
 
-/** Stops at the first failure. @param {Action} action @param {unknown} expected @param {Call | Call[]} calls */
-async function sendAll({guard}, expected, calls) {
+/**
+ * Stops at the first failure.
+ * @param {Action} action @param {unknown} expected @param {Call | Call[]} calls
+ * @param {(done: number, total: number) => void} [progressed]
+ */
+async function sendAll({guard}, expected, calls, progressed) {
   let result = (await guard?.read()) ?? {};
   if (!result.failure && JSON.stringify(result.data) !== JSON.stringify(expected))
     result = {failure: {status: 409, message: t('conflict')}};
   const results = [];
-  for (const call of [calls].flat()) {
+  const all = [calls].flat();
+  for (const call of all) {
     if (result.failure) break;
+    progressed?.(results.length, all.length);
     result = await send(call);
     results.push(result);
   }

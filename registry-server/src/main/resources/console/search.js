@@ -1,11 +1,14 @@
 // The search over everything, which the key "/" opens.
+/** @import {IconName} from './icons.js' */
 /** @import {Responses, Result} from './types.js' */
 import {openDialog} from './action.js';
 import {get} from './api.js';
 import {html, nothing, render} from './lit.js';
+import {namespaceName} from './namespaces.js';
+import {may, mayOpen} from './rights.js';
 import {link, splitAddress} from './route.js';
 import {t} from './text.js';
-import {loaded, valueOf} from './ui.js';
+import {icon, loaded, valueOf} from './ui.js';
 
 /** An address that has left has no hit, but may still have consumers and a history. */
 const ADDRESS = /^(\d+(\.\d+){3}(:\d+)?|\[?[\da-f]*:[\da-f]*:[\da-f:\]]*)$/i;
@@ -46,27 +49,36 @@ export function openSearch() {
     }
   }
 
-  /** @param {string} name @param {string} kind @param {string} target */
-  const hit = (name, kind, target) =>
+  /** @param {IconName} picture @param {string} name @param {string} kind @param {string} target */
+  const hit = (picture, name, kind, target) =>
+    mayOpen(target) &&
     html`<li>
-      <a href=${target} @click=${() => dialog.close()}>${name} <small>${kind}</small></a>
+      <a href=${target} @click=${() => dialog.close()}>${icon(picture)}${name} <small>${kind}</small></a>
     </li>`;
 
+  /** @param {{namespaceId: string, groupName: string}} key */
+  const place = ({namespaceId, groupName}) => `${namespaceName(namespaceId)} / ${groupName}`;
+
   /** @param {Responses['admin/ns/search']} found */
-  function hits({services, addresses, applications, users}) {
+  function hits({services, entries = [], addresses, applications, users}) {
+    const everywhere = {namespaceId: may('discover', 'services') ? '' : undefined};
+    const at = {...everywhere, ...splitAddress(text)};
     const about = [
-      hit(text, t('address'), link('address', {ip: text})),
-      hit(t('whoHas', text), t('consumers'), link('consumers', splitAddress(text))),
-      hit(t('whatHappened', text), t('history'), link('history', splitAddress(text))),
+      hit('address', text, t('address'), link('address', {ip: text})),
+      hit('consumers', t('whoHas', text), t('consumers'), link('consumers', at)),
+      hit('history', t('whatHappened', text), t('history'), link('history', at)),
     ];
     const exact = ADDRESS.test(text) || addresses.includes(text);
     const all = [
       ...(exact ? about : []),
-      ...services.map(each => hit(each.serviceName, `${each.namespaceId} / ${each.groupName}`, link('service', each))),
-      ...addresses.filter(ip => ip !== text).map(ip => hit(ip, t('address'), link('address', {ip}))),
-      ...applications.map(consumer => hit(consumer, t('application'), link('consumers', {consumer}))),
-      ...users.map(search => hit(search, t('user'), link('access', {tab: 'users', search}))),
-    ];
+      ...services.map(each => hit('services', each.serviceName, place(each), link('service', each))),
+      ...entries.map(each => hit('configuration', each.dataId, place(each), link('entry', each))),
+      ...addresses.filter(ip => ip !== text).map(ip => hit('address', ip, t('address'), link('address', {ip}))),
+      ...applications.map(consumer =>
+        hit('consumers', consumer, t('application'), link('consumers', {...everywhere, consumer})),
+      ),
+      ...users.map(search => hit('user', search, t('user'), link('access', {tab: 'users', search}))),
+    ].filter(Boolean);
     return all.length
       ? html`<ul class="hits">
           ${all}

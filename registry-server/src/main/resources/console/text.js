@@ -67,3 +67,14 @@ export function fromNow(millis) {
   if (unit) return relative.format(Math.trunc(distance / unit[1]), unit[0]);
   return t(distance > 5000 ? 'shortly' : 'justNow');
 }
+
+/** @param {number} millis */
+export const minuteOf = millis => clock.format(millis).slice(0, -3);
+
+/** Returns the two largest units, as in "3 d 4 h". @param {number} millis */
+export function duration(millis) {
+  const minutes = Math.max(0, Math.floor(millis / 60_000));
+  const hours = Math.floor(minutes / 60);
+  if (hours >= 24) return t('daysAndHours', Math.floor(hours / 24), hours % 24);
+  return hours ? t('hoursAndMinutes', hours, minutes % 60) : t('minutesOnly', minutes);
+}

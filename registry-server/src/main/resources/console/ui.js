@@ -5,13 +5,13 @@ import {icon} from './icons.js';
 import {html, nothing, repeat} from './lit.js';
 import {namespaceName} from './namespaces.js';
 import {mayOpen} from './rights.js';
-import {here, link, listing, redraw, route} from './route.js';
+import {chosenNamespace, here, link, listing, redraw, route} from './route.js';
 import {session} from './session.js';
 import {count, fromNow, t, time} from './text.js';
 
 export {icon};
 
-/** @typedef {'good' | 'warn' | 'bad' | 'plain'} Tone */
+/** @typedef {'good' | 'warn' | 'bad' | 'info' | 'plain'} Tone */
 
 /**
  * @template T
@@ -111,16 +111,18 @@ export const card = (title, content, tools) =>
     ${content}
   </section>`;
 
-/** @param {[string, number][]} values */
+/**
+ * @param {[string, number | string, {picture?: import('./icons.js').IconName, target?: string, tone?: Tone}?][]} values
+ */
 export const figures = values =>
   html`<dl class="figures">
-    ${values.map(
-      ([name, value]) =>
-        html`<div>
-          <dt>${name}</dt>
-          <dd>${count(value)}</dd>
-        </div>`,
-    )}
+    ${values.map(([name, value, {picture, target, tone} = {}]) => {
+      const text = typeof value === 'number' ? count(value) : value;
+      return html`<div class=${tone ?? ''}>
+        <dt>${target ? textLink(name, target) : name}${picture && icon(picture)}</dt>
+        <dd>${text}</dd>
+      </div>`;
+    })}
   </dl>`;
 
 /** @param {number} total @param {number} behind */
@@ -132,9 +134,16 @@ export const progress = (total, behind) =>
     : nothing;
 
 /** @param {Service} service */
-export function serviceLink(service) {
-  const usual = service.namespaceId === 'public' && service.groupName === 'DEFAULT_GROUP';
-  return html`${textLink(service.serviceName, link('service', service))}${usual ? nothing : html`<small>${namespaceName(service.namespaceId)} / ${service.groupName}</small>`}`;
+export const serviceLink = service =>
+  html`${textLink(service.serviceName, link('service', service))}${placeOf(service)}`;
+
+/** Names the namespace and group, unless they are what the user expects. @param {{namespaceId: string, groupName: string}} key */
+export function placeOf({namespaceId, groupName}) {
+  const unusual = [
+    namespaceId !== chosenNamespace() && namespaceName(namespaceId),
+    groupName !== 'DEFAULT_GROUP' && groupName,
+  ].filter(Boolean);
+  return unusual.length ? html`<small>${unusual.join(' / ')}</small>` : nothing;
 }
 
 /** @param {{ip?: string, port?: number}} at */

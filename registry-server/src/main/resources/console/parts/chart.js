@@ -1,10 +1,10 @@
 // The strip of recent changes.
 /** @import {Activity} from '../types.js' */
-import {time} from '../text.js';
+import {minuteOf} from '../text.js';
 
-const HEIGHT = 130;
+const HEIGHT = 140;
 /** These have enough contrast in both themes. */
-const CAME = '#1a9c62';
+const CAME = '#1fa56a';
 const GONE = '#e0524d';
 
 /** The minified build is a classic script. @type {Promise<typeof import('uplot')>} */
@@ -51,7 +51,7 @@ class ActivityChart extends HTMLElement {
         },
         series: [{}, {...bars, fill: CAME}, {...bars, fill: GONE}],
         axes: [
-          {...axis, size: 28, space: 110, values: (_, ticks) => ticks.map(time)},
+          {...axis, size: 28, space: 80, values: (_, ticks) => ticks.map(minuteOf)},
           {...axis, values: (_, ticks) => ticks.map(tick => (Number.isInteger(tick) ? Math.abs(tick) : ''))},
         ],
       },

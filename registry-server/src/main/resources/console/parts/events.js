@@ -1,10 +1,13 @@
-// The table of history entries.
+// The table of history entries. Their causes and details are recorded as terse English, which this puts into words.
 /** @import {History, HistoryEvent} from '../types.js' */
-import {html} from '../lit.js';
+import {html, nothing} from '../lit.js';
+import {namespaceName} from '../namespaces.js';
+import {mayOpen} from '../rights.js';
 import {link} from '../route.js';
 import {session} from '../session.js';
 import {t, term, time} from '../text.js';
-import {addressLink, badge, serviceLink, table} from '../ui.js';
+import {addressLink, badge, placeOf, serviceLink, table, textLink} from '../ui.js';
+import {callName} from './calls.js';
 
 /** @type {Record<string, import('../ui.js').Tone>} */
 const TONES = {
@@ -14,12 +17,25 @@ const TONES = {
   refused: 'bad',
   held: 'warn',
   drained: 'warn',
-  operated: 'warn',
+  operated: 'info',
   dropped: 'warn',
 };
 
 /** Covers a heartbeat timeout or an owner lease between a cause and its effect. */
 const NEARBY_MILLIS = 70_000;
+const UNCERTAIN = /^outcome unknown: \w+ /;
+const ENTRY = /^([^ =]+?)@@([^ ]+?)@@(\S+) ?/;
+/** These parameters have a column. */
+const IN_COLUMNS = [
+  'namespaceId',
+  'customNamespaceId',
+  'namespace',
+  'groupName',
+  'serviceName',
+  'ip',
+  'port',
+  'username',
+];
 
 /** Only the administrator may see callers. */
 export const audit = () => session.user?.globalAdmin || undefined;
@@ -31,41 +47,83 @@ export function eventTable({entries, next}, brief = false) {
     [
       {
         title: t('time'),
-        cell: ({event, members}) => html`<time>${time(event.atMillis)}</time>${brief ? '' : recorders(members)}`,
+        cell: ({event, members}) =>
+          html`<time title="${t('seenBy')} ${members.join(', ')}">${time(event.atMillis)}</time>`,
       },
       {title: t('event'), cell: ({event}) => badge(TONES[event.kind] ?? 'plain', term('kind', event.kind))},
-      {title: t('service'), cell: ({event}) => event.service && serviceLink(event.service)},
-      {title: t('address'), cell: ({event}) => addressLink(event)},
-      {
-        title: t('cause'),
-        cell: ({event}) =>
-          html`${term('cause', event.cause)}${event.count ? ` ×${event.count}` : ''}<small
-              >${brief ? '' : event.detail}</small
-            >`,
-      },
-      Boolean(audit()) && {title: t('by'), cell: ({event}) => caller(event)},
+      {title: t('concerns'), cell: ({event, members}) => subject(event, members)},
+      entries.some(({event}) => event.ip) && {title: t('address'), cell: ({event}) => addressLink(event)},
+      {title: t('cause'), cell: ({event}) => [cause(event), brief ? nothing : details(event)]},
+      Boolean(audit()) && {title: t('by'), cell: ({event}) => (brief ? event.user : caller(event))},
       !brief && {title: t('related'), kind: 'links', cell: ({event}) => related(event)},
     ],
     {empty: t(next ? 'noneYet' : 'noRows')},
   );
 }
 
-/** @param {string[]} members */
-function recorders(members) {
-  const text = members.length > 1 ? t('memberCount', members.length) : members;
-  return html`<small class="address" title="${t('seenBy')} ${members.join(', ')}">${text}</small>`;
+/** Takes a detail apart. @param {HistoryEvent} event */
+function parse({kind, detail = ''}) {
+  const text = kind === 'refused' ? '' : detail.replace(UNCERTAIN, '');
+  const [key = '', namespaceId = '', groupName = '', dataId] = ENTRY.exec(text) ?? [];
+  const parts = text.slice(key.length).split(kind === 'changed' ? /, (?=\w+: )/ : / (?=\w+=)/);
+  /** @type {Record<string, string | undefined>} */
+  const values = Object.fromEntries(
+    parts.filter(Boolean).map(part => /^(\w+)(?:=|: )(.*)/s.exec(part)?.slice(1) ?? [part, '']),
+  );
+  return {entry: dataId && {namespaceId, groupName, dataId}, values};
+}
+
+/** @param {HistoryEvent} event @param {string[]} members */
+function subject(event, members) {
+  const {entry, values} = parse(event);
+  const namespaceId = values.customNamespaceId ?? values.namespaceId ?? values.namespace;
+  if (event.service) return serviceLink(event.service);
+  if (entry) return [textLink(entry.dataId, link('entry', entry)), placeOf(entry)];
+  if (namespaceId) return html`${namespaceName(namespaceId)}<small>${t('namespace')}</small>`;
+  if (values.username) return html`${values.username}<small>${t('user')}</small>`;
+  const ofMember = ['started', 'stopped', 'dropped'].includes(event.kind);
+  return ofMember ? html`${members.join(', ')}<small>${t('member')}</small>` : nothing;
 }
 
 /** @param {HistoryEvent} event */
-export const caller = ({user, address}) => html`${user}<small class="address">${address}</small>`;
+function cause({kind, cause = '', count}) {
+  const run = /^incarnation (\d+)$/.exec(cause)?.[1];
+  let text = kind === 'operated' ? callName(cause) : term('cause', cause);
+  if (run) text = kind === 'stopped' ? t('orderlyStop') : run === '1' ? t('firstStart') : t('restart', Number(run) - 1);
+  return html`<span title=${kind === 'operated' ? cause : nothing}>${text}${count ? ` ×${count}` : ''}</span>`;
+}
+
+/** @param {HistoryEvent} event */
+function details(event) {
+  const {kind, detail = ''} = event;
+  if (kind === 'refused') return html`<small title=${detail}>${callName(detail)}</small>`;
+  const hidden = kind.startsWith('drain') ? ['id'] : IN_COLUMNS;
+  const shown = Object.entries(parse(event).values)
+    .filter(([name]) => !hidden.includes(name))
+    .map(([name, value = '']) => [term('param', name), spell(name, value)].filter(Boolean).join(': '));
+  return html`<small>${[...(UNCERTAIN.test(detail) ? [t('outcomeUnknown')] : []), ...shown].join(' · ')}</small>`;
+}
+
+/** @param {string} name @param {string} value */
+function spell(name, value) {
+  if (name.endsWith('Millis')) return time(Number(value));
+  if (name === 'scope' || name === 'action') return term(name, value);
+  if (!['healthy', 'enabled', 'ephemeral', 'weight', 'ports'].includes(name)) return value;
+  return value
+    .split(' to ')
+    .map(each => term('value', each))
+    .join(' → ');
+}
+
+/** @param {HistoryEvent} event */
+export const caller = ({user, address}) =>
+  user || address ? html`${user}<small class="address">${address}</small>` : nothing;
 
 /** @param {HistoryEvent} event */
 function related({service, ip, atMillis}) {
-  const nearby = link('history', {
-    ...(ip ? {ip} : service),
-    fromMillis: atMillis - NEARBY_MILLIS,
-    toMillis: atMillis + NEARBY_MILLIS,
-  });
+  const period = {fromMillis: atMillis - NEARBY_MILLIS, toMillis: atMillis + NEARBY_MILLIS};
+  const wide = link('history', {...(ip ? {ip} : service), ...period});
+  const nearby = mayOpen(wide) ? wide : link('history', {...service, ...period});
   return html`${service && html`<a href=${link('history', {...service, atMillis: atMillis - 1})}>${t('justBefore')}</a>`}
     <a href=${nearby}>${t('nearby')}</a>`;
 }

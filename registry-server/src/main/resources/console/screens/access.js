@@ -1,18 +1,22 @@
 /** @import {Denial, Params} from '../types.js' */
 /** @import {Field} from '../action.js' */
 import {propose} from '../action.js';
-import {html} from '../lit.js';
+import {html, nothing} from '../lit.js';
 import {once, watch} from '../live.js';
+import {namespaceName} from '../namespaces.js';
 import {eventTable} from '../parts/events.js';
-import {link, listing, route} from '../route.js';
+import {grants} from '../rights.js';
+import {chosenNamespace, link, listing, route} from '../route.js';
 import {session} from '../session.js';
 import {count, t, term, time} from '../text.js';
 import {
+  ago,
   badge,
   button,
   card,
   filter,
   heading,
+  icon,
   linkButton,
   loaded,
   loginLink,
@@ -35,11 +39,30 @@ export function view() {
     user && button(t('changePassword'), () => changePassword(user.username)),
   );
   if (!user) return [title, notice('plain', [t('needsLogin', need()), loginLink()])];
-  if (!user.globalAdmin) return [title, notice('plain', t('lacks', user.username, need()))];
+  if (!user.globalAdmin) return [title, ownPermissions()];
   const {tab: current = 'denied'} = route().params;
   /** @type {[string, string][]} */
   const links = [...TABS.keys()].map(tab => [term('tab', tab), link('access', {tab})]);
   return [title, tabs(links, link('access', {tab: current})), TABS.get(current)?.()];
+}
+
+function ownPermissions() {
+  /** @param {string} pattern */
+  const names = pattern => (pattern === '*' ? t('all') : pattern);
+  return card(
+    t('yourPermissions'),
+    table(
+      (grants().data ?? []).filter(row => row.services || row.configuration),
+      [
+        {title: t('namespace'), cell: row => names(namespaceName(row.namespaceId))},
+        {title: t('group'), cell: row => names(row.groupName)},
+        {title: t('services'), cell: row => (row.services ? names(row.name) : '–')},
+        {title: t('configuration'), cell: row => (row.configuration ? names(row.name) : '–')},
+        {title: t('allows'), cell: row => row.actions.join(', ')},
+      ],
+      {empty: t('noPermissions')},
+    ),
+  );
 }
 
 /** The parameters of the account lists, which search one column. @param {string} column */
@@ -49,45 +72,54 @@ function accountListing(column) {
 }
 
 function denied() {
-  const report = watch('admin/core/access/denials', {}, listing());
   const refusals = watch('admin/ns/history', {audit: true, kind: 'refused', limit: 10});
+  const reporting = once('admin/core/access/mode').data?.clients === 'report';
   return [
-    card(
-      t('wouldBeDenied'),
-      loaded(
-        report,
-        page => [
-          table(
-            page.pageItems,
-            [
-              {
-                title: t('user'),
-                sort: 'user',
-                cell: ({denial}) => html`${denial.user || t('anonymous')}<small>${denial.address}</small>`,
-              },
-              {
-                title: t('resource'),
-                sort: 'resource',
-                cell: ({denial}) => html`<code>${denial.resource}</code><small>${denial.action}</small>`,
-              },
-              {title: t('calls'), sort: 'count', kind: 'number', cell: row => count(row.count)},
-              {title: t('time'), sort: 'time', cell: row => time(row.lastMillis)},
-              {title: t('actions'), kind: 'actions', cell: remedy},
+    !reporting
+      ? nothing
+      : card(
+          t('wouldBeDenied'),
+          loaded(
+            watch('admin/core/access/denials', {}, listing()),
+            page => [
+              table(
+                page.pageItems,
+                [
+                  {
+                    title: t('user'),
+                    sort: 'user',
+                    cell: ({denial}) => html`${denial.user || t('anonymous')}<small>${denial.address}</small>`,
+                  },
+                  {
+                    title: t('resource'),
+                    sort: 'resource',
+                    cell: ({denial}) => html`${resource(denial.resource)}<small>${denial.action}</small>`,
+                  },
+                  {title: t('calls'), sort: 'count', kind: 'number', cell: row => count(row.count)},
+                  {title: t('time'), sort: 'time', cell: row => ago(row.lastMillis)},
+                  {title: t('actions'), kind: 'actions', cell: remedy},
+                ],
+                {key: row => JSON.stringify(row.denial), faded: row => row.granted, empty: t('noDenials')},
+              ),
+              pager(page),
             ],
-            {key: row => JSON.stringify(row.denial), faded: row => row.granted, empty: t('noDenials')},
+            need(),
           ),
-          pager(page),
-        ],
-        need(),
-      ),
-      filter('search', t('search')),
-    ),
+          filter('search', t('search')),
+        ),
     card(
       t('wereDenied'),
       loaded(refusals, data => eventTable(data), need()),
-      linkButton(t('show'), link('history', {kind: 'refused'})),
+      linkButton(t('show'), link('history', {kind: 'refused', namespaceId: ''})),
     ),
   ];
+}
+
+/** Adds the name of the namespace, if it has one. @param {string} pattern */
+function resource(pattern) {
+  const [id = ''] = pattern.split(':');
+  return html`<code>${pattern}</code>
+    ${namespaceName(id) === id ? nothing : html`<span class="tag">${namespaceName(id)}</span>`}`;
 }
 
 /** @param {Denial} row */
@@ -131,7 +163,7 @@ function tools(path, fields, effect) {
       effect: () => effect,
       calls: params => ({method: 'POST', path, params}),
     });
-  return [filter('search', t('search')), button(t('create'), create, 'primary')];
+  return [filter('search', t('search')), button([icon('plus'), t('create')], create, 'primary')];
 }
 
 /** @param {string} path @param {Params} params @param {string} effect */
@@ -217,7 +249,7 @@ function permissions() {
   /** @type {Field[]} */
   const fields = [
     roleField(),
-    {name: 'resource', label: t('resource'), value: 'public:*:*'},
+    {name: 'resource', label: t('resource'), value: `${chosenNamespace()}:*:*`},
     {
       name: 'action',
       label: t('allows'),
@@ -232,7 +264,7 @@ function permissions() {
       page => [
         table(page.pageItems, [
           {title: t('role'), sort: 'role', cell: row => row.role},
-          {title: t('resource'), sort: 'resource', cell: row => html`<code>${row.resource}</code>`},
+          {title: t('resource'), sort: 'resource', cell: row => resource(row.resource)},
           {title: t('allows'), cell: row => term('action', row.action)},
           {title: t('actions'), kind: 'actions', cell: row => removal('auth/permission', row, t('revokeEffect'), true)},
         ]),

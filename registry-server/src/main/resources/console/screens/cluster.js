@@ -3,10 +3,14 @@ import {propose} from '../action.js';
 import {html, nothing} from '../lit.js';
 import {once, refresh, watch} from '../live.js';
 import {chosenService} from '../route.js';
-import {count, t} from '../text.js';
-import {badge, button, card, filters, heading, loaded, notice, permission, serviceFilters, table} from '../ui.js';
+import {session} from '../session.js';
+import {count, duration, t, term, time} from '../text.js';
+import {badge, button, card, filters, heading, icon, loaded, notice, permission, serviceFilters, table} from '../ui.js';
 
 const PATH = 'admin/core/cluster/member';
+
+/** Without a login, the dialog offers one. */
+const mayManage = () => session.user?.globalAdmin ?? true;
 
 export function view() {
   const summary = watch('admin/core/state/summary');
@@ -14,12 +18,16 @@ export function view() {
   return [
     heading(t('cluster'), t('clusterLead')),
     loaded(summary, ({members}) => [
-      card(t('members'), memberTable(members), button(t('addMember'), add)),
+      card(t('members'), memberTable(members), mayManage() ? button([icon('plus'), t('addMember')], add) : nothing),
       members.length > 1 ? card(t('replication'), pairs(members)) : nothing,
     ]),
     card(
       t('compare'),
-      [filters(serviceFilters()), service ? comparison(service) : nothing],
+      [
+        html`<p class="footnote">${t('compareMembersLead')}</p>`,
+        filters(serviceFilters()),
+        service ? comparison(service) : nothing,
+      ],
       service && [button(t('again'), refresh), button(t('repair'), () => repair(service))],
     ),
   ];
@@ -34,20 +42,32 @@ function memberTable(members) {
       {
         title: t('state'),
         cell: ({figures}) =>
-          figures ? badge(figures.status === 'UP' ? 'good' : 'warn', figures.status) : badge('bad', t('silent')),
+          figures
+            ? badge(figures.status === 'UP' ? 'good' : 'warn', term('status', figures.status))
+            : badge('bad', t('silent')),
       },
       {title: t('role'), cell: row => t(row.leader ? 'leader' : 'follower')},
+      {title: t('memberVersion'), cell: ({figures}) => figures && (figures.version ?? t('olderVersion'))},
+      {title: t('uptime'), cell: ({figures}) => uptime(figures?.startedMillis)},
       {title: t('instances'), kind: 'number', cell: ({figures}) => figures && count(figures.instances)},
       {title: t('connections'), kind: 'number', cell: ({figures}) => figures && count(figures.connections)},
       {title: t('subscriptions'), kind: 'number', cell: ({figures}) => figures && count(figures.subscriptions)},
-      members.length > 1 && {
-        title: t('actions'),
-        kind: 'actions',
-        cell: row => button(t('remove'), () => remove(row, members.length - 1)),
-      },
+      members.length > 1 &&
+        mayManage() && {
+          title: t('actions'),
+          kind: 'actions',
+          cell: row => button(t('remove'), () => remove(row, members.length - 1)),
+        },
     ],
     {key: row => row.id},
   );
+}
+
+/** @param {number} [startedMillis] */
+function uptime(startedMillis) {
+  return startedMillis
+    ? html`<time title=${t('since', time(startedMillis))}>${duration(Date.now() - startedMillis)}</time>`
+    : nothing;
 }
 
 /** @param {Member[]} members */

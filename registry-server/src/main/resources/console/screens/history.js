@@ -2,8 +2,7 @@
 import {html, nothing} from '../lit.js';
 import {once, watch} from '../live.js';
 import {audit, eventTable} from '../parts/events.js';
-import {chosenAddress, chosenService, here, route} from '../route.js';
-import {session} from '../session.js';
+import {chosenAddress, chosenService, here, link, route} from '../route.js';
 import {t, term, time} from '../text.js';
 import {
   addressLink,
@@ -16,7 +15,6 @@ import {
   heading,
   linkButton,
   loaded,
-  loginLink,
   notice,
   pager,
   permission,
@@ -26,6 +24,8 @@ import {
   valueOf,
 } from '../ui.js';
 
+const MINUTE = 60_000;
+const PERIODS = ['', '15', '60', '360', '1440', '10080', 'custom'];
 const KINDS = [
   'came',
   'changed',
@@ -44,44 +44,89 @@ const KINDS = [
 
 export function view() {
   const {ip, port} = chosenAddress();
-  const {namespaceId, kind, search, fromMillis, toMillis, before} = route().params;
+  const {namespaceId, kind, search, before} = route().params;
   const service = chosenService();
   const need = permission('discover', service ?? {namespaceId});
   const history = watch(
     'admin/ns/history',
-    {audit: audit(), namespaceId, ...service, ip, port, kind, fromMillis, toMillis},
-    {search, before},
+    {audit: audit(), namespaceId, ...service, ip, port, kind},
+    {search, before, ...period()},
   );
   /** @type {[string, string][]} */
   const kinds = KINDS.map(each => [each, term('kind', each)]);
-  const period = t('period', time(Number(fromMillis)), time(Number(toMillis)));
   return [
-    heading(t('history'), t('historyLead')),
+    heading(t('history'), t('historyLead'), nothing, service && serviceTrail(service)),
     filters(
       filter('search', t('search')),
       serviceFilters(),
       filter('ip', t('address')),
       ip || port ? filter('port', t('port')) : nothing,
       choice('kind', t('event'), [['', t('all')], ...kinds]),
+      periodFilters(),
     ),
-    audit() ? nothing : notice('plain', [t('callersHidden'), session.user ? nothing : loginLink()]),
     service ? past(service, history.data?.entries.at(-1)?.event.atMillis, need) : nothing,
     loaded(
       history,
       data =>
-        card(
-          fromMillis ? period : t('newestFirst'),
-          [
-            eventTable(data),
-            html`<div class="pager">
-              ${before && linkButton(t('newest'), here({}))}${data.next && linkButton(t('older'), here({before: data.next}))}
-            </div>`,
-          ],
-          fromMillis && linkButton(t('anyTime'), here({fromMillis: undefined, toMillis: undefined})),
-        ),
+        card(t('newestFirst'), [
+          eventTable(data),
+          html`<div class="pager">
+            ${before && linkButton(t('newest'), here({}))}${data.next && linkButton(t('older'), here({before: data.next}))}
+          </div>`,
+        ]),
       need,
     ),
+    audit() ? nothing : html`<p class="footnote">${t('callersHidden')}</p>`,
   ];
+}
+
+/** @param {Service} service @returns {[string, string][]} */
+const serviceTrail = service => [
+  [t('services'), link('services')],
+  [service.serviceName, link('service', service)],
+];
+
+/** A recent period begins on a full minute, so that the call changes only that often. */
+function period() {
+  const {lastMinutes, fromMillis, toMillis} = route().params;
+  const minutes = Number(lastMinutes);
+  return minutes > 0 ? {fromMillis: Math.floor(Date.now() / MINUTE - minutes) * MINUTE} : {fromMillis, toMillis};
+}
+
+function periodFilters() {
+  const {lastMinutes = '', fromMillis, toMillis} = route().params;
+  const chosen = lastMinutes || (fromMillis || toMillis ? 'custom' : '');
+  /** @param {Event} event */
+  function changed(event) {
+    const custom = valueOf(event) === 'custom';
+    const start = period().fromMillis ?? Date.now() - 60 * MINUTE;
+    location.hash = here({lastMinutes: custom ? '' : valueOf(event), fromMillis: custom ? start : '', toMillis: ''});
+  }
+  return html`<label
+      >${t('period')}<select @change=${changed}>
+        ${PERIODS.map(each => html`<option value=${each} .selected=${each === chosen}>${term('period', each)}</option>`)}
+      </select></label
+    >${chosen === 'custom' ? [instant('fromMillis', t('periodFrom')), instant('toMillis', t('periodTo'))] : nothing}`;
+}
+
+/** A field for a time in the browser's zone. @param {string} name @param {string} label */
+function instant(name, label) {
+  const date = new Date(Number(filterValue(name) || NaN));
+  const local = new Date(date.getTime() - date.getTimezoneOffset() * MINUTE).toJSON()?.slice(0, 19);
+  /** @param {Event} event */
+  function changed(event) {
+    const {value, validity} = /** @type {HTMLInputElement} */ (event.target);
+    if (validity.valid) setFilter(name, value && String(new Date(value).getTime()));
+  }
+  return html`<label class="instant"
+    >${label}<input
+      type="datetime-local"
+      step="1"
+      min="2000-01-01T00:00"
+      max="9999-01-01T00:00"
+      .value=${local ?? ''}
+      @change=${changed}
+  /></label>`;
 }
 
 /** The slider spans the events on the page. @param {Service} service @param {number | undefined} oldest @param {string} need */

@@ -1,72 +1,71 @@
-/** @import {Activity, Responses} from '../types.js' */
+/** @import {Activity, Problem, Responses} from '../types.js' */
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import '../parts/chart.js';
 import {audit, eventTable} from '../parts/events.js';
-import {link} from '../route.js';
-import {t, term, time} from '../text.js';
-import {card, figures, heading, linkButton, loaded, notice} from '../ui.js';
+import {firstStep} from '../parts/first-step.js';
+import {lookOf, problemList} from '../parts/problems.js';
+import {here, link, route} from '../route.js';
+import {t} from '../text.js';
+import {card, figures, heading, icon, linkButton, loaded, notice} from '../ui.js';
+
+const PROBLEMS_SHOWN = 5;
 
 export function view() {
   const problems = watch('admin/core/state/problems');
   const summary = watch('admin/core/state/summary');
-  const history = watch('admin/ns/history', {limit: 6, audit: audit()});
+  const history = watch('admin/ns/history', {limit: 6, audit: audit(), namespaceId: route().params.namespaceId});
   const drains = watch('admin/ns/drain/list', {pageSize: 1}).data?.totalCount;
-  return html`${heading(t('now'), t('nowLead'), summary.failure && linkButton(t('services'), link('services')))}
-  ${loaded(summary, data => [
-    loaded(problems, all => (all.length ? all.map(problem) : notice('good', html`<strong>${t('allWell')}</strong>`))),
-    drains ? notice('warn', html`${t('activeDrains', drains)} ${linkButton(t('show'), link('address'))}`) : nothing,
-    figures([
-      [t('services'), data.services],
-      [t('instances'), data.instances],
-      [t('connections'), data.connections],
-      [t('subscriptions'), data.subscriptions],
-      [t('members'), data.members.length],
-    ]),
-    data.services ? strip(data.activity) : firstStep(),
+  return [
+    heading(t('now'), t('nowLead')),
+    loaded(summary, data => [tiles(data, problems.data), data.services ? trend(data.activity) : firstStep()]),
+    loaded(problems, problemCard),
+    drains ? notice('warn', [t('activeDrains', drains), linkButton(t('show'), link('address'))]) : nothing,
     card(
       t('latest'),
       loaded(history, entries => eventTable(entries, true)),
-      linkButton(t('show'), link('history')),
+      linkButton(t('history'), link('history')),
     ),
-  ])}`;
+  ];
 }
 
-/** @param {Responses['admin/core/state/problems'][number]} each */
-function problem({severity, kind, subject, text, advice, sinceMillis}) {
-  const [namespaceId, groupName, serviceName] = subject.split('@@');
-  const other = {
-    'subscriber-behind': link('consumers', {behind: true}),
-    refused: link('access'),
-    unhealthy: link('services', {sort: '-unhealthy'}),
-  }[kind];
-  const target = serviceName ? link('service', {namespaceId, groupName, serviceName}) : (other ?? link('cluster'));
-  return notice(
-    severity === 'critical' ? 'bad' : 'warn',
-    html`<div>
-        <strong>${term('problem', kind)}</strong> ·
-        ${term('severity', severity)}${sinceMillis ? ` · ${t('since', time(sinceMillis))}` : ''}
-        <p lang="en">${text}<br />${advice}</p>
-      </div>
-      ${linkButton(t('show'), target)}`,
-  );
+/** @param {Responses['admin/core/state/summary']} summary @param {Problem[] | undefined} problems */
+function tiles({services, instances, connections, subscriptions, members}, problems) {
+  const all = {namespaceId: ''};
+  const up = members.filter(member => member.figures?.status === 'UP').length;
+  const [tone, picture] = problems?.[0] ? lookOf(problems[0]) : /** @type {const} */ (['good', 'good']);
+  return figures([
+    [t('services'), services, {picture: 'services', target: link('services', all)}],
+    [t('instances'), instances, {picture: 'address', target: link('services', {...all, sort: '-instances'})}],
+    [t('connections'), connections, {picture: 'compare', target: link('cluster')}],
+    [t('subscriptions'), subscriptions, {picture: 'consumers', target: link('consumers', all)}],
+    [
+      t('membersUp'),
+      `${up} / ${members.length}`,
+      {picture: 'cluster', target: link('cluster'), tone: up < members.length ? 'bad' : undefined},
+    ],
+    [t('problems'), problems?.length ?? '…', {picture, tone: problems && tone}],
+  ]);
 }
 
 /** @param {Activity} activity */
-function strip(activity) {
-  const totals = t('cameAndWent', ...[activity.came, activity.gone].map(steps => steps.reduce((a, b) => a + b, 0)));
+function trend(activity) {
+  const [came, gone] = [activity.came, activity.gone].map(steps => steps.reduce((a, b) => a + b, 0));
+  const totals = [t('cameTotal', came ?? 0), t('goneTotal', gone ?? 0)];
   return card(
     t('lastMinutes'),
-    html`<activity-chart role="img" aria-label=${totals} .activity=${activity}></activity-chart>`,
-    totals,
+    html`<activity-chart role="img" aria-label=${totals.join(', ')} .activity=${activity}></activity-chart>`,
+    html`<span class="legend good">${totals[0]}</span><span class="legend bad">${totals[1]}</span>`,
   );
 }
 
-function firstStep() {
-  const command = `curl ${new URL('v1/ns/instance', location.href)} -d serviceName=orders -d ip=127.0.0.1 -d port=8080`;
+/** @param {Problem[]} problems */
+function problemCard(problems) {
+  if (!problems.length) return notice('good', html`<strong>${icon('good')} ${t('allWell')}</strong>`);
+  const shown = route().params.all ? problems : problems.slice(0, PROBLEMS_SHOWN);
   return card(
-    t('firstStep'),
-    html`<p>${t('firstStepText', location.host)}</p>
-      <pre>${command}</pre>`,
+    t('problems'),
+    problemList(shown),
+    shown.length < problems.length ? linkButton(t('showAll', problems.length), here({all: true})) : nothing,
   );
 }

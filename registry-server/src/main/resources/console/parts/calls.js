@@ -1,0 +1,54 @@
+// Plain names for the calls in the audit log, which records "METHOD path" or the type of a gRPC request.
+import {t, term} from '../text.js';
+
+/** What a path is about, in every version of the API. The first match counts. @type {[RegExp, string][]} */
+const TOPICS = [
+  [/\/(login|rollback|rewind|import|clone|syntax|repair|restore|backup|beat|member|drain|hold|override)\b/, ''],
+  [/\/(switches|log|key|permission|role|user|namespace|metadata|listener)s?\b/, ''],
+  [/\/cs\/history/, 'versions'],
+  [/\/cs\//, 'config'],
+  [/\/(history|flight)\b/, 'history'],
+  [/\/access\//, 'report'],
+  [/\/loader\//, 'connections'],
+  [/\/ns\/(service\/)?cluster/, 'check'],
+  [/\/ns\/health/, 'health'],
+  [/\/(instance|address)/, 'instance'],
+  [/\/(consumers|subscribers|explain|client)\b/, 'consumers'],
+  [/\/(ns|prometheus)\b/, 'service'],
+  [/\/(core|actuator|server)\//, 'state'],
+];
+
+/** @type {Record<string, string>} */
+const REQUESTS = {
+  InstanceRequest: 'POST.instance',
+  BatchInstanceRequest: 'POST.instance',
+  PersistentInstanceRequest: 'POST.instance',
+  instances: 'POST.instance',
+  AwaitSubscribersRequest: 'GET.consumers',
+  ServiceQueryRequest: 'GET.instance',
+  ServiceListRequest: 'GET.service',
+  SubscribeServiceRequest: 'POST.subscription',
+  NamingFuzzyWatchRequest: 'POST.subscription',
+  subscription: 'POST.subscription',
+  watch: 'POST.subscription',
+  ConfigQueryRequest: 'GET.config',
+  ConfigPublishRequest: 'POST.config',
+  ConfigRemoveRequest: 'DELETE.config',
+  ConfigBatchListenRequest: 'POST.listener',
+  ConfigFuzzyWatchRequest: 'POST.listener',
+  listener: 'POST.listener',
+};
+
+/** Returns an unknown call as it is. @param {string} call */
+export function callName(call) {
+  const [method = '', topic = ''] = (REQUESTS[call] ?? classify(call)).split('.');
+  const [verb, noun] = [term('verb', method, ''), term('topic', topic, '')];
+  return term('call', `${method}.${topic}`, verb && noun ? t('verbAndNoun', verb, noun) : call);
+}
+
+/** @param {string} call */
+function classify(call) {
+  const [method, path = ''] = call.split(' ');
+  const [pattern, topic] = TOPICS.find(([each]) => each.test(path)) ?? [];
+  return `${method}.${topic || pattern?.exec(path)?.[1]}`;
+}

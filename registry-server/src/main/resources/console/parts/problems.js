@@ -1,0 +1,67 @@
+// The problems of the cluster, one row each.
+/** @import {Problem} from '../types.js' */
+import {html, nothing, repeat} from '../lit.js';
+import {namespaceName} from '../namespaces.js';
+import {link} from '../route.js';
+import {t, term, time} from '../text.js';
+import {ago, icon, linkButton} from '../ui.js';
+import {callName} from './calls.js';
+
+/** @type {Record<string, [import('../ui.js').Tone, import('../icons.js').IconName]>} */
+const LOOKS = {critical: ['bad', 'critical'], warning: ['warn', 'warning']};
+
+/** @param {Problem} problem @returns {(typeof LOOKS)[string]} */
+export const lookOf = ({severity}) => LOOKS[severity] ?? ['info', 'info'];
+
+/** @param {Problem[]} problems */
+export const problemList = problems =>
+  html`<ul class="problems">
+    ${repeat(problems, ({kind, subject, reason}) => `${kind} ${subject} ${reason}`, row)}
+  </ul>`;
+
+/** @param {Problem} problem */
+function row(problem) {
+  const [tone, picture] = lookOf(problem);
+  const {text, advice, lang} = sentences(problem);
+  return html`<li class=${tone}>
+    <span class="badge">${icon(picture)} ${term('severity', problem.severity)}</span>
+    <details>
+      <summary>
+        <strong>${term('problem', problem.kind, t('problem.other'))}</strong>
+        <span lang=${lang}>${text}</span> ${icon('next')}
+      </summary>
+      <p><strong>${t('advice')}</strong> <span lang=${lang}>${advice}</span></p>
+    </details>
+    ${problem.sinceMillis ? ago(problem.sinceMillis) : nothing} ${linkButton(t('show'), target(problem))}
+  </li>`;
+}
+
+/** A member of another version may report a problem that has only its English sentences. @param {Problem} problem */
+function sentences({reason, subject, text, advice, values = {}}) {
+  if (!term('text', reason, '')) return {text, advice, lang: 'en'};
+  const {namespaceId = '', groupName, serviceName, action = '', cause, endsMillis, omitted} = values;
+  const place = [namespaceId !== 'public' && namespaceName(namespaceId), groupName !== 'DEFAULT_GROUP' && groupName]
+    .filter(Boolean)
+    .join(' / ');
+  /** @type {Record<string, string | undefined>} */
+  const words = {
+    ...values,
+    subject,
+    service: place ? `${serviceName} (${place})` : serviceName,
+    action: callName(action),
+    cause: term('cause', cause),
+    end: time(Number(endsMillis)),
+  };
+  /** @param {string} family */
+  const fill = family => term(family, reason).replace(/\{(\w+)\}/g, (_, name) => words[name] ?? '');
+  const more = omitted ? ` ${t('moreOfKind', Number(omitted))}` : '';
+  return {text: fill('text') + more, advice: fill('advice'), lang: nothing};
+}
+
+/** @param {Problem} problem */
+function target({kind, subject}) {
+  const [namespaceId, groupName, serviceName] = subject.split('@@');
+  if (kind === 'subscriber-behind') return link('consumers', {behind: true, namespaceId: ''});
+  if (kind === 'refused') return link('access');
+  return serviceName ? link('service', {namespaceId, groupName, serviceName}) : link('cluster');
+}
