@@ -128,6 +128,14 @@ class PeerCommandCodecTest {
     }
 
     @Test
+    void aProblemKeepsItsReasonAndValues() {
+        Problem problem = new Problem(Problem.Kind.CLOCK, Problem.Severity.WARNING, "n2", "Late.", "Set it.", 9);
+
+        aReplyRoundTrips(
+                reply(PeerCall.PROBLEMS, List.of(problem.because("clock-behind").with("seconds", 7))));
+    }
+
+    @Test
     void commandsHaveTheRecordedBytes() throws IOException {
         assertThat(commands().map(PeerCommandCodec::encode).map(HexFormat.of()::formatHex))
                 .containsExactlyElementsOf(PeerBytes.recorded("command"));

@@ -56,11 +56,11 @@ public record Chromium(Playwright playwright, Browser browser) implements AutoCl
 
     /** Opens the console in a fresh profile. */
     public Tab open(TestServer server, String locale, String screen) {
-        Browser.NewPageOptions options = new Browser.NewPageOptions()
+        Browser.NewContextOptions options = new Browser.NewContextOptions()
                 .setLocale(locale)
                 .setColorScheme(ColorScheme.LIGHT)
                 .setViewportSize(1280, 800);
-        return new Tab(browser.newPage(options), "http://" + server.address() + "/", screen);
+        return new Tab(browser.newContext(options).newPage(), "http://" + server.address() + "/", screen);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.registry.server.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.cli.AboutCommand;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestCluster;
 import java.net.http.HttpResponse;
@@ -235,6 +236,23 @@ class ConsoleCallsTest {
                 "the backup's entry",
                 AdminApi.WAIT,
                 () -> here.get(log + "kind=operated").toString().contains("GET /v3/admin/core/ops/backup"));
+    }
+
+    @Test
+    void aUserReadsTheOwnPermissionsInTheirParts() {
+        AdminApi user = here.reader("granted", ":shop*:config/*.yaml");
+
+        assertThat(user.get("admin/core/access/grants"))
+                .hasToString("[{\"namespaceId\":\"public\",\"groupName\":\"shop*\",\"name\":\"*.yaml\","
+                        + "\"services\":false,\"configuration\":true,\"actions\":[\"discover\"]}]");
+        assertThat(here.values("admin/core/access/grants", "namespaceId")).containsExactly("*");
+    }
+
+    @Test
+    void everyMemberReportsItsVersionAndStart() {
+        assertThat(here.values("admin/core/state/summary", "version"))
+                .containsExactly(AboutCommand.version(), AboutCommand.version());
+        assertThat(here.values("admin/core/state/summary", "startedMillis")).hasSize(2);
     }
 
     @Test

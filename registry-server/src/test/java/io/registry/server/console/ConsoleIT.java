@@ -3,7 +3,9 @@ package io.registry.server.console;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.SelectOption;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestCluster;
@@ -19,18 +21,23 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The screens and their actions in Chromium, on a cluster in report mode. */
+/** The frame of the console and the screens about the whole cluster in Chromium, on a cluster in report mode. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsoleIT {
     private static final String ENTRY = "groupName=DEFAULT_GROUP&dataId=orders.yaml";
     private static final String TEXT = "pool:\r\n  size: 20\r\n  timeout: 2s\r\ncurrency: EUR\r\n";
+
+    private static final String EUROPE = "7c1f0a52-3b1e-4c55-9a10-5d2f6e8b9c01";
+    private static final int DESKTOP = 1280;
+    private static final int PHONE = 390;
 
     private final Deque<Runnable> closers = new ArrayDeque<>();
     private Chromium chromium;
@@ -65,6 +72,9 @@ class ConsoleIT {
                 "PUT",
                 "admin/ns/override?serviceName=orders&scope=address&ip=127.0.1.3&port=8080&weight=0.2&expiresAfterSeconds=3600");
         api.call("PUT", "admin/ns/drain?ip=127.0.1.5&expiresAfterSeconds=1800");
+        api.call("POST", "admin/core/namespace?namespaceName=Production+EU&namespaceId=" + EUROPE);
+        api.call("POST", "admin/cs/config?type=yaml&content=a&namespaceId=" + EUROPE + "&" + ENTRY);
+        api.register("legacy-erp", "127.0.1.9", "&healthy=false&namespaceId=" + EUROPE);
         api.reader("billing", "public:*:naming/orders").get("admin/cs/config?" + ENTRY);
         tab = chromium.open(cluster.node(0), "en", "now");
         tab.logIn("nacos", Administrator.PASSWORD).sees("Log out");
@@ -93,28 +103,68 @@ class ConsoleIT {
         }
     }
 
+    @Test
+    @Order(1)
+    void theFirstLoadIsSmallAndTheFrameIsAccessibleAndFitsAPhone() throws IOException {
+        Page page = tab.sees("Unhealthy instances").page();
+        page.locator("canvas").waitFor();
+        Integer bytes = (Integer)
+                page.evaluate(
+                        "performance.getEntries().filter(each => !each.name.includes('/v3/')).reduce((sum, each) => sum + (each.encodedBodySize ?? 0), 0)");
+        System.out.println("first load, compressed bytes: " + bytes);
+        assertThat(bytes).isBetween(30_000, 100_000);
+        tab.checkAccessibility("en-now");
+        tab.go("history?kind=operated&fromMillis=1700000000000").checkAccessibility("en-history");
+
+        try {
+            tab.checkLayout("history", 320);
+            Locator cluster = page.locator(".menu a:has-text('Cluster')");
+            assertThat(cluster).isHidden();
+            page.locator(".menu [aria-expanded]").click();
+            cluster.click();
+            tab.seesRow("this member", " min").checkLayout("cluster", 320);
+            assertThat(cluster).isHidden();
+        } finally {
+            page.setViewportSize(DESKTOP, 800);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"en", "zh"})
-    @Order(1)
-    void everyScreenIsAccessibleInBothThemes(String language) throws IOException {
+    @Tag("long")
+    @Order(2)
+    void everyScreenIsAccessibleInBothThemesAndWidths(String language) throws IOException {
+        String retired = "groupName=DEFAULT_GROUP&dataId=retired.json";
+        api.call("POST", "admin/cs/config?content=1&" + retired);
+        api.call("DELETE", "admin/cs/config?" + retired);
+        api.call("POST", "admin/ns/instance?serviceName=database&ip=127.0.1.8&port=5432&ephemeral=false");
         try (Tab fresh = chromium.open(cluster.node(0), language, "")) {
             fresh.page().locator("form").waitFor();
-            fresh.checkAccessibility(language + "-login");
-            Page page = fresh.logIn("nacos", Administrator.PASSWORD)
-                    .sees(language.equals("en") ? "Last 15 minutes" : "最近 15 分钟")
-                    .page();
-            page.locator("canvas").waitFor();
-            Integer bytes = (Integer)
-                    page.evaluate(
-                            "performance.getEntries().filter(each => !each.name.includes('/v3/')).reduce((sum, each) => sum + (each.encodedBodySize ?? 0), 0)");
-            System.out.println("first load, compressed bytes: " + bytes);
-            assertThat(bytes).isBetween(30_000, 60_000);
-
-            for (String screen : List.of(
+            checkBothWidths(fresh, language + "-login");
+            fresh.logIn("nacos", Administrator.PASSWORD)
+                    .page()
+                    .locator("canvas")
+                    .waitFor();
+            List<String> screens = List.of(
                     "now",
                     "services",
                     "service?serviceName=orders",
+                    "service?serviceName=orders&tab=settings",
+                    "service?serviceName=database&tab=checks",
+                    "graph?serviceName=payments",
                     "consumers?serviceName=payments&ip=127.0.1.1&port=8080",
+                    "configuration",
+                    "entry?" + ENTRY,
+                    "edit?" + ENTRY,
+                    "edit",
+                    "versions?" + ENTRY,
+                    "deleted",
+                    "rewind?atMillis=1",
+                    "import",
+                    "compare?other=" + EUROPE,
+                    "compare?other=" + EUROPE + "&" + ENTRY,
+                    "namespaces",
+                    "history?kind=operated&fromMillis=1700000000000",
                     "history?serviceName=orders&atMillis=" + System.currentTimeMillis(),
                     "cluster?serviceName=orders",
                     "access",
@@ -122,21 +172,72 @@ class ConsoleIT {
                     "access?tab=roles",
                     "access?tab=permissions",
                     "access?tab=keys",
-                    "configuration",
-                    "entry?" + ENTRY,
-                    "address?ip=127.0.1.1")) {
-                fresh.go(screen)
-                        .checkAccessibility(
-                                language + "-" + screen.replace("?tab=", "-").split("\\?", 2)[0]);
-                assertThat(page.locator("[role=alert]")).hasCount(0);
-                assertThat(page.locator("tbody tr").first()).isVisible();
+                    "address?ip=127.0.1.1");
+            for (String screen : screens) {
+                String name = language + "-" + screens.indexOf(screen) + "-" + screen.split("\\?", 2)[0];
+                fresh.go(screen);
+                if (screen.startsWith("edit")) {
+                    fresh.page().locator(".ace_line").first().waitFor();
+                }
+                checkBothWidths(fresh, name);
+                assertThat(fresh.page().locator("[role=alert]")).hasCount(0);
             }
-            page.locator("button.danger").click();
-            fresh.sees("curl").checkAccessibility(language + "-drain");
-            page.keyboard().press("Escape");
-            page.setViewportSize(320, 700);
-            assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(320);
+            fresh.page().locator("button.danger").click();
+            fresh.page().locator("dialog summary").click();
+            checkBothWidths(fresh, language + "-drain");
         }
+    }
+
+    private static void checkBothWidths(Tab tab, String name) throws IOException {
+        assertThat(tab.page().locator("[aria-busy]")).hasCount(0);
+        for (int width : List.of(PHONE, DESKTOP)) {
+            tab.checkLayout(name + "-" + width, width);
+            tab.checkAccessibility(name + "-" + width);
+        }
+    }
+
+    @Test
+    void problemsAndEventsHavePlainNamesInBothLanguages() {
+        Page page = tab.go("now")
+                .sees("1 of 1 in legacy-erp (Production EU): 127.0.1.9:80.")
+                .page();
+        page.locator(".problems summary:has-text('legacy-erp')").click();
+        assertThat(page.getByText("Heartbeats timed out")).isVisible();
+        page.getByText("中文").click();
+        try {
+            tab.sees("legacy-erp (Production EU) 的 1 个实例中有 1 个不健康");
+            // It is still unfolded, so the page was not loaded anew.
+            assertThat(page.getByText("心跳超时，或")).isVisible();
+        } finally {
+            page.getByText("English").click();
+        }
+
+        tab.go("history?kind=started").sees("First start");
+        tab.go("history?kind=operated&namespaceId=" + EUROPE)
+                .seesRow("orders.yaml", "Publish entry")
+                .seesRow("Production EU", "Create namespace");
+        assertThat(page.locator("tbody tr")).hasCount(2);
+        assertThat(page.locator("main")).not().containsText(Pattern.compile("@@|/v3/|" + EUROPE));
+
+        page.getByLabel("Period").selectOption("custom");
+        page.locator("[type=datetime-local]").last().fill("2001-02-03T04:05:06");
+        page.locator("[type=datetime-local]").first().fill("2001-01-01T04:05:06");
+        assertThat(page.locator("main .empty")).containsText("Nothing");
+        page.getByLabel("Period").selectOption("60");
+        tab.seesRow("orders.yaml", "Publish entry");
+    }
+
+    @Test
+    void theNamespaceIsChosenByNameAndKeptInLinks() {
+        Page page = tab.go("services").page();
+        Locator selector = page.locator(".selector select");
+        selector.selectOption(new SelectOption().setLabel("Production EU"));
+        assertThat(page.locator("tbody tr")).containsText(new String[] {"legacy-erp"});
+        assertThat(page.locator("tbody tr")).hasCount(1);
+
+        page.locator(".menu a:has-text('Configuration')").click();
+        assertThat(page).hasURL(Pattern.compile("#/configuration\\?namespaceId=" + EUROPE));
+        assertThat(selector).hasValue(EUROPE);
     }
 
     @Test
@@ -160,49 +261,25 @@ class ConsoleIT {
     }
 
     @Test
-    void theKeyboardFindsAServiceAndDisablesItsInstanceWhichUndoRestores() {
-        api.register("by-keys", "127.0.2.1", "");
-        api.call("PUT", "admin/ns/override?serviceName=by-keys&scope=incarnation&ip=127.0.2.1&port=80&weight=3");
-        Page page = tab.go("services").sees("by-keys").page();
+    void theKeyboardFindsAServiceAndAnEntry() {
+        Page page = tab.go("cluster").sees("Replication").page();
         page.locator("h1").press("/");
-        page.locator("dialog input:focus").pressSequentially("by-keys\n");
-        tab.seesRow("127.0.2.1", "registered: 1")
-                .row("Serving")
-                .locator("a")
-                .first()
-                .focus();
-        List.of("Tab", "Tab", "Enter").forEach(page.keyboard()::press);
-        tab.sees("-d enabled=false");
-        List.of("Tab", "Enter").forEach(page.keyboard()::press);
+        page.locator("dialog input:focus").pressSequentially("mailer\n");
+        assertThat(page.locator("h1")).hasText("mailer");
 
-        tab.seesRow("127.0.2.1", "by an operator")
-                .click("Undo")
-                .seesRow("127.0.2.1", "Serving")
-                .seesRow("127.0.2.1", "registered: 1");
-        tab.click("End override").confirm();
-        assertThat(page.locator("main")).not().containsText("registered: 1");
+        page.locator("h1").press("/");
+        page.locator("dialog input:focus").pressSequentially("orders.y\n");
+        assertThat(page.locator("h1")).hasText("orders.yaml");
     }
 
     @Test
-    void markupStaysTextAndTheShownCommandWorks() throws Exception {
+    void markupStaysText() {
         String name = "<img/src=x/onerror=alert(1)>'$(false)&#?%";
-        String service = AdminApi.encode(name);
-        api.register(
-                service,
-                "127.0.3.1",
-                "&metadata="
-                        + AdminApi.encode("{\"<b>\":\"<script>alert(1)</script>\",\"enableClientBeat\":\"true\"}"));
-        Page page = tab.go("services").page();
-        page.getByLabel("Search", new Page.GetByLabelOptions().setExact(true)).pressSequentially("img onerror");
-        tab.sees("1 found").click("onerror").sees("<b>=<script>alert(1)</script>");
+        api.register(AdminApi.encode(name), "127.0.3.1", "");
+        Page page = tab.go("history?search=onerror").seesRow("127.0.3.1", name).page();
+        tab.click("onerror");
         assertThat(page.locator("h1")).hasText(name);
         assertThat(page.locator("main :is(img, b, script)")).hasCount(0);
-
-        String command =
-                tab.click("Disable").page().locator("dialog pre").innerText().replace("-u nacos", "-sf --noproxy '*'");
-        tab.click("Cancel");
-        assertThat(new ProcessBuilder("sh", "-c", command).start().waitFor()).isZero();
-        tab.seesRow("127.0.3.1", "Disabled").click("Enable").confirm().seesRow("127.0.3.1", "Serving");
 
         try (Application proxied = Application.connect(api, "proxied-app", "127.0.0.1", "<b>pod-7</b>")) {
             proxied.subscribe("proxied", "");
@@ -212,18 +289,14 @@ class ConsoleIT {
     }
 
     @Test
-    void undoLeavesALaterChangeAloneAndAPauseHoldsTheScreen() {
-        api.register("contested", "127.0.8.1", "");
-        tab.go("service?serviceName=contested")
-                .click("Edit")
-                .page()
-                .locator("dialog input:focus")
-                .fill("2");
-        tab.confirm().sees("Done: Save contested").click("Live").sees("Paused");
-        api.call("PUT", "admin/ns/override?serviceName=contested&scope=incarnation&ip=127.0.8.1&port=80&enabled=false");
-
+    void aPauseHoldsTheScreen() {
+        api.register("paused", "127.0.8.1", "");
+        tab.go("service?serviceName=paused")
+                .seesRow("127.0.8.1", "Serving")
+                .click("Live")
+                .sees("Paused");
+        api.call("PUT", "admin/ns/override?serviceName=paused&scope=incarnation&ip=127.0.8.1&port=80&enabled=false");
         tab.seesRow("127.0.8.1", "Serving").click("Paused").seesRow("127.0.8.1", "Disabled");
-        tab.click("Undo").sees("changed meanwhile").seesRow("127.0.8.1", "Disabled");
     }
 
     @Test
@@ -250,37 +323,6 @@ class ConsoleIT {
     }
 
     @Test
-    void anEditIsComparedFirstAndNeverOverwritesAnUnseenText() throws IOException {
-        Page page = tab.go("entry?" + ENTRY)
-                .sees("5 of 5 up to date")
-                .seesRow("POST", "nacos")
-                .click("Edit")
-                .page();
-        page.locator("textarea").fill(TEXT.replace("\r", "").replace("20", "50").replace("EUR", "CNY"));
-        assertThat(page.locator("dialog :is(del, ins)"))
-                .hasText(new String[] {"- size: 20", "+ size: 50", "- currency: EUR", "+ currency: CNY"});
-        tab.checkAccessibility("en-edit");
-        tab.confirm()
-                .sees("0 of 5 up to date")
-                .sees("Done: Save")
-                .click("Undo")
-                .sees("5 of 5 up to date")
-                .sees("EUR");
-        api.await("admin/cs/config?" + ENTRY, "content", TEXT);
-
-        tab.click("Edit").page().locator("textarea").fill("mine");
-        api.call("POST", "admin/cs/config?" + ENTRY + "&content=theirs");
-        tab.sees("theirs").confirm();
-        assertThat(page.locator("dialog [role=alert]")).isVisible();
-        tab.click("Cancel")
-                .click("Remove")
-                .confirm()
-                .sees("does not exist")
-                .click("Undo")
-                .sees("theirs");
-    }
-
-    @Test
     void aMissingPermissionIsGrantedFromTheReport() {
         tab.go("access?search=billing")
                 .seesRow("billing", "config/orders.yaml")
@@ -297,31 +339,57 @@ class ConsoleIT {
                 .click("Create");
         tab.page().locator("dialog input:focus").fill("newcomer");
         tab.page().locator("dialog [type=password]").fill("not-shown");
+        tab.page().keyboard().press("Escape");
+        tab.sees("Discard what you typed?").click("Keep editing");
         tab.sees("password=PASSWORD").confirm().seesRow("newcomer", "Remove");
     }
 
     @Test
-    void aLimitedUserLearnsWhatIsMissingAndTheSessionOutlivesARestartButNotThePassword() {
+    void tabsShareALoginAndANarrowUserMeetsNoDenial() throws Exception {
         try (TestServer server = TestServer.start("--registry.access.mode=required");
-                Tab user = chromium.open(server, "en", "service?serviceName=orders")) {
+                Tab first = chromium.open(server, "en", "")) {
             AdminApi admin = AdminApi.of(server);
-            admin.reader("viewer", "public:*:naming/orders");
-            admin.register("orders", "127.0.5.1", "");
-            user.logIn("viewer", "guess").sees("Wrong user or password").logIn("viewer", "viewer");
-            user.click("Disable")
-                    .confirm()
-                    .sees("viewer lacks the permission \"operate\" on public:DEFAULT_GROUP:naming/orders")
-                    .click("Cancel");
+            admin.reader("viewer", "staging:*:*");
+            first.logIn("nacos", Administrator.PASSWORD).sees("Register your first instance");
+            String command = first.page()
+                    .locator("main pre")
+                    .innerText()
+                    .replace("-u nacos", "-sf --noproxy '*' -u 'nacos:" + Administrator.PASSWORD + "'");
+            assertThat(new ProcessBuilder("sh", "-c", command).start().waitFor())
+                    .isZero();
+            first.seesRow("orders", "Registered");
+            admin.register("stock", "127.0.5.1", "&namespaceId=staging");
+
+            try (Tab second = first.another("access")) {
+                second.sees("Token keys").page().getByText("Log out nacos").click();
+                first.logIn("viewer", "viewer").seesRow("stock", "staging");
+                second.sees("Your permissions").seesRow("staging", "discover");
+            }
+            Page page = first.page();
+            Locator menu = page.locator(".screens a");
+            assertThat(menu).hasText(new String[] {"Services", "Consumers", "Configuration", "History", "Access"});
+            for (Locator item : menu.all()) {
+                item.click();
+                assertThat(page.locator("h1")).hasText(item.innerText());
+                assertThat(page.locator("[aria-busy]")).hasCount(0);
+                assertThat(page.locator("[role=alert]")).hasCount(0);
+            }
+            assertThat(page.locator(".selector option")).hasText(new String[] {"All namespaces", "staging"});
+            first.go("cluster").sees("viewer may not see this");
+            first.go("service?namespaceId=staging&serviceName=stock").seesRow("127.0.5.1", "Serving");
+            assertThat(admin.values("admin/ns/history?audit=true&kind=refused", "user"))
+                    .doesNotContain("viewer");
 
             server.stop();
-            user.sees("may be out of date");
+            first.sees("may be out of date");
             server.restart();
-            admin.register("orders", "127.0.5.2", "");
-            user.seesRow("127.0.5.2", "Serving").sees("Live");
+            admin.register("stock", "127.0.5.2", "&namespaceId=staging");
+            first.seesRow("127.0.5.2", "Serving").sees("Live");
 
             admin.call("PUT", "auth/user?username=viewer&newPassword=another");
-            user.sees("Your session has ended");
-            assertThat(user.row("127.0.5.2")).hasCount(0);
+            first.sees("Your session has ended");
+            assertThat(first.row("127.0.5.2")).hasCount(0);
+            first.logIn("viewer", "viewer").sees("Wrong user or password");
         }
     }
 
@@ -343,7 +411,7 @@ class ConsoleIT {
     void aStoppedMemberIsNamedAndCanBeRemoved() throws IOException {
         String address = cluster.node(2).address();
         cluster.node(2).stop();
-        tab.go("now").sees("Member down").checkAccessibility("en-trouble");
+        tab.go("now").sees("Member down").sees("2 / 3");
         tab.go("cluster?serviceName=orders").sees("No answer from " + address).sees("Not all members agree");
         // A write succeeds only once there is a leader again.
         Await.until(

@@ -22,11 +22,30 @@ public final class Tab implements AutoCloseable {
                 .flatMap(rule => rule.nodes.map(node => `${rule.id} ${node.target}: ${node.failureSummary}`))""";
     private static final List<String> WCAG = List.of("wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa");
 
+    /** Finds what sticks out sideways, and words that are split between lines. Texts in a fixed font may break anywhere. */
+    private static final String MISFITS = """
+            () => {
+              const found = [document.documentElement, ...document.querySelectorAll('dialog, .scroll')]
+                  .filter(each => each.scrollWidth > each.clientWidth).map(each => `${each.localName} is too wide`);
+              const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT), range = new Range();
+              for (let node; node = texts.nextNode(); ) {
+                if (getComputedStyle(node.parentElement).fontFamily.includes('monospace')) continue;
+                for (const word of node.data.matchAll(/[a-z]{2,20}/gi)) {
+                  range.setStart(node, word.index);
+                  range.setEnd(node, word.index + word[0].length);
+                  if (new Set([...range.getClientRects()].map(box => box.top)).size > 1) found.push(`${word} is split`);
+                }
+              }
+              return found;
+            }""";
+
     private final Page page;
+    private final String root;
     private final List<String> errors = new ArrayList<>();
 
     Tab(Page page, String root, String screen) {
         this.page = page;
+        this.root = root;
         page.onPageError(errors::add);
         page.onConsoleMessage(message -> {
             if (message.type().equals("error") && !message.text().startsWith("Failed to load resource")) {
@@ -43,6 +62,11 @@ public final class Tab implements AutoCloseable {
 
     public Page page() {
         return page;
+    }
+
+    /** Opens another tab of the same browser profile. */
+    Tab another(String screen) {
+        return new Tab(page.context().newPage(), root, screen);
     }
 
     /** Follows a link without reloading. */
@@ -110,9 +134,18 @@ public final class Tab implements AutoCloseable {
         }
     }
 
+    /** Checks that the screen fits this width, and keeps the width. */
+    void checkLayout(String name, int width) {
+        page.setViewportSize(width, 800);
+        ((List<?>) Objects.requireNonNull(page.evaluate(MISFITS))).forEach(misfit -> errors.add(name + " " + misfit));
+    }
+
     @Override
     public void close() {
         page.close();
+        if (page.context().pages().isEmpty()) {
+            page.context().close();
+        }
         Assertions.assertThat(errors).isEmpty();
     }
 }
