@@ -1,9 +1,9 @@
 // Two texts side by side. Equal lines are folded, and what is shown is bounded.
-import {html, nothing, render} from '../lit.js';
+import {html, render} from '../lit.js';
 import {language, t} from '../text.js';
 import {button} from '../ui.js';
 import {align} from './align.js';
-import {END_NAMES} from './line-ends.js';
+import {END_NAMES, linesOf} from './line-ends.js';
 
 const CONTEXT = 3;
 /** Shown at first, and with each click for more. */
@@ -12,9 +12,8 @@ const WORD_EDITS_MAX = 60;
 const PIECES_MAX = 80;
 const EQUAL_CHARS_MAX = 300;
 const CHANGED_CHARS_MAX = 2_000;
-const LINE = /[^\r\n]*(?:\r\n|\r|\n)|[^\r\n]+/g;
 const WORD = /\r\n|\w+| +|[^]/gu;
-const UNSEEN = /(\r\n|(?!\t)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}])/u;
+const UNSEEN = /\r\n|(?!\t)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
 /** @typedef {{before: string, after: string, beforeLabel: string, afterLabel: string, language: string}} Sides */
 /** @typedef {{text: string, changed: boolean}} Piece */
@@ -45,7 +44,7 @@ customElements.define('text-diff', TextDiff);
 
 /** @param {Sides} sides @param {HTMLElement} host */
 function show({before, after, beforeLabel, afterLabel}, host) {
-  const [a, b] = [before.match(LINE) ?? [], after.match(LINE) ?? []];
+  const [a, b] = [linesOf(before), linesOf(after)];
   const pairs = align(a, b);
   const changes = pairs.filter(([i, j]) => a[i] !== b[j]);
   const [removed, added] = [changes.filter(([i]) => i >= 0).length, changes.filter(([, j]) => j >= 0).length];
@@ -154,9 +153,8 @@ function clipped({text, changed}) {
 
 /** Names the characters that have no shape. @param {string} text */
 function visible(text) {
-  return text.split(UNSEEN).map((part, index) => {
-    if (index % 2 === 0) return part || nothing;
-    const code = part.codePointAt(0)?.toString(16).toUpperCase().padStart(4, '0');
-    return html`<small>${END_NAMES[part] ?? `U+${code}`}</small>`;
+  return text.replace(UNSEEN, unseen => {
+    const code = unseen.codePointAt(0)?.toString(16).toUpperCase().padStart(4, '0');
+    return `‹${END_NAMES[unseen] ?? `U+${code}`}›`;
   });
 }

@@ -1,16 +1,18 @@
-// Changes of configuration entries. Writes are compare-and-set, so they never overwrite an unseen text.
-/** @import {Call, Params} from '../types.js' */
-/** @import {Entry} from '../types/entry.js' */
-/** @import {Field} from '../action.js' */
-import {propose} from '../action.js';
+// What the screens about one configuration entry share. Writes are compare-and-set, so they never overwrite an unseen text.
+/** @import {Call, Params, Result} from '../types.js' */
+/** @import {Entry, Key} from '../types/entry.js' */
 import {get} from '../api.js';
+import {html} from '../lit.js';
+import {once, watch} from '../live.js';
+import {namespaceName} from '../namespaces.js';
+import {chosenNamespace, link, route} from '../route.js';
 import {t} from '../text.js';
-import {sideBySide} from './diff.js';
+import {tabs} from '../ui.js';
 
 const PATH = 'admin/cs/config';
-const TYPES = ['text', 'yaml', 'properties', 'json', 'xml', 'html', 'toml'];
 /** Matches no text, so the write succeeds only if the entry does not exist. */
-const ABSENT = '0';
+export const ABSENT = '0';
+const LISTENERS_NAMED = 6;
 
 /** @param {Partial<Entry>} entry */
 export const entryKey = ({namespaceId, groupName, dataId}) => ({namespaceId, groupName, dataId});
@@ -20,81 +22,82 @@ export function configPermission(action, {namespaceId, groupName = '*', dataId =
   return t('permissionOn', action, `${namespaceId}:${groupName}:config/${dataId}`);
 }
 
-/** @returns {Field[]} */
-function textFields(type = 'yaml', content = '') {
-  return [
-    {name: 'type', label: t('type'), value: type, options: [...new Set([...TYPES, type])].map(each => [each, each])},
-    {name: 'content', label: t('text'), type: 'textarea', value: content},
-  ];
+/** @returns {Key} */
+export function chosenEntry() {
+  const {groupName = 'DEFAULT_GROUP', dataId = ''} = route().params;
+  return {namespaceId: chosenNamespace(), groupName, dataId};
 }
 
-/** @param {Partial<Entry>} entry @param {Params} changes @returns {Call} */
-function publish(entry, changes) {
-  const {type, appName, encryptedDataKey, content} = entry;
-  return {
-    method: 'POST',
-    path: PATH,
-    params: {...entryKey(entry), type, appName, encryptedDataKey, content, ...changes},
-  };
+/** @param {Key} key */
+export const place = ({namespaceId, groupName}) => `${namespaceName(namespaceId)} / ${groupName}`;
+
+/** The breadcrumbs up to the list, or up to an entry. @param {Key} [key] @returns {[string, string][]} */
+export function trailTo(key) {
+  /** @type {[string, string]} */
+  const list = [t('configuration'), link('configuration')];
+  return key ? [list, [key.dataId, link('entry', key)]] : [list];
 }
 
-/** The server's comparison accepts any MD5 for a removed entry, and a removal compares nothing. @param {Entry} entry */
-function guard(entry) {
+/** @param {Result<Entry>} result @returns {Result<Entry | null>} */
+const orAbsent = result => (result.failure?.status === 404 ? {data: null} : result);
+
+/** Returns null as the data of an absent entry. @param {Key} key */
+export const readEntry = async key => orAbsent(await get(PATH, entryKey(key)));
+
+/** Follows an entry and its listeners. The text may be too long for the stream, so it is fetched again after each write. @param {Key} key */
+export function followEntry(key) {
+  const listeners = watch('admin/cs/config/listeners', key);
+  return {listeners, entry: orAbsent(once(PATH, key, {version: listeners.data?.entryId}))};
+}
+
+/** @param {Key} key @param {Params} params @returns {Call} */
+export const publish = (key, params) => ({method: 'POST', path: PATH, params: {...entryKey(key), ...params}});
+
+/** Writes an entry as it was. @param {Entry} entry @param {string} casMd5 */
+export function republish(entry, casMd5) {
+  const {type, appName, encryptedDataKey, content, desc = null, configTags = null} = entry;
+  return publish(entry, {type, appName, encryptedDataKey, content, desc, configTags, casMd5});
+}
+
+/** All that a write replaces. @param {Entry | null} [entry] */
+export const stateOf = entry =>
+  entry ? JSON.stringify([entry.md5, entry.type, entry.desc, entry.configTags, entry.encryptedDataKey]) : '';
+
+/**
+ * The server compares only texts, accepts any MD5 for a removed entry, and compares nothing in a removal.
+ * @param {Key} key @param {Entry | null} seen
+ */
+export function guard(key, seen) {
   async function read() {
-    const {data, failure} = await get(PATH, entryKey(entry));
-    return failure?.status === 404 ? {} : {data: data?.id, failure};
+    const {data, failure} = await readEntry(key);
+    return {data: stateOf(data), failure};
   }
-  return {seen: entry.id, read};
+  return {seen: stateOf(seen), read};
 }
+
+/** Names those whom a write will reach. @param {Key} key */
+export function audience(key) {
+  const {data, failure, unreachable} = watch('admin/cs/config/listeners', entryKey(key));
+  if (!data) return html`<p>${t(failure ? 'listenersUnknown' : 'loading')}</p>`;
+  const {totalCount, pageItems} = data.listeners;
+  const named = pageItems.slice(0, LISTENERS_NAMED);
+  return html`<p>
+    ${totalCount ? t('listenersReached', totalCount) : t('noListeners')}
+    ${named.map(({application, ip}) => html`<span class="tag">${application} ${ip}</span>`)}
+    ${totalCount > named.length ? t('andMore', totalCount - named.length) : ''}
+    ${unreachable && t('unreachable', unreachable.join(', '))}
+  </p>`;
+}
+
+/** @param {Key} key */
+export const entryTabs = key =>
+  tabs(
+    [
+      [t('entryOverview'), link('entry', key)],
+      [t('versions'), link('versions', key)],
+    ],
+    link(route().screen, key),
+  );
 
 /** @param {string} namespaceId */
-export function createEntry(namespaceId) {
-  propose({
-    title: t('create'),
-    need: configPermission('operate', {namespaceId}),
-    fields: [
-      {name: 'dataId', label: t('dataId')},
-      {name: 'groupName', label: t('group'), value: 'DEFAULT_GROUP'},
-      ...textFields(),
-    ],
-    effect: () => t('createEntryEffect', namespaceId),
-    calls: values => publish({namespaceId}, {...values, casMd5: ABSENT}),
-  });
-}
-
-/** @param {Entry} entry */
-export function editEntry(entry) {
-  // A text area turns CRLF into LF.
-  const text = (edited = '') =>
-    edited !== entry.content && entry.content.includes('\r\n') ? edited.replace(/\r?\n/g, '\r\n') : edited;
-  propose({
-    title: t('save'),
-    subject: entry.dataId,
-    need: configPermission('operate', entry),
-    fields: textFields(entry.type, entry.content),
-    guard: guard(entry),
-    effect: ({content}) => [
-      t('saveEntryEffect'),
-      sideBySide(entry.content, text(content), {beforeLabel: t('storedText'), afterLabel: t('yourText')}),
-    ],
-    calls: ({type, content}) => publish(entry, {type, content: text(content), casMd5: entry.md5}),
-    undo: async ({content}) => {
-      const {data} = await get(PATH, entryKey(entry));
-      return publish(entry, {casMd5: data?.content === text(content) ? data.md5 : ABSENT});
-    },
-  });
-}
-
-/** @param {Entry} entry */
-export function removeEntry(entry) {
-  propose({
-    title: t('remove'),
-    subject: entry.dataId,
-    need: configPermission('operate', entry),
-    dangerous: true,
-    guard: guard(entry),
-    effect: () => t('removeEntryEffect'),
-    calls: () => ({method: 'DELETE', path: PATH, params: entryKey(entry)}),
-    undo: () => publish(entry, {casMd5: ABSENT}),
-  });
-}
+export const createEntry = namespaceId => location.assign(link('edit', {namespaceId}));

@@ -6,6 +6,9 @@ const END = /\r\n|\r|\n/g;
 /** @type {Record<string, string>} */
 export const END_NAMES = {'\r\n': 'CRLF', '\r': 'CR', '\n': 'LF'};
 
+/** Returns the lines with their ends. @param {string} text @returns {string[]} */
+export const linesOf = text => text.match(/[^\r\n]*(?:\r\n|\r|\n)|[^\r\n]+/g) ?? [];
+
 export class LineEnds {
   #lines;
   #ends;

@@ -1,100 +1,156 @@
-import {html} from '../lit.js';
-import {once, watch} from '../live.js';
-import {configPermission, editEntry, removeEntry} from '../parts/editor.js';
-import {audit, caller} from '../parts/events.js';
-import {link, listing, route} from '../route.js';
-import {t, time} from '../text.js';
+/** @import {Responses, Result} from '../types.js' */
+/** @import {Entry, Key} from '../types/entry.js' */
+import {propose} from '../action.js';
+import {html, nothing} from '../lit.js';
+import {watch} from '../live.js';
+import {findDraft, isEdited} from '../parts/drafts.js';
+import {
+  ABSENT,
+  audience,
+  chosenEntry,
+  configPermission,
+  entryKey,
+  entryTabs,
+  followEntry,
+  guard,
+  place,
+  republish,
+  trailTo,
+} from '../parts/editor.js';
+import {linesOf} from '../parts/line-ends.js';
+import {link, listing} from '../route.js';
+import {t} from '../text.js';
 import {
   addressLink,
+  ago,
   badge,
   button,
   card,
   filter,
   heading,
+  icon,
   linkButton,
   loaded,
-  notice,
   mergedPager,
+  notice,
   progress,
   table,
 } from '../ui.js';
 
+/** A browser lays out all of a text, but the editor only what is in view. */
+const SHOWN_CHARS_MAX = 50_000;
+const SHOWN_LINES_MAX = 1_000;
+
 export function view() {
-  const {namespaceId = 'public', groupName = 'DEFAULT_GROUP', dataId = ''} = route().params;
-  const key = {namespaceId, groupName, dataId};
+  const key = chosenEntry();
   const need = configPermission('discover', key);
-  const listeners = watch('admin/cs/config/listeners', key, listing());
-  // The text may be too long for the stream. It is fetched again after each write.
-  const result = once('admin/cs/config', key, {version: listeners.data?.entryId});
-  const entry = result.data;
+  const {entry, listeners: all} = followEntry(key);
+  const {data} = entry;
   return [
     heading(
-      dataId || t('configuration'),
-      `${namespaceId} / ${groupName}`,
-      entry && [button(t('edit'), () => editEntry(entry), 'primary'), button(t('remove'), () => removeEntry(entry))],
-    ),
-    result.failure?.status === 404
-      ? notice('plain', t('noEntry'))
-      : loaded(
-          result,
-          data =>
-            card(
-              t('text'),
-              html`<pre class="text" tabindex="0">${data.content}</pre>`,
-              `${data.type} · ${t('changedAt', time(data.modifyTime))}`,
-            ),
-          need,
-        ),
-    card(
-      t('listeners'),
-      loaded(
-        listeners,
-        data => [
-          table(
-            data.listeners.pageItems.map((row, index) => ({...row, index})),
-            [
-              {
-                title: t('application'),
-                sort: 'application',
-                cell: row => html`${row.application}<small>${row.protocol}</small>`,
-              },
-              {title: t('address'), sort: 'address', cell: addressLink},
-              {
-                title: t('state'),
-                sort: 'state',
-                cell: row => (row.current ? badge('good', t('upToDate')) : badge('bad', t('behind'))),
-              },
-              {title: t('member'), sort: 'member', cell: row => row.member},
-            ],
-          ),
-          mergedPager(data.listeners),
-        ],
-        need,
-      ),
-      [
-        listeners.data && progress(listeners.data.listeners.totalCount, listeners.data.behind),
-        filter('search', t('search')),
+      key.dataId || t('configuration'),
+      place(key),
+      data && [
+        button([icon('remove'), t('remove')], () => remove(data)),
+        linkButton([icon('edit'), t('edit')], link('edit', key), 'primary'),
       ],
+      trailTo(),
     ),
-    audit() ? changes(`${namespaceId}@@${groupName}@@${dataId}`) : notice('plain', t('callersHidden')),
+    entryTabs(key),
+    isEdited(findDraft(key))
+      ? notice('warn', [t('editsKept', key.dataId), linkButton(t('continueEditing'), link('edit', key))])
+      : nothing,
+    loaded(
+      entry,
+      found =>
+        found
+          ? [facts(found, all), text(found)]
+          : notice('plain', [t('noEntry'), linkButton(t('create'), link('edit', key))]),
+      need,
+    ),
+    entry.failure ? nothing : listeners(key, need),
   ];
 }
 
-/** @param {string} detail */
-function changes(detail) {
+/** @param {Entry} entry @param {Result<Responses['admin/cs/config/listeners']>} listeners */
+function facts(entry, {data}) {
+  const change = watch('admin/cs/history/list', {...entryKey(entry), pageSize: 1}).data?.pageItems[0];
+  const by = change?.modifyTime === entry.modifyTime && change.srcUser;
+  const total = data?.listeners.totalCount ?? 0;
+  /** @param {string} name @param {unknown} value */
+  const fact = (name, value, kind = '') =>
+    value
+      ? html`<div class=${kind}>
+          <dt>${name}</dt>
+          <dd>${value}</dd>
+        </div>`
+      : nothing;
+  return html`<dl class="card entry-facts">
+    ${fact(t('listeners'), data && html`<div role="status">${total ? progress(total, data.behind) : t('noListeners')}</div>`)}
+    ${fact(t('modified'), html`${ago(entry.modifyTime)}${by ? ` · ${by}` : ''}`)} ${fact(t('type'), entry.type)}
+    ${fact(t('application'), entry.appName)}
+    ${fact(
+      t('tags'),
+      entry.configTags?.split(',').map(tag => html`<span class="tag">${tag}</span>`),
+    )}
+    ${fact(t('description'), entry.desc, 'about')}
+  </dl>`;
+}
+
+/** @param {Entry} entry */
+function text({content}) {
+  const lines = linesOf(content.slice(0, SHOWN_CHARS_MAX)).slice(0, SHOWN_LINES_MAX);
+  const rest = content.length - lines.join('').length;
+  return card(t('text'), [
+    html`<pre class="entry-text" tabindex="0">${lines.map(line => html`<span>${line}</span>`)}</pre>`,
+    rest > 0 ? html`<small>${t('restInEditor', rest)}</small>` : nothing,
+  ]);
+}
+
+/** @param {Key} key @param {string} need */
+function listeners(key, need) {
+  const result = watch('admin/cs/config/listeners', {...key, pageSize: 20}, listing());
   return card(
-    t('changes'),
-    loaded(watch('admin/ns/history', {audit: true, detail, limit: 10}), ({entries, next}) =>
-      table(
-        entries,
-        [
-          {title: t('time'), cell: ({event}) => time(event.atMillis)},
-          {title: t('by'), cell: ({event}) => caller(event)},
-          {title: t('event'), cell: ({event}) => event.cause},
-        ],
-        {empty: t(next ? 'noneYet' : 'noRows')},
-      ),
+    t('listeners'),
+    loaded(
+      result,
+      data => [
+        table(
+          data.listeners.pageItems.map((row, index) => ({...row, index})),
+          [
+            {
+              title: t('application'),
+              sort: 'application',
+              cell: row => html`${row.application}<small>${row.protocol}</small>`,
+            },
+            {title: t('address'), sort: 'address', cell: addressLink},
+            {
+              title: t('state'),
+              sort: 'state',
+              cell: row => (row.current ? badge('good', t('upToDate')) : badge('bad', t('behind'))),
+            },
+            {title: t('member'), sort: 'member', cell: row => row.member},
+          ],
+          {empty: t(listing().search ? 'noRows' : 'noListeners')},
+        ),
+        mergedPager(data.listeners),
+      ],
+      need,
     ),
-    linkButton(t('history'), link('history', {search: detail})),
+    filter('search', t('search')),
   );
+}
+
+/** @param {Entry} entry */
+function remove(entry) {
+  propose({
+    title: t('remove'),
+    subject: entry.dataId,
+    need: configPermission('operate', entry),
+    dangerous: true,
+    guard: guard(entry, entry),
+    effect: () => [html`<p>${t('removeEntryEffect')}</p>`, audience(entry)],
+    calls: () => ({method: 'DELETE', path: 'admin/cs/config', params: entryKey(entry)}),
+    undo: () => republish(entry, ABSENT),
+  });
 }

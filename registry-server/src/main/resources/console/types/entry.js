@@ -1,13 +1,27 @@
-// The responses about one configuration entry, for the type checker.
+// The responses about one configuration entry and its versions, for the type checker.
 /** @import {Page} from '../types.js' */
 
 /**
- * @typedef {{namespaceId: string, groupName: string, dataId: string, type: string, md5: string, appName: string,
- *   id: string, encryptedDataKey: string, modifyTime: number, content: string}} Entry
+ * @typedef {{namespaceId: string, groupName: string, dataId: string}} Key
+ * @typedef {{type: string, desc?: string, configTags?: string}} Details
+ * @typedef {Key & Details & {md5: string, appName: string, id: string, encryptedDataKey: string, modifyTime: number,
+ *   content: string}} Entry
+ * @typedef {Key & {id: string, opType: string, md5: string, type: string, extInfo: string, srcUser: string | null,
+ *   srcIp: string, modifyTime: number}} Change It holds the first text of an entry, or the text that it has replaced.
+ * @typedef {{valid: boolean, line: number, column: number, message: string}} Verdict
+ * @typedef {{groupName: string, dataId: string, action: 'restore' | 'change' | 'delete' | 'unknown', nid?: string,
+ *   currentMd5?: string}} RewindStep
+ * @typedef {{namespaceId: string, atMillis: number, token: string, complete: boolean, deletionsKnown: boolean,
+ *   restoreCount: number, changeCount: number, deleteCount: number, unknownCount: number,
+ *   entries: Page<RewindStep>}} Rewind
  * @typedef {{
  *   'admin/cs/config': Entry,
  *   'admin/cs/config/listeners': {entryId: string, behind: number,
  *     listeners: Page<{ip: string, application: string, protocol: string, member: string, current: boolean}>},
+ *   'admin/cs/history': Change & {content: string},
+ *   'admin/cs/history/list': Page<Change>,
+ *   'admin/cs/history/deleted': Page<Change>,
+ *   'admin/cs/history/rewind': Rewind,
  * }} Responses
  */
 

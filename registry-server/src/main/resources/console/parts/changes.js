@@ -1,0 +1,70 @@
+// Recorded changes of configuration entries: who made them, what they changed, and how to take them back.
+/** @import {Result} from '../types.js' */
+/** @import {Change, Details, Entry, Key} from '../types/entry.js' */
+import {propose} from '../action.js';
+import {html, nothing} from '../lit.js';
+import {once} from '../live.js';
+import {link} from '../route.js';
+import {t} from '../text.js';
+import {loaded} from '../ui.js';
+import {sideBySide} from './diff.js';
+import {audience, configPermission, entryKey, guard} from './editor.js';
+
+/** @typedef {Details & {content: string}} Text */
+
+const DETAILS = /** @type {const} */ ([
+  ['type', 'type'],
+  ['desc', 'description'],
+  ['configTags', 'tags'],
+]);
+
+/** @param {Change} change */
+export const author = ({srcUser, srcIp}) => html`${srcUser ?? t('anonymous')}<small class="address">${srcIp}</small>`;
+
+/** Reads the text that a change holds. @param {Key} key @param {string} nid @returns {Result<Text>} */
+export function heldText(key, nid) {
+  const {data, failure} = once('admin/cs/history', {...entryKey(key), nid});
+  if (!data) return {failure};
+  const {c_desc: desc, config_tags: configTags} = JSON.parse(data.extInfo);
+  return {data: {content: data.content, type: data.type, desc, configTags}};
+}
+
+/**
+ * Compares the details and texts of two entries; null stands for an absent one.
+ * @param {Text | null} before @param {Text | null} after @param {string} beforeLabel @param {string} afterLabel
+ */
+export function comparison(before, after, beforeLabel, afterLabel) {
+  /** @param {string | undefined} value */
+  const shown = value => value || t('notSet');
+  const details = DETAILS.map(([name, label]) =>
+    !before || !after || (before[name] ?? '') === (after[name] ?? '')
+      ? nothing
+      : html`<p class="detail">${t(label)} <del>${shown(before[name])}</del> → <ins>${shown(after[name])}</ins></p>`,
+  );
+  return [details, sideBySide(before?.content ?? '', after?.content ?? '', {beforeLabel, afterLabel})];
+}
+
+/** Stores the text of a change again. @param {Key} key @param {string} nid @param {Entry | null} present */
+export function rollBack(key, nid, present) {
+  propose({
+    title: t(present ? 'rollBack' : 'restoreEntry'),
+    subject: key.dataId,
+    need: configPermission('operate', key),
+    guard: guard(key, present),
+    ready: () => Boolean(heldText(key, nid).data),
+    effect: () => [
+      loaded(
+        heldText(key, nid),
+        text => comparison(present, text, t(present ? 'storedText' : 'absentEntry'), t('afterwards')),
+        configPermission('discover', key),
+      ),
+      audience(key),
+    ],
+    calls: () => ({
+      method: 'POST',
+      path: 'admin/cs/history/rollback',
+      params: {...entryKey(key), nid, casMd5: present?.md5 ?? null},
+    }),
+    done: () => location.assign(link('entry', entryKey(key))),
+  });
+}

@@ -1,0 +1,40 @@
+import {html} from '../lit.js';
+import {watch} from '../live.js';
+import {author, rollBack} from '../parts/changes.js';
+import {configurationTabs} from '../parts/configuration-tabs.js';
+import {configPermission, entryKey} from '../parts/editor.js';
+import {chosenNamespace, link, route} from '../route.js';
+import {t} from '../text.js';
+import {ago, button, card, heading, loaded, pager, table} from '../ui.js';
+
+export function view() {
+  const namespaceId = chosenNamespace();
+  const deleted = watch('admin/cs/history/deleted', {namespaceId, pageSize: 50}, {pageNo: route().params.pageNo});
+  return [
+    heading(t('configuration'), t('deletedLead')),
+    configurationTabs(),
+    loaded(
+      deleted,
+      page =>
+        card(t('found', page.totalCount), [
+          table(
+            page.pageItems,
+            [
+              {title: t('dataId'), cell: row => html`<a href=${link('versions', entryKey(row))}>${row.dataId}</a>`},
+              {title: t('group'), cell: row => row.groupName},
+              {title: t('deletedAt'), cell: row => ago(row.modifyTime)},
+              {title: t('by'), cell: author},
+              {
+                title: t('actions'),
+                kind: 'actions',
+                cell: row => button(t('restoreEntry'), () => rollBack(row, row.id, null)),
+              },
+            ],
+            {key: row => row.id, empty: t('noDeleted')},
+          ),
+          pager(page),
+        ]),
+      configPermission('discover', {namespaceId}),
+    ),
+  ];
+}

@@ -1,0 +1,360 @@
+// The editor of one entry. Without a data id in the link, it creates one.
+/** @import {Failure, Result} from '../types.js' */
+/** @import {Entry, Key, Verdict} from '../types/entry.js' */
+/** @import {Draft} from '../parts/drafts.js' */
+import {announce, propose} from '../action.js';
+import {send} from '../api.js';
+import {html, keyed, nothing} from '../lit.js';
+import {refresh} from '../live.js';
+import {namespaceName} from '../namespaces.js';
+import {comparison} from '../parts/changes.js';
+import {Code} from '../parts/code.js';
+import {dropDraft, edits, findDraft, isEdited, rebase, startDraft, tidy} from '../parts/drafts.js';
+import {
+  ABSENT,
+  audience,
+  chosenEntry,
+  configPermission,
+  followEntry,
+  guard,
+  place,
+  publish,
+  readEntry,
+  republish,
+  stateOf,
+  trailTo,
+} from '../parts/editor.js';
+import {formatOf, hasSyntaxCheck, typeByExtension, TYPES} from '../parts/formats.js';
+import {link, redraw, route} from '../route.js';
+import {t, time} from '../text.js';
+import {badge, button, card, failed, heading, linkButton, loaded, notice, valueOf} from '../ui.js';
+
+const PAUSE_MILLIS = 600;
+/** A longer text is checked only when it is saved. */
+const CHECKED_WHILE_TYPING_MAX = 100_000;
+
+/**
+ * What the screen knows of a draft.
+ * @typedef {object} Work
+ * @property {Draft} draft
+ * @property {Code} code
+ * @property {string} settled The text at the last pause in the typing.
+ * @property {number} [timer]
+ * @property {Result<Verdict>} [syntax]
+ * @property {{failure?: Failure, bySyntax?: boolean}} [stopped] Why the last save did not get to its dialog.
+ * @property {boolean} [named] Whether a save has looked up the name of a new entry, which is followed from then on.
+ * @property {boolean} [busy]
+ * @property {HTMLDialogElement | null} [dialog] That of the last save.
+ */
+
+/** @type {WeakMap<Draft, Work>} */
+const works = new WeakMap();
+/** @type {{draft: Draft, key: Key} | undefined} */
+let shown;
+/** The draft that the user has left, and was told of. @type {Draft | undefined} */
+let reminded;
+
+export function view() {
+  remindOfEdits();
+  const key = chosenEntry();
+  let draft = findDraft(key);
+  const follows = key.dataId || draft?.base || (draft && works.get(draft)?.named);
+  /** @type {Result<Entry | null>} */
+  const present = follows ? followEntry(draft?.key ?? key).entry : {data: null};
+  const theirs = present.data;
+  const differs = () => theirs !== undefined && stateOf(theirs) !== stateOf(draft?.base);
+  if (theirs !== undefined && (!draft || (key.dataId && differs() && !isEdited(draft))))
+    draft = startDraft(key, theirs);
+  const trail = trailTo(key.dataId ? key : undefined);
+  if (!draft)
+    return [
+      heading(t('edit'), place(key), nothing, trail),
+      loaded(present, () => nothing, configPermission('discover', key)),
+    ];
+
+  // A save has succeeded, perhaps without its answer.
+  if (theirs && differs() && !Object.keys(edits(filled(draft), theirs)).length) rebase(draft, theirs);
+  const work = workOn(draft);
+  if (differs()) work.dialog?.close();
+  shown = {draft, key};
+  const error = work.syntax?.data?.valid === false ? work.syntax.data : undefined;
+  const back = key.dataId ? link('entry', key) : link('configuration');
+  return keyed(
+    draft,
+    html`<div class="editing" @keydown=${(/** @type {KeyboardEvent} */ event) => saveByKey(event, work)}>
+      ${heading(
+        key.dataId ? t(draft.base ? 'editEntry' : 'createNamed', key.dataId) : t('newEntry'),
+        key.dataId ? place(key) : namespaceName(key.namespaceId),
+        [
+          isEdited(draft)
+            ? [badge('warn', t('unsaved')), button(t('discard'), () => discard(work, back))]
+            : linkButton(t('cancel'), back),
+          html`<button type="button" class="primary" aria-disabled=${Boolean(work.busy)} @click=${() => save(work)}>
+            ${t('save')}
+          </button>`,
+        ],
+        trail,
+      )}
+      ${differs() ? conflict(work, theirs ?? null) : nothing}
+      ${isEncrypted(draft) ? notice('warn', t('encryptedEntry')) : nothing} ${details(work, !key.dataId)}
+      ${work.code.view(format(draft), error)} ${verdict(work, error)}
+    </div>`,
+  );
+}
+
+addEventListener('hashchange', remindOfEdits);
+
+/** Tells a user who has left the editor that the edits are kept, until the user is back. */
+function remindOfEdits() {
+  const left = shown;
+  const {screen} = route();
+  // These two screens show a draft by themselves.
+  const ahead = screen === 'edit' || screen === 'entry' ? findDraft(chosenEntry()) : undefined;
+  if (ahead && ahead === reminded) {
+    reminded = undefined;
+    announce(undefined);
+  }
+  if (!left || (screen === 'edit' && ahead === left.draft)) return;
+  shown = undefined;
+  if (!isEdited(left.draft)) dropDraft(left.draft);
+  if (ahead === left.draft || !isEdited(findDraft(left.key))) return;
+  reminded = left.draft;
+  announce([
+    html`<span>${t('editsKept', left.draft.key.dataId || t('newEntry'))}</span>`,
+    linkButton(t('continueEditing'), link('edit', left.key)),
+  ]);
+}
+
+/** @param {Draft} draft */
+function workOn(draft) {
+  const known = works.get(draft);
+  if (known) return known;
+  const code = new Code(draft.values.content, content => {
+    draft.values.content = content;
+    changed(work);
+  });
+  /** @type {Work} */
+  const work = {draft, code, settled: draft.values.content};
+  works.set(draft, work);
+  void settle(work);
+  return work;
+}
+
+/** @param {Draft} draft */
+const filled = ({key, values}) => ({...tidy(values), type: values.type || typeByExtension(key.dataId)});
+
+/** @param {Draft} draft */
+const isEncrypted = ({key, values}) => Boolean(values.encryptedDataKey) || key.dataId.startsWith('cipher-');
+
+/** @param {Draft} draft */
+function format(draft) {
+  return isEncrypted(draft) ? 'text' : formatOf(draft.values.type, draft.key.dataId);
+}
+
+/** @param {Work} work */
+function changed(work) {
+  work.stopped = undefined;
+  clearTimeout(work.timer);
+  work.timer = setTimeout(() => settle(work), PAUSE_MILLIS);
+  redraw();
+}
+
+/** @param {Work} work */
+async function settle(work) {
+  work.settled = work.draft.values.content;
+  if (work.settled.length > CHECKED_WHILE_TYPING_MAX) work.syntax = undefined;
+  else await checkSyntax(work);
+  redraw();
+}
+
+/** Returns an empty result for a text that cannot be checked. @param {Work} work @returns {Promise<Result<Verdict>>} */
+async function checkSyntax(work) {
+  const {content} = work.draft.values;
+  const type = format(work.draft);
+  const checked = hasSyntaxCheck(type) && content.trim();
+  const result = checked ? await send({method: 'POST', path: 'admin/cs/config/syntax', params: {type, content}}) : {};
+  if (content === work.draft.values.content && type === format(work.draft)) work.syntax = result;
+  return result;
+}
+
+/** @param {Work} work @param {boolean} naming */
+function details(work, naming) {
+  const {key, values} = work.draft;
+  /** @param {'dataId' | 'groupName'} name @param {string} label */
+  const nameField = (name, label) =>
+    html`<label class="field"
+      >${label}<input
+        required
+        spellcheck="false"
+        .defaultValue=${key[name]}
+        @input=${(/** @type {Event} */ event) => {
+          key[name] = valueOf(event).trim();
+          work.named = false;
+          rebase(work.draft, null);
+          changed(work);
+        }}
+    /></label>`;
+  /** @param {'type' | 'desc' | 'configTags'} name */
+  const set = name => (/** @type {Event} */ event) => {
+    work.draft.values[name] = valueOf(event);
+    changed(work);
+  };
+  const {type} = filled(work.draft);
+  return html`<div class="fields">
+    ${naming ? [nameField('dataId', t('dataId')), nameField('groupName', t('group'))] : nothing}
+    <label class="field kind"
+      >${t('type')}<select @change=${set('type')}>
+        ${[...new Set([...TYPES, type])].map(each => html`<option .selected=${each === type}>${each}</option>`)}
+      </select></label
+    >
+    <label class="field"
+      >${t('tags')}<input placeholder=${t('tagsHint')} .value=${values.configTags} @input=${set('configTags')}
+    /></label>
+    <label class="field about"
+      >${t('description')}<textarea rows="1" maxlength="1024" .value=${values.desc} @input=${set('desc')}></textarea>
+    </label>
+  </div>`;
+}
+
+/** The line below the text: its syntax, and why a save has stopped. @param {Work} work @param {Verdict | undefined} error */
+function verdict(work, error) {
+  const {stopped, syntax, draft} = work;
+  const anyway = stopped?.bySyntax ? button(t('saveAnyway'), () => save(work, true)) : nothing;
+  /** @type {unknown} */
+  let content = syntax?.data?.valid ? badge('good', t('wellFormed', format(draft).toUpperCase())) : nothing;
+  if (stopped?.failure) {
+    content = [failed(stopped.failure, configPermission('discover', draft.key)), anyway];
+  } else if (error) {
+    content = notice(
+      'bad',
+      html`<div>
+          <strong>${stopped ? t('notSaved') : ''} ${t('syntaxErrorAt', error.line, error.column)}</strong>
+          ${error.message}
+        </div>
+        <div class="tools">${button(t('goToError'), () => work.code.goTo(error))}${anyway}</div>`,
+    );
+  }
+  return html`<div class="verdict" role="status">${content}</div>`;
+}
+
+/** @param {Work} work @param {Entry | null} theirs */
+function conflict(work, theirs) {
+  const {draft} = work;
+  const mine = {...filled(draft), content: work.settled};
+  const cause = draft.base ? t('changedMeanwhile', time(theirs?.modifyTime ?? 0)) : t('existsAlready');
+  function keep() {
+    rebase(draft, theirs);
+    changed(work);
+  }
+  return html`<div class="conflict">
+    ${card(
+      t('editConflict'),
+      [
+        html`<div class="notice warn" role="alert">${theirs ? cause : t('deletedMeanwhile')}</div>`,
+        comparison(theirs, mine, t(theirs ? 'storedText' : 'absentEntry'), t('yourText')),
+        theirs && draft.base
+          ? html`<details>
+              <summary>${t('theirChange')}</summary>
+              ${comparison(draft.base, theirs, t('asOpened'), t('storedText'))}
+            </details>`
+          : nothing,
+      ],
+      [button(t('discardMine'), () => discard(work, link('entry', draft.key))), button(t('keepMine'), keep)],
+    )}
+  </div>`;
+}
+
+/** @param {Work} work @param {string} back */
+function discard({draft}, back) {
+  propose({
+    title: t('discard'),
+    subject: draft.key.dataId,
+    need: '',
+    dangerous: true,
+    effect: () => [
+      html`<p>${t('discardEdits')}</p>`,
+      comparison(draft.base, filled(draft), t('asOpened'), t('yourText')),
+    ],
+    calls: () => [],
+    done: () => leave(draft, back),
+  });
+}
+
+/** @param {Draft} draft @param {string} target */
+function leave(draft, target) {
+  dropDraft(draft);
+  if (shown?.draft !== draft) return redraw();
+  shown = undefined;
+  location.assign(target);
+}
+
+/** @param {KeyboardEvent} event @param {Work} work */
+function saveByKey(event, work) {
+  if (event.key !== 's' || !(event.ctrlKey || event.metaKey)) return;
+  event.preventDefault();
+  void save(work);
+}
+
+/** Opens the dialog, unless the text is malformed or the entry has changed. @param {Work} work */
+async function save(work, evenIfMalformed = false) {
+  const {draft} = work;
+  const fields = /** @type {NodeListOf<HTMLInputElement>} */ (document.querySelectorAll('.editing .fields input'));
+  if (work.busy || ![...fields].every(field => field.reportValidity())) return;
+  const key = {...draft.key};
+  const values = {...draft.values};
+  clearTimeout(work.timer);
+  Object.assign(work, {busy: true, named: true, stopped: undefined, settled: values.content});
+  redraw();
+  const [syntax, present] = await Promise.all([evenIfMalformed ? work.syntax : checkSyntax(work), readEntry(key)]);
+  work.busy = false;
+  redraw();
+  if (shown?.draft !== draft) return;
+  if (JSON.stringify([key, values]) !== JSON.stringify([draft.key, draft.values])) return save(work);
+  const malformed = syntax?.data?.valid === false;
+  if (present.failure) {
+    work.stopped = present;
+  } else if (stateOf(present.data) !== stateOf(draft.base)) {
+    work.stopped = {failure: {status: 409, message: t('conflict')}};
+    refresh();
+    document.querySelector('.conflict')?.scrollIntoView();
+  } else if (!values.content.trim()) {
+    work.stopped = {failure: {status: 400, message: t('emptyText')}};
+  } else if (!evenIfMalformed && (malformed || syntax?.failure)) {
+    work.stopped = {failure: syntax.failure, bySyntax: true};
+    if (syntax.data) work.code.goTo(syntax.data);
+  } else {
+    confirmSave(draft, malformed);
+    work.dialog = document.querySelector('dialog');
+  }
+}
+
+/** @param {Draft} draft @param {boolean} malformed */
+function confirmSave(draft, malformed) {
+  const {base} = draft;
+  const key = {...draft.key};
+  const values = filled(draft);
+  const {content, encryptedDataKey} = values;
+  // What is not sent stays as it is stored, and null removes it.
+  const changes = Object.entries(edits(values, base)).map(([name, value]) => [name, value || null]);
+  propose({
+    title: t('save'),
+    subject: key.dataId,
+    need: configPermission('operate', key),
+    guard: guard(key, base),
+    effect: () => [
+      comparison(base, values, t(base ? 'storedText' : 'absentEntry'), t('yourText')),
+      malformed ? notice('warn', t('savingMalformed')) : nothing,
+      audience(key),
+    ],
+    calls: () => publish(key, {...Object.fromEntries(changes), content, encryptedDataKey, casMd5: base?.md5 ?? ABSENT}),
+    undo: base ? () => undoSave(base, content) : undefined,
+    // The user may have typed on while the answer was on its way.
+    done: () => draft.values.content === content && leave(draft, link('entry', key)),
+  });
+}
+
+/** @param {Entry} base @param {string} saved */
+async function undoSave(base, saved) {
+  const {data} = await readEntry(base);
+  return republish(base, data?.content === saved ? data.md5 : ABSENT);
+}

@@ -1,0 +1,159 @@
+// Takes a namespace back to the link's `atMillis`, after a preview.
+/** @import {Rewind, RewindStep} from '../types/entry.js' */
+/** @import {Text} from '../parts/changes.js' */
+import {openDialog, propose} from '../action.js';
+import {html, nothing, render} from '../lit.js';
+import {once, refresh} from '../live.js';
+import {namespaceName} from '../namespaces.js';
+import {comparison, heldText} from '../parts/changes.js';
+import {configurationTabs} from '../parts/configuration-tabs.js';
+import {configPermission, followEntry} from '../parts/editor.js';
+import {chosenNamespace, here, link, redraw, route} from '../route.js';
+import {t, time} from '../text.js';
+import {badge, button, card, heading, icon, loaded, notice, pager, table, valueOf} from '../ui.js';
+
+const PATH = 'admin/cs/history/rewind';
+const MINUTE = 60_000;
+const PRESETS = /** @type {const} */ ([
+  ['quarterHourAgo', 15 * MINUTE],
+  ['hourAgo', 60 * MINUTE],
+  ['dayAgo', 24 * 60 * MINUTE],
+]);
+const TONES = /** @type {const} */ ({restore: 'good', change: 'warn', delete: 'bad', unknown: 'plain'});
+
+export function view() {
+  const namespaceId = chosenNamespace();
+  const {atMillis, pageNo} = route().params;
+  return [
+    heading(t('configuration'), t('rewindLead')),
+    configurationTabs(),
+    timeField(Number(atMillis)),
+    atMillis
+      ? loaded(
+          once(PATH, {namespaceId, atMillis, pageSize: 50}, {pageNo}),
+          preview,
+          configPermission('discover', {namespaceId}),
+        )
+      : html`<div class="card empty">${t('chooseTime')}</div>`,
+  ];
+}
+
+/** @param {number} atMillis */
+function timeField(atMillis) {
+  const local = new Date(atMillis - new Date(atMillis).getTimezoneOffset() * MINUTE).toJSON()?.slice(0, 19) ?? '';
+  /** @param {number} millis */
+  function choose(millis) {
+    // A date that is being typed passes through the first centuries.
+    if (!(millis > 0)) return;
+    history.replaceState(null, '', here({atMillis: millis - (millis % 1000)}));
+    redraw();
+  }
+  return html`<div class="moment">
+    <label
+      >${t('pointInTime')}<input
+        type="datetime-local"
+        step="1"
+        .value=${local}
+        @change=${(/** @type {Event} */ event) => choose(new Date(valueOf(event)).getTime())}
+    /></label>
+    ${PRESETS.map(([label, millis]) => button(t(label), () => choose(Date.now() - millis)))}
+  </div>`;
+}
+
+/** @param {Rewind} plan */
+const summary = plan => t('rewindSummary', plan.changeCount, plan.restoreCount, plan.deleteCount);
+
+/** @param {Rewind} plan */
+function warning({complete, unknownCount, deletionsKnown}) {
+  if (complete) return nothing;
+  return notice(
+    'warn',
+    html`<div>
+      <strong>${t('historyIncomplete')}</strong> ${unknownCount ? t('unknownEntries', unknownCount) : ''}
+      ${deletionsKnown ? '' : t('deletionsUnknown')}
+    </div>`,
+  );
+}
+
+/** @param {Rewind} plan */
+function preview(plan) {
+  const {namespaceId, entries} = plan;
+  const steps = plan.changeCount + plan.restoreCount + plan.deleteCount;
+  return [
+    warning(plan),
+    card(
+      summary(plan),
+      [
+        table(
+          entries.pageItems,
+          [
+            {
+              title: t('dataId'),
+              cell: ({groupName, dataId}) => html`<a href=${link('versions', {groupName, dataId})}>${dataId}</a>`,
+            },
+            {title: t('group'), cell: row => row.groupName},
+            {title: t('rewindStep'), cell: row => badge(TONES[row.action], t(`step.${row.action}`))},
+            {
+              title: t('actions'),
+              kind: 'actions',
+              cell: row =>
+                row.action === 'unknown'
+                  ? nothing
+                  : button(t('differences'), () => showStep(namespaceId, row, plan.atMillis)),
+            },
+          ],
+          {empty: t('nothingToRewind')},
+        ),
+        pager(entries),
+      ],
+      [
+        button(t('previewAgain'), refresh),
+        steps ? button([icon('undo'), t('rewindNamespace')], () => rewind(plan), 'primary') : nothing,
+      ],
+    ),
+  ];
+}
+
+/** @param {string} namespaceId @param {RewindStep} step @param {number} atMillis */
+function showStep(namespaceId, {groupName, dataId, nid}, atMillis) {
+  const key = {namespaceId, groupName, dataId};
+  const need = configPermission('discover', key);
+  const dialog = openDialog(t('differences'));
+  /** @param {Text | null} now @param {Text | null} then */
+  const compared = (now, then) =>
+    comparison(now, then, t(now ? 'storedText' : 'absentEntry'), then ? time(atMillis) : t('absentEntry'));
+  dialog.addEventListener('draw', () => {
+    const past = nid ? heldText(key, nid) : {data: null};
+    render(
+      html`<form method="dialog">
+        <h2>${t('differences')} <span>${dataId}</span></h2>
+        ${loaded(followEntry(key).entry, now => loaded(past, then => compared(now, then), need), need)}
+        <div class="tools"><button>${t('close')}</button></div>
+      </form>`,
+      dialog,
+    );
+  });
+  dialog.dispatchEvent(new Event('draw'));
+  redraw();
+}
+
+/** @param {Rewind} plan */
+function rewind(plan) {
+  const {namespaceId, atMillis, token, complete} = plan;
+  propose({
+    title: t(complete ? 'rewindNamespace' : 'rewindAnyway'),
+    subject: namespaceName(namespaceId),
+    need: configPermission('operate', {namespaceId}),
+    dangerous: true,
+    effect: () => [
+      html`<p><strong>${summary(plan)}</strong></p>
+        <p>${t('rewindEffect', time(atMillis))}</p>`,
+      warning(plan),
+    ],
+    calls: () => ({
+      method: 'POST',
+      path: PATH,
+      params: {namespaceId, atMillis, token, evenIfIncomplete: !complete || undefined},
+    }),
+  });
+}

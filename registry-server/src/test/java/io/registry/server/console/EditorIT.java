@@ -1,0 +1,357 @@
+package io.registry.server.console;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
+
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import io.registry.api.ConfigService;
+import io.registry.api.model.Config;
+import io.registry.client.RegistryClient;
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.TestServer;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/** The editor and the versions of entries in Chromium, for a user with rights on one namespace. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class EditorIT {
+    private static final String USER = "alice";
+    private static final String NAMESPACE = "staging";
+    private static final String GROUP = "DEFAULT_GROUP";
+
+    private final Deque<Runnable> closers = new ArrayDeque<>();
+    private TestServer server;
+    private AdminApi api;
+    private Entries entries;
+    private Tab tab;
+    private Page page;
+
+    @BeforeAll
+    void start() {
+        Chromium chromium = Chromium.launch();
+        closers.push(chromium::close);
+        server = TestServer.start("--registry.access.mode=required");
+        closers.push(server::close);
+        api = AdminApi.of(server);
+        entries = new Entries(api);
+        api.call("POST", "auth/user?username=" + USER + "&password=" + USER);
+        api.call("POST", "auth/role?username=" + USER + "&role=" + USER);
+        api.call("POST", "auth/permission?action=rw&role=" + USER + "&resource=" + NAMESPACE + ":*:*");
+        tab = chromium.open(server, "en", "deleted?namespaceId=" + NAMESPACE);
+        closers.push(tab::close);
+        page = tab.logIn(USER, USER).sees("No deleted entry").page();
+    }
+
+    @AfterAll
+    void stop() {
+        assertAll(closers.stream().map(closer -> closer::run));
+    }
+
+    @Test
+    void aTextIsStoppedAtASyntaxErrorSavedReceivedAndRolledBack(@TempDir Path cache) throws IOException {
+        String first = "pool:\r\n  size: 20\r\n";
+        store("shop.yaml", first);
+        List<String> received = new CopyOnWriteArrayList<>();
+        try (ConfigService client = RegistryClient.builder()
+                .serverAddr(server.address())
+                .namespace(NAMESPACE)
+                .credentials(USER, USER)
+                .appName("checkout")
+                .requestTimeout(AdminApi.WAIT)
+                .cacheDirectory(cache)
+                .buildConfig()) {
+            client.subscribe(
+                    "shop.yaml", now -> received.add(now.map(Config::text).orElse("")));
+            tab.go(link("entry", "shop.yaml")).sees("1 of 1 up to date").click("Edit");
+            focusText("shop.yaml");
+            type("Control+End", "port: [8080");
+            tab.click("Save").sees("Not saved. Syntax error in line 3");
+            assertThat(page.locator(".ace_gutter-cell.malformed")).hasText("3");
+            assertThat(page.locator("dialog")).hasCount(0);
+            page.keyboard().press("Control+f");
+            page.getByPlaceholder("Find").fill("size");
+            tab.sees("1 of 1").checkAccessibility("editor");
+
+            press("Escape");
+            assertThat(page.locator(".ace_text-input")).isFocused();
+            type("Control+End", "]");
+            press("Escape", "Tab");
+            assertThat(page.getByLabel("Wrap lines")).isFocused();
+            page.getByLabel("Tags").fill("shop, eu");
+            page.getByLabel("Description").fill("The pool");
+            tab.click("Save");
+            assertThat(page.locator("dialog text-diff ins")).containsText("port: [8080]");
+            assertThat(page.locator("dialog")).containsText("checkout");
+            tab.checkAccessibility("save");
+            confirm("shop.yaml");
+            Await.until("the new text", AdminApi.WAIT, () -> received.contains(first + "port: [8080]"));
+            tab.sees("port: [8080]").sees("The pool").sees("1 of 1 up to date").checkAccessibility("entry");
+            assertThat(stored("shop.yaml", "configTags")).isEqualTo("shop,eu");
+
+            received.clear();
+            tab.click("Versions").seesRow("Current", USER).seesRow("Created", "nacos");
+            assertThat(page.locator("text-diff ins")).containsText("port: [8080]");
+            tab.checkAccessibility("versions");
+            tab.click("Roll back");
+            assertThat(page.locator("dialog text-diff del")).containsText("port: [8080]");
+            confirm("shop.yaml");
+            Await.until("the old text", AdminApi.WAIT, () -> received.contains(first));
+            assertThat(stored("shop.yaml", "desc")).isEmpty();
+        }
+
+        tab.click("Versions").sees("Versions: 3");
+        tab.row("Created").getByLabel("Left").check();
+        tab.sees("The text is unchanged.");
+    }
+
+    @Test
+    @Tag("long")
+    void savingTheEntriesOfAnExportUnchangedChangesNoByte() throws IOException {
+        entries.upload("/import?namespaceId=" + NAMESPACE, Entries.nacosExport());
+        List<String> names = List.of(
+                "SHOP/orders.yaml",
+                "SHOP/flags",
+                "DEFAULT_GROUP/app.properties",
+                "OPS/rules.json",
+                "OPS/misnamed.yaml",
+                "OPS/no-ending",
+                "OPS/null",
+                "OPS/cipher-key",
+                "dubbo/demo.Greeter:::provider:demo-p",
+                "true/007");
+        for (String name : names) {
+            String key = "?namespaceId=" + NAMESPACE + "&groupName=" + name.replace("/", "&dataId=");
+            String dataId = name.substring(name.indexOf('/') + 1);
+            JsonNode before = api.get("admin/cs/config" + key);
+            tab.go("edit" + key);
+            focusText(dataId);
+            // After a key and its undo, the text to save comes from the editor.
+            press("x", "Control+z", "Control+s");
+            assertThat(page.locator("dialog")).containsText("The text is unchanged.");
+            confirm(dataId);
+
+            assertThat(api.get("admin/cs/config" + key)).isEqualTo(before);
+        }
+    }
+
+    @Test
+    void untouchedPartsKeepTheirBytesThroughUndoAndPaste() {
+        String rest = "two\rthree\u2028 \t\u0000\u001b\u0085\r\n\n\tfive\r\nsix";
+        edit("bytes", "\uFEFFone\n" + rest + "\r\nlast");
+        press("Control+a", "Delete", "Control+z", "Control+a", "Control+x", "Control+v");
+        type("Control+Home", "0");
+        press("End", "Enter");
+        type("End", "new");
+        save("bytes");
+
+        assertThat(stored("bytes", "content")).isEqualTo("\uFEFF0one\nnew\r\n" + rest + "\r\nlast");
+    }
+
+    @Test
+    @Tag("long")
+    void aMegabyteIsEditedInManyLinesAndInOne() {
+        for (String end : List.of("\r\n", " ")) {
+            String text = IntStream.range(0, 50_000)
+                    .mapToObj(i -> "key" + i + "=value" + i)
+                    .collect(Collectors.joining(end));
+            String dataId = "large" + end.length() + ".properties";
+            edit(dataId, text);
+            type("Control+Home", "a");
+            type("Control+End", "z");
+            assertThat(page.locator(".ace_text-layer")).containsText("value49999z");
+            assertThat(page.locator(".ace_line").count()).isLessThan(100);
+            press("Control+s");
+            assertThat(page.locator("dialog ins mark")).hasText(new String[] {"akey0", "value49999z"});
+            confirm(dataId);
+
+            assertThat(stored(dataId, "content").equals("a" + text + "z")).isTrue();
+        }
+    }
+
+    @Test
+    void aConcurrentChangeOrDeletionShowsBothTexts() throws IOException {
+        edit("shared", "base");
+        type("Control+End", " mine");
+        press("Control+s");
+        assertThat(page.locator("dialog")).isVisible();
+        entries.publish(NAMESPACE, GROUP + "/shared", "theirs", "&desc=kept");
+        assertThat(page.locator(".conflict text-diff").first())
+                .containsText(Pattern.compile("theirs.*base mine", Pattern.DOTALL));
+        tab.click("Save").sees("Nothing was saved").checkAccessibility("conflict");
+        assertThat(stored("shared", "content")).isEqualTo("theirs");
+
+        tab.click("Continue with mine");
+        api.call("DELETE", "admin/cs/config?" + key("shared"));
+        tab.sees("Somebody deleted this entry").click("Continue with mine");
+        save("shared");
+        assertThat(List.of(stored("shared", "content"), stored("shared", "desc")))
+                .containsExactly("base mine", "kept");
+    }
+
+    @Test
+    void aNewEntryTakesItsTypeFromTheExtensionAndReplacesNoOther() {
+        store("taken.json", "{}");
+        tab.go("edit?namespaceId=" + NAMESPACE);
+        page.getByLabel("Data ID").fill("taken.json");
+        page.locator(".ace_scroller").click();
+        type("End", "{,");
+        tab.click("Save").sees("An entry of this name exists");
+
+        page.getByLabel("Data ID").fill("free.json");
+        tab.click("Save").click("Save anyway").sees("This text has a syntax error");
+        confirm("free.json");
+        assertThat(List.of(
+                        stored("free.json", "type"), stored("free.json", "content"), stored("taken.json", "content")))
+                .containsExactly("json", "{,", "{}");
+    }
+
+    @Test
+    void markupStaysText() {
+        String markup = "<img src=x onerror=alert(1)>";
+        String encoded = AdminApi.encode(markup);
+        entries.publish(
+                NAMESPACE,
+                GROUP + "/markup.html",
+                markup,
+                "&desc=" + encoded + "&configTags=" + encoded + "&appName=" + encoded);
+        tab.go(link("edit", "markup.html"));
+        focusText("markup.html");
+        type("Control+End", "!");
+        page.getByLabel("Description").fill("");
+        page.getByLabel("Description").press("Control+s");
+        assertThat(page.locator("dialog .detail del")).hasText(markup);
+        assertThat(page.locator(":is(main, dialog) img")).hasCount(0);
+        confirm("markup.html");
+        assertThat(page.locator(".entry-text")).hasText(markup + "!");
+        assertThat(page.locator(".entry-facts .tag")).hasText(markup);
+        assertThat(page.locator("main img")).hasCount(0);
+        assertThat(stored("markup.html", "desc")).isEmpty();
+    }
+
+    @Test
+    void aDeletedEntryIsRestoredAndANamespaceTakenBack() throws IOException {
+        store("gone", "old");
+        long before = Long.parseLong(stored("gone", "modifyTime"));
+        Await.until("the clock advances", AdminApi.WAIT, () -> System.currentTimeMillis() > before);
+        tab.go(link("entry", "gone")).sees("old").click("Remove").confirm().sees("This entry does not exist.");
+        tab.go("deleted?namespaceId=" + NAMESPACE).seesRow("gone", USER).checkAccessibility("deleted");
+        tab.row("gone").getByText("Restore").click();
+        confirm("gone");
+        assertThat(stored("gone", "content")).isEqualTo("old");
+
+        store("gone", "new");
+        store("later", "text");
+        tab.go("rewind?namespaceId=" + NAMESPACE + "&atMillis=1").sees("The history of that time is incomplete.");
+        tab.go("rewind?namespaceId=" + NAMESPACE + "&atMillis=" + before)
+                .sees("1 to roll back, 0 to restore, 1 to delete")
+                .checkAccessibility("rewind");
+        tab.row("gone").getByText("Differences").click();
+        assertThat(page.locator("dialog ins")).containsText("old");
+        tab.confirm().click("Take back");
+        store("unseen", "text");
+        tab.confirm().sees("Nothing was saved").click("Cancel").sees("2 to delete");
+        tab.click("Take back").confirm().sees("The entries are as they were at that time.");
+        assertThat(stored("gone", "content")).isEqualTo("old");
+    }
+
+    @Test
+    @Tag("long")
+    void unsavedEditsSurviveNavigationAReloadALostConnectionAndALogin() {
+        Locator text = page.locator(".ace_text-layer");
+        edit("draft", "one");
+        type("Control+End", " two");
+        tab.go("deleted?namespaceId=" + NAMESPACE).sees("Your edits of draft are not saved");
+        page.goBack();
+        page.getByText("中文").click();
+        tab.sees("编辑 draft");
+        page.getByText("English").click();
+        assertThat(text).hasText("one two");
+
+        List<String> questions = new ArrayList<>();
+        page.onceDialog(question -> {
+            questions.add(question.type());
+            question.accept();
+        });
+        page.reload();
+        assertThat(text).hasText("one two");
+        assertThat(questions).containsExactly("beforeunload");
+
+        page.context().setOffline(true);
+        tab.click("Save").sees("The server did not answer.");
+        page.context().setOffline(false);
+        // A new password ends the user's tokens.
+        api.call("PUT", "auth/user?username=" + USER + "&newPassword=" + USER);
+        tab.sees("Your session has ended").logIn(USER, USER);
+        assertThat(text).hasText("one two");
+
+        tab.click("Discard").confirm();
+        assertThat(page.locator(".entry-text")).hasText("one");
+    }
+
+    private static String key(String dataId) {
+        return "namespaceId=" + NAMESPACE + "&groupName=" + GROUP + "&dataId=" + dataId;
+    }
+
+    private static String link(String screen, String dataId) {
+        return screen + "?" + key(dataId);
+    }
+
+    private void store(String dataId, String text) {
+        byte[] form = (key(dataId) + "&content=" + AdminApi.encode(text)).getBytes(StandardCharsets.UTF_8);
+        Entries.succeeded(entries.send("", "application/x-www-form-urlencoded", form));
+    }
+
+    private String stored(String dataId, String field) {
+        return entries.field(NAMESPACE, GROUP + "/" + dataId, field);
+    }
+
+    private void edit(String dataId, String text) {
+        store(dataId, text);
+        tab.go(link("edit", dataId));
+        focusText(dataId);
+    }
+
+    private void focusText(String dataId) {
+        assertThat(page.locator("h1")).hasText("Edit " + dataId);
+        page.locator(".ace_text-input").focus();
+    }
+
+    private void press(String... keys) {
+        List.of(keys).forEach(page.keyboard()::press);
+    }
+
+    private void type(String move, String text) {
+        press(move);
+        page.keyboard().insertText(text);
+    }
+
+    private void save(String dataId) {
+        tab.click("Save");
+        confirm(dataId);
+    }
+
+    /** Confirms a write, which leads to the entry's page. */
+    private void confirm(String dataId) {
+        tab.confirm();
+        assertThat(page.locator(".entry-facts")).isVisible();
+        assertThat(page.locator("h1")).hasText(dataId);
+    }
+}
