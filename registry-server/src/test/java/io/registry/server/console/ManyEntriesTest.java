@@ -56,11 +56,10 @@ class ManyEntriesTest {
         assertThat(narrow.get(visible + "?counts=true"))
                 .isEqualTo(JsonMapper.shared().readTree("""
                 [{"namespaceId": "empty", "name": "empty", "description": "", "created": false,
-                  "wholeServices": true, "wholeConfiguration": true, "services": 0, "instances": 0, "entries": 0},
+                  "services": 0, "instances": 0, "entries": 0},
                  {"namespaceId": "own", "name": "Ours", "description": "Text", "created": true,
-                  "wholeServices": false, "wholeConfiguration": true, "entries": 1},
-                 {"namespaceId": "part", "name": "part", "description": "", "created": false,
-                  "wholeServices": false, "wholeConfiguration": false}]"""));
+                  "entries": 1},
+                 {"namespaceId": "part", "name": "part", "description": "", "created": false}]"""));
         assertThat(narrow.values(visible, "entries")).isEmpty();
         assertThat(api.values(visible, "namespaceId"))
                 .startsWith("public")

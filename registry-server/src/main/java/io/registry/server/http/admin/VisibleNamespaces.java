@@ -26,19 +26,12 @@ final class VisibleNamespaces {
                     "counts", "Adds the numbers of the services, instances and entries that you may list.")
             .orElse(false);
 
-    /**
-     * A namespace. One that was never created has its id as its name.
-     *
-     * @param wholeServices whether the caller may list all of its services
-     * @param wholeConfiguration whether the caller may list all of its entries
-     */
+    /** A namespace that was never created has its id as its name. */
     record Row(
             String namespaceId,
             String name,
             String description,
             boolean created,
-            boolean wholeServices,
-            boolean wholeConfiguration,
             @Nullable Integer services,
             @Nullable Integer instances,
             @Nullable Integer entries) {}
@@ -78,17 +71,15 @@ final class VisibleNamespaces {
 
     private Row row(Principal caller, String id, boolean counts) {
         Namespace named = namespaces.find(id);
-        boolean services = policy.mayInspect(caller, Resource.namespace(id));
-        boolean entries = policy.mayListEntries(caller, id);
+        boolean services = counts && policy.mayInspect(caller, Resource.namespace(id));
+        boolean entries = counts && policy.mayListEntries(caller, id);
         return new Row(
                 id,
                 named == null ? id : named.name(),
                 named == null ? "" : named.description(),
                 namespaces.exists(id),
-                services,
-                entries,
-                counts && services ? namespaces.services(id) : null,
-                counts && services ? namespaces.instances(id) : null,
-                counts && entries ? namespaces.entries(id) : null);
+                services ? namespaces.services(id) : null,
+                services ? namespaces.instances(id) : null,
+                entries ? namespaces.entries(id) : null);
     }
 }
