@@ -98,6 +98,3 @@ export const entryTabs = key =>
     ],
     link(route().screen, key),
   );
-
-/** @param {string} namespaceId */
-export const createEntry = namespaceId => location.assign(link('edit', {namespaceId}));

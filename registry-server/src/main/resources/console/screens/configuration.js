@@ -1,57 +1,165 @@
-import {html} from '../lit.js';
-import {once, watch} from '../live.js';
-import {configPermission, createEntry, entryKey} from '../parts/editor.js';
-import {link, route} from '../route.js';
-import {t, time} from '../text.js';
-import {button, card, filter, filters, heading, linkButton, loaded, notice, pager, table} from '../ui.js';
+/** @import {Page} from '../types.js' */
+/** @import {Row} from '../types/entries.js' */
+/** @import {Filter} from '../parts/batches.js' */
+import {html, nothing} from '../lit.js';
+import {watch} from '../live.js';
+import {namespaceName} from '../namespaces.js';
+import {cloneEntries, deleteEntries, exportEntries, withEntries} from '../parts/batches.js';
+import {configurationTabs} from '../parts/configuration-tabs.js';
+import {configPermission, entryKey} from '../parts/editor.js';
+import {PAGE_SIZE, cloneTargets, entryCount, mayChange, wrapping} from '../parts/entries.js';
+import {may, mayOpen} from '../rights.js';
+import {chosenNamespace, here, link, redraw, route} from '../route.js';
+import {t} from '../text.js';
+import {ago, button, card, choice, filter, filters, heading, icon, linkButton, loaded, pager, table} from '../ui.js';
+
+const TYPES = ['yaml', 'properties', 'json', 'xml', 'toml', 'html', 'text'];
+
+/** Rows of the shown page, or all that match. Another page or filter clears it, so nothing unseen stays selected. */
+let selection = {of: '', ids: /** @type {Set<string>} */ (new Set()), all: false};
+
+/** @param {string[]} ids */
+function select(ids, all = false) {
+  selection = {of: selection.of, ids: new Set(ids), all};
+  redraw();
+}
+
+addEventListener('hashchange', () => select([]));
 
 export function view() {
-  const {namespaceId = 'public', search, group, sort, pageNo} = route().params;
-  const namespaces = once('admin/core/namespace/list').data?.map(each => each.namespace || 'public');
-  const entries = watch(
-    'admin/cs/config/list',
-    {pageSize: 50},
-    {namespaceId, dataId: search && `*${search}*`, groupName: group && `*${group}*`, sort, pageNo},
-  );
+  const namespaceId = chosenNamespace();
   return [
-    heading(
-      t('configuration'),
-      t('configurationLead'),
-      button(t('create'), () => createEntry(namespaceId), 'primary'),
-    ),
+    heading(t('configuration'), t('entries.lead'), [
+      mayChange({namespaceId}) ? linkButton([icon('upload'), t('import.title')], link('import')) : nothing,
+      linkButton([icon('plus'), t('entries.new')], link('edit'), 'primary'),
+    ]),
+    configurationTabs(),
+    may('discover', 'configuration', {namespaceId}) ? list(namespaceId) : openByName(namespaceId),
+  ];
+}
+
+/** The list needs a permission on the whole namespace; one entry does not. @param {string} namespaceId */
+function openByName(namespaceId) {
+  const {search: dataId, group: groupName} = route().params;
+  const target = link('entry', {groupName, dataId});
+  return card(t('entries.open'), [
+    html`<p>${t('entries.openByName', configPermission('discover', {namespaceId}))}</p>`,
+    filters(filter('search', t('dataId')), filter('group', t('group'), 'DEFAULT_GROUP')),
+    dataId
+      ? html`<div>${mayOpen(target) ? linkButton(t('show'), target, 'primary') : t('entries.notYours')}</div>`
+      : nothing,
+  ]);
+}
+
+/** @param {string} namespaceId */
+function list(namespaceId) {
+  const {search, text, group, type, tag, sort, pageNo} = route().params;
+  const criteria = {
+    keyword: search,
+    configDetail: text && `*${text}*`,
+    groupName: group && `*${group}*`,
+    type,
+    configTags: tag,
+  };
+  const of = JSON.stringify([namespaceId, criteria, sort, pageNo]);
+  if (selection.of !== of) selection = {of, ids: new Set(), all: false};
+  const entries = watch('admin/cs/config/list', {namespaceId, pageSize: PAGE_SIZE}, {...criteria, sort, pageNo});
+  const filtered = Object.values(criteria).some(Boolean);
+  return [
     filters(
-      filter('search', t('search')),
+      filter('search', t('search'), t('entries.searchHint')),
+      filter('text', t('entries.text'), t('entries.textHint')),
       filter('group', t('group')),
-      filter('namespaceId', t('namespace'), 'public', namespaces),
+      filter('tag', t('entries.tag')),
+      choice('type', t('type'), [['', t('all')], ...TYPES.map(each => /** @type {[string, string]} */ ([each, each]))]),
     ),
-    // The list needs a permission on the whole namespace; one entry does not.
-    entries.failure &&
-      notice('plain', [
-        t('openByName'),
-        search && linkButton(t('show'), link('entry', {namespaceId, groupName: group, dataId: search})),
-      ]),
     loaded(
       entries,
       page =>
-        card(t('found', page.totalCount), [
-          table(
-            page.pageItems,
-            [
-              {
-                title: t('dataId'),
-                sort: 'dataId',
-                cell: row => html`<a href=${link('entry', entryKey(row))}>${row.dataId}</a>`,
-              },
-              {title: t('group'), sort: 'group', cell: row => row.groupName},
-              {title: t('type'), cell: row => row.type},
-              {title: t('application'), cell: row => row.appName},
-              {title: t('modified'), sort: 'time', cell: row => time(row.modifyTime)},
-            ],
-            {key: row => JSON.stringify(entryKey(row))},
-          ),
-          pager(page),
-        ]),
+        results(
+          page,
+          {namespaceId, ...criteria},
+          filtered ? t('noRows') : t('entries.none', namespaceName(namespaceId)),
+        ),
       configPermission('discover', {namespaceId}),
     ),
   ];
 }
+
+/** @param {Page<Row>} page @param {Filter} matching @param {unknown} empty */
+function results(page, matching, empty) {
+  const shown = page.pageItems.map(row => row.id);
+  const chosen = selection.all ? shown : shown.filter(id => selection.ids.has(id));
+  const wholePage = chosen.length === shown.length;
+  const selected = selection.all ? matching : {namespaceId: matching.namespaceId, ids: chosen.join()};
+  const affected = selection.all
+    ? [{namespaceId: matching.namespaceId}]
+    : page.pageItems.filter(row => chosen.includes(row.id));
+  const tools = [
+    button([icon('download'), t('export.title')], () =>
+      withEntries(chosen.length ? selected : matching, exportEntries),
+    ),
+    chosen.length && cloneTargets().length
+      ? button([icon('copy'), t('clone.title')], () => withEntries(selected, cloneEntries))
+      : nothing,
+    chosen.length && affected.every(mayChange)
+      ? button([icon('remove'), t('entries.delete')], () =>
+          withEntries(selected, found => deleteEntries(found, () => select([]))),
+        )
+      : nothing,
+  ];
+  const selectAll =
+    chosen.length && !selection.all && page.totalCount > chosen.length
+      ? button(t('entries.selectAll', page.totalCount), () => select([], true), 'select-all')
+      : nothing;
+  return card(
+    chosen.length
+      ? t('entries.selected', selection.all ? page.totalCount : chosen.length, page.totalCount)
+      : entryCount(page.totalCount),
+    [
+      table(
+        page.pageItems,
+        [
+          {
+            kind: 'select',
+            title: checkbox(t('entries.selectPage'), wholePage, chosen.length > 0, () =>
+              select(wholePage ? [] : shown),
+            ),
+            cell: ({id, dataId, groupName}) =>
+              checkbox(t('entries.select', dataId, groupName), chosen.includes(id), false, () =>
+                select(chosen.includes(id) ? chosen.filter(other => other !== id) : [...chosen, id]),
+              ),
+          },
+          {title: t('dataId'), sort: 'dataId', cell: name},
+          {title: t('group'), sort: 'group', cell: row => row.groupName},
+          {title: t('type'), cell: row => row.type},
+          page.pageItems.some(row => row.configTags) && {title: t('entryField.configTags'), cell: tags},
+          page.pageItems.some(row => row.appName) && {title: t('application'), cell: row => row.appName || nothing},
+          {title: t('modified'), sort: 'time', cell: row => ago(row.modifyTime)},
+        ],
+        {key: row => row.id, empty: page.totalCount ? t('noRows') : empty},
+      ),
+      pager(page),
+    ],
+    shown.length ? [selectAll, tools] : nothing,
+  );
+}
+
+/** @param {string} label @param {boolean} checked @param {boolean} partly @param {() => void} toggle */
+const checkbox = (label, checked, partly, toggle) =>
+  html`<input
+    type="checkbox"
+    aria-label=${label}
+    .checked=${checked}
+    .indeterminate=${partly && !checked}
+    @change=${toggle}
+  />`;
+
+/** @param {Row} row */
+const name = row =>
+  html`<div><a href=${link('entry', entryKey(row))}>${wrapping(row.dataId)}</a></div>
+    ${row.desc ? html`<small class="entry-description" title=${row.desc}>${row.desc}</small>` : nothing}`;
+
+/** @param {Row} row */
+const tags = row =>
+  row.configTags?.split(',').map(tag => html`<a class="tag entry-tag" href=${here({tag})}>${tag}</a>`) ?? nothing;

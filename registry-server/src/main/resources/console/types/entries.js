@@ -3,11 +3,22 @@
 /** @import {Entry} from './entry.js' */
 
 /**
- * @typedef {{namespaceId: string, name: string, description: string, created: boolean, wholeServices: boolean,
- *   wholeConfiguration: boolean, services?: number, instances?: number, entries?: number}} Namespace
+ * @typedef {{namespaceId: string, name: string, description: string, created: boolean, services?: number,
+ *   instances?: number, entries?: number}} Namespace
+ * @typedef {Omit<Entry, 'content'>} Row
+ * @typedef {{groupName: string, dataId: string}} Name
+ * @typedef {{fromEntry?: string, beforeEntry?: string, bytes: number, ids: string[]}} Batch
+ * @typedef {Name & {differences: string[], imported: Partial<Entry>}} Changed
+ * @typedef {{added: Name[], changed: Changed[], equal: Name[], invalid: {file: string, reason: string}[],
+ *   unrecognized: string[]}} Preview
+ * @typedef {{succCount: number, skipCount: number, unrecognizedCount?: number}} ImportReport
+ * @typedef {'different' | 'onlyHere' | 'onlyThere' | 'equal'} State
+ * @typedef {Record<State, number> & {entries: Page<Name & {state: State, differences: string[]}>}} Comparison
  * @typedef {{
  *   'admin/core/namespace/visible': Namespace[],
- *   'admin/cs/config/list': Page<Omit<Entry, 'content'>>,
+ *   'admin/cs/config/list': Page<Row>,
+ *   'admin/cs/config/batches': Batch[],
+ *   'admin/cs/config/compare': Comparison,
  * }} Responses
  */
 

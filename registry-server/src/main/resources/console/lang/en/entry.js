@@ -1,7 +1,5 @@
 export default {
   // An entry
-  configurationLead: 'Texts that applications read and listen to.',
-  openByName: 'To open one entry, enter its exact data ID and group.',
   dataId: 'Data ID',
   text: 'Text',
   description: 'Description',

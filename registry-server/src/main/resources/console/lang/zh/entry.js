@@ -1,7 +1,5 @@
 export default {
   // An entry
-  configurationLead: '应用读取和监听的配置。',
-  openByName: '如需打开单个配置，请输入完整的 Data ID 和分组。',
   dataId: 'Data ID',
   text: '内容',
   description: '描述',

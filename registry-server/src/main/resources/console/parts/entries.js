@@ -1,0 +1,118 @@
+// What the screens about many configuration entries share.
+/** @import {Page} from '../types.js' */
+/** @import {Entry} from '../types/entry.js' */
+/** @import {Name} from '../types/entries.js' */
+/** @import {Field} from '../action.js' */
+import {html, nothing} from '../lit.js';
+import {namespaces} from '../namespaces.js';
+import {may} from '../rights.js';
+import {route} from '../route.js';
+import {count, t, term} from '../text.js';
+import {table} from '../ui.js';
+import {sideBySide} from './diff.js';
+
+export const PAGE_SIZE = 50;
+export const NAMES_SHOWN = 6;
+const DETAILS = /** @type {const} */ (['type', 'desc', 'configTags', 'appName']);
+
+/** The namespaces whose entries the user may list. */
+export const listableNamespaces = () =>
+  namespaces().filter(({id}) => may('discover', 'configuration', {namespaceId: id}));
+
+/** The namespaces that the user may clone into. */
+export const cloneTargets = () => listableNamespaces().filter(({id}) => mayChange({namespaceId: id}));
+
+/** @param {Partial<Entry>} entries Without a name, all of the namespace. */
+export const mayChange = entries => may('operate', 'configuration', entries);
+
+/** @param {number} number */
+export const entryCount = number => (number === 1 ? t('entries.one') : t('entries.many', number));
+
+/** @param {Name} name */
+export const nameKey = ({groupName, dataId}) => `${groupName}/${dataId}`;
+
+/** Lets a long name wrap after its punctuation. @param {string} name */
+export const wrapping = name => (name.length < 30 ? name : name.split(/(?<=[.:_-])/).map(part => html`${part}<wbr />`));
+
+/** @param {string[]} fields */
+export const fieldNames = fields => fields.map(field => html`<span class="tag">${term('entryField', field)}</span>`);
+
+/** Names the first of `total` entries. @param {Name[]} names @param {number} total */
+export function someNames(names, total) {
+  const shown = names.slice(0, NAMES_SHOWN);
+  return html`<ul class="entry-names">
+    ${shown.map(({dataId, groupName}) => html`<li>${dataId} <span>${groupName}</span></li>`)}
+    ${total > shown.length ? html`<li><span>${t('andMore', total - shown.length)}</span></li>` : nothing}
+  </ul>`;
+}
+
+/**
+ * Counts that also choose what a list shows.
+ * @param {{label: string, number: number, tone: string, target: string, current: boolean}[]} kinds
+ */
+export const tally = kinds =>
+  html`<div class="tally">
+    ${kinds.map(
+      ({label, number, tone, target, current}) =>
+        html`<a class=${number ? tone : 'plain'} href=${target} aria-current=${current ? 'true' : nothing}
+          ><span>${label}</span> <strong>${count(number)}</strong></a
+        >`,
+    )}
+  </div>`;
+
+/**
+ * The page that the link names, of a list that the browser holds whole.
+ * @template T
+ * @param {T[]} rows @returns {Page<T>}
+ */
+export function pageOf(rows) {
+  const pagesAvailable = Math.ceil(rows.length / PAGE_SIZE);
+  const pageNumber = Math.max(1, Math.min(Math.trunc(Number(route().params.pageNo)) || 1, pagesAvailable));
+  const pageItems = rows.slice((pageNumber - 1) * PAGE_SIZE, pageNumber * PAGE_SIZE);
+  return {totalCount: rows.length, pageNumber, pagesAvailable, pageItems};
+}
+
+/** What an import or a clone does with entries that exist. @param {() => boolean} when @returns {Field} */
+export const policyField = when => ({
+  name: 'policy',
+  label: t('policy.label'),
+  options: [
+    ['SKIP', t('policy.SKIP')],
+    ['OVERWRITE', t('policy.OVERWRITE')],
+  ],
+  when,
+});
+
+/** How many entries a policy writes. @param {{added: unknown[], changed: unknown[]}} preview @param {string} [policy] */
+export const written = ({added, changed}, policy) => added.length + (policy === 'OVERWRITE' ? changed.length : 0);
+
+/** @param {{added: Name[], changed: Name[], equal: Name[]}} preview @param {string} [policy] */
+export function policyEffect({added, changed, equal}, policy) {
+  const replacing = policy === 'OVERWRITE';
+  return [
+    added.length ? html`<p>${t('policy.creates', entryCount(added.length))}</p>` : nothing,
+    changed.length
+      ? html`<p>${t(replacing ? 'policy.replaces' : 'policy.keeps', entryCount(changed.length))}</p>
+          ${someNames(changed, changed.length)}`
+      : nothing,
+    equal.length ? html`<p>${t('policy.equal', entryCount(equal.length))}</p>` : nothing,
+  ];
+}
+
+/**
+ * Shows in what two entries differ. Without `content` in the second, it leaves the texts out.
+ * @param {Partial<Entry>} before @param {Partial<Entry>} after @param {{beforeLabel: string, afterLabel: string}} labels
+ */
+export function entryDiff(before, after, labels) {
+  const fields = DETAILS.filter(field => (before[field] ?? '') !== (after[field] ?? ''));
+  return [
+    fields.length
+      ? table(fields, [
+          {title: t('entries.field'), cell: field => t(`entryField.${field}`)},
+          {title: labels.beforeLabel, cell: field => before[field] || '—'},
+          {title: labels.afterLabel, cell: field => after[field] || '—'},
+        ])
+      : nothing,
+    after.content === undefined ? nothing : sideBySide(before.content ?? '', after.content, labels),
+  ];
+}

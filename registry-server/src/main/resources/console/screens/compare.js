@@ -1,0 +1,184 @@
+/** @import {Result} from '../types.js' */
+/** @import {Entry} from '../types/entry.js' */
+/** @import {Comparison, Name, State} from '../types/entries.js' */
+import {propose} from '../action.js';
+import {html, nothing} from '../lit.js';
+import {once, refresh} from '../live.js';
+import {NAMESPACES, namespaceName} from '../namespaces.js';
+import {configurationTabs} from '../parts/configuration-tabs.js';
+import {ABSENT, configPermission, entryKey, republish} from '../parts/editor.js';
+import {PAGE_SIZE, entryCount, entryDiff, fieldNames, listableNamespaces} from '../parts/entries.js';
+import {mayChange, nameKey, tally, wrapping} from '../parts/entries.js';
+import {chosenNamespace, here, link, route} from '../route.js';
+import {t} from '../text.js';
+import {badge, button, card, choice, command, filter, filters, heading, icon} from '../ui.js';
+import {linkButton, loaded, notice, pager, table} from '../ui.js';
+
+const TONES = /** @type {const} */ ({different: 'warn', onlyHere: 'plain', onlyThere: 'plain', equal: 'good'});
+const STATES = /** @type {State[]} */ (Object.keys(TONES));
+
+export function view() {
+  const namespaceId = chosenNamespace();
+  const {other: wanted, dataId, groupName} = route().params;
+  const other = wanted === namespaceId ? undefined : wanted;
+  if (other && dataId && groupName) return pair({dataId, groupName}, namespaceId, other);
+  return [
+    heading(t('configuration'), t('compare.lead')),
+    configurationTabs(),
+    loaded(once(NAMESPACES), () => overview(namespaceId, other)),
+  ];
+}
+
+/** @param {State} state @param {string} namespaceId @param {string} other */
+const stateName = (state, namespaceId, other) =>
+  t(`compare.${state}`, namespaceName(state === 'onlyThere' ? other : namespaceId));
+
+/** @param {string} namespaceId @param {string} [other] */
+function overview(namespaceId, other) {
+  /** @type {[string, string][]} */
+  const others = listableNamespaces()
+    .filter(each => each.id !== namespaceId)
+    .map(each => [each.id, each.name]);
+  if (other && !others.some(([id]) => id === other)) others.push([other, other]);
+  if (!others.length) return notice('plain', t('compare.alone'));
+  return [
+    filters(
+      choice('other', t('compare.with', namespaceName(namespaceId)), [['', t('entries.choose')], ...others]),
+      other ? [filter('search', t('search'), t('entries.searchHint')), filter('group', t('group'))] : nothing,
+    ),
+    other ? comparison(namespaceId, other) : html`<p class="empty">${t('compare.chooseFirst')}</p>`,
+  ];
+}
+
+/** @param {string} namespaceId @param {string} other */
+function comparison(namespaceId, other) {
+  const {search, group, state, pageNo} = route().params;
+  const path = 'admin/cs/config/compare';
+  const both = {namespaceId, otherNamespaceId: other, pageSize: PAGE_SIZE};
+  const shown = {keyword: search, groupName: group && `*${group}*`, state, pageNo};
+  /** @param {Comparison} data */
+  const counts = data =>
+    STATES.map(each => ({
+      label: stateName(each, namespaceId, other),
+      number: data[each],
+      tone: TONES[each],
+      target: here({state: each === state ? undefined : each}),
+      current: each === state,
+    }));
+  /** @param {Name} name */
+  const pairLink = ({dataId, groupName}) => here({dataId, groupName, pageNo});
+  return loaded(
+    once(path, both, shown),
+    data => [
+      tally(counts(data)),
+      card(
+        entryCount(data.entries.totalCount),
+        [
+          table(
+            data.entries.pageItems,
+            [
+              {title: t('dataId'), cell: row => html`<a href=${pairLink(row)}>${wrapping(row.dataId)}</a>`},
+              {title: t('group'), cell: row => row.groupName},
+              {
+                title: t('compare.state'),
+                cell: row => badge(TONES[row.state], stateName(row.state, namespaceId, other)),
+              },
+              {
+                title: t('entries.differsIn'),
+                cell: row => (row.differences.length ? fieldNames(row.differences) : nothing),
+              },
+            ],
+            {key: nameKey},
+          ),
+          pager(data.entries),
+        ],
+        [
+          state ? linkButton(t('compare.showAll'), here({state: undefined})) : nothing,
+          button(t('compare.again'), refresh),
+        ],
+      ),
+      command({method: 'GET', path, params: {...both, ...shown}}),
+    ],
+    t('compare.need'),
+  );
+}
+
+/** One entry in both namespaces. @param {Name} name @param {string} namespaceId @param {string} other */
+function pair(name, namespaceId, other) {
+  const first = read(name, namespaceId);
+  const second = read(name, other);
+  const back = here({dataId: undefined, groupName: undefined, pageNo: route().params.pageNo});
+  return [
+    heading(name.dataId, name.groupName, nothing, [
+      [t('configuration'), link('configuration')],
+      [t('compare.both', namespaceName(namespaceId), namespaceName(other)), back],
+    ]),
+    loaded(
+      first,
+      mine =>
+        loaded(second, theirs => sides(mine, theirs), configPermission('discover', {...name, namespaceId: other})),
+      configPermission('discover', {...name, namespaceId}),
+    ),
+  ];
+}
+
+/** @typedef {Partial<Entry> & {namespaceId: string}} Side An absent entry has only its key. */
+
+/** @param {Name} name @param {string} namespaceId @returns {Result<Side>} */
+function read(name, namespaceId) {
+  const result = once('admin/cs/config', {namespaceId, ...name});
+  return result.failure?.status === 404 ? {data: {namespaceId, ...name}} : result;
+}
+
+/** @param {Side} before @param {Side} after */
+const diff = (before, after) =>
+  entryDiff(
+    before,
+    {content: '', ...after},
+    {beforeLabel: namespaceName(before.namespaceId), afterLabel: namespaceName(after.namespaceId)},
+  );
+
+/** @param {Side} mine @param {Side} theirs */
+function sides(mine, theirs) {
+  if (!mine.id && !theirs.id) return notice('plain', t('compare.neither'));
+  const fields = /** @type {const} */ (['content', 'type', 'desc', 'configTags', 'appName', 'encryptedDataKey']);
+  const equal = fields.every(field => mine[field] === theirs[field]);
+  const inBoth = equal ? 'equal' : 'different';
+  const state = mine.id && theirs.id ? inBoth : mine.id ? 'onlyHere' : 'onlyThere';
+  /** @param {Side} source @param {Side} target */
+  const offer = (source, target) =>
+    source.id && !equal && mayChange(target)
+      ? button([icon('copy'), t('compare.copyTo', namespaceName(target.namespaceId))], () => copy(source, target))
+      : nothing;
+  /** @param {Side} side */
+  const open = side =>
+    side.id ? linkButton(t('compare.open', namespaceName(side.namespaceId)), link('entry', entryKey(side))) : nothing;
+  return [
+    card(stateName(state, mine.namespaceId, theirs.namespaceId), diff(mine, theirs), [
+      offer(mine, theirs),
+      offer(theirs, mine),
+    ]),
+    html`<div class="tools">${open(mine)}${open(theirs)}</div>`,
+  ];
+}
+
+/** Writes the text that the user sees, and only over the text that the user sees. @param {Side} source @param {Side} target */
+function copy(source, target) {
+  const entry = /** @type {Entry} */ ({...source, namespaceId: target.namespaceId});
+  const into = namespaceName(target.namespaceId);
+  propose({
+    title: t('compare.copyTo', into),
+    subject: source.dataId,
+    need: configPermission('operate', target),
+    effect: () => [
+      html`<p>${t(target.id ? 'compare.replaces' : 'compare.creates', into)}</p>`,
+      // A publication cannot remove the application.
+      entryDiff(
+        target,
+        {...source, appName: source.appName || target.appName},
+        {beforeLabel: t('compare.now', into), afterLabel: t('compare.afterwards')},
+      ),
+    ],
+    calls: () => republish(entry, target.md5 ?? ABSENT),
+  });
+}

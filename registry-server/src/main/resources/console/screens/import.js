@@ -1,0 +1,222 @@
+/** @import {Call, Result} from '../types.js' */
+/** @import {Changed, ImportReport, Name, Preview} from '../types/entries.js' */
+import {announce, openDialog, propose} from '../action.js';
+import {get, send} from '../api.js';
+import {html, nothing, render} from '../lit.js';
+import {namespaceName} from '../namespaces.js';
+import {configPermission, entryKey} from '../parts/editor.js';
+import {entryDiff, fieldNames, mayChange, nameKey, pageOf, policyEffect, policyField} from '../parts/entries.js';
+import {tally, wrapping, written} from '../parts/entries.js';
+import {chosenNamespace, here, link, redraw, route} from '../route.js';
+import {t} from '../text.js';
+import {button, card, command, figures, heading, icon, linkButton, loaded, notice, pager, table} from '../ui.js';
+
+/** The server closes the connection of a larger upload, so the browser would not see its refusal. */
+const BYTES_MAX = 32 << 20;
+const KINDS = /** @type {const} */ ([
+  ['changed', 'warn'],
+  ['added', 'good'],
+  ['equal', 'plain'],
+  ['unreadable', 'bad'],
+]);
+
+/**
+ * @typedef {ImportReport & {atMillis: number}} Report With a time before the import.
+ * @typedef {{file: File, namespaceId?: string, preview?: Result<Preview>, report?: Report}} Upload
+ *   The chosen archive, and what is known of it in one namespace.
+ */
+
+/** @type {Upload | undefined} */
+let upload;
+
+// A preview that has been out of sight is stale.
+addEventListener('hashchange', () => {
+  if (route().screen !== 'import') upload = upload && !upload.report ? {file: upload.file} : undefined;
+});
+addEventListener('session', () => (upload = upload && {file: upload.file}));
+
+export function view() {
+  const namespaceId = chosenNamespace();
+  if (upload && upload.namespaceId !== namespaceId) upload = previewed(upload.file, namespaceId);
+  const current = upload;
+  return [
+    heading(t('import.title'), t('import.lead', namespaceName(namespaceId)), nothing, [
+      [t('configuration'), link('configuration')],
+    ]),
+    html`<label class="drop ${current ? 'chosen' : ''}">
+      ${icon('upload')}<strong>${current?.file.name ?? t('import.choose')}</strong>
+      <span>${t(current ? 'import.another' : 'import.formats')}</span>
+      <input type="file" accept=".zip,application/zip" @change=${choose} />
+    </label>`,
+    current &&
+      (current.report
+        ? result(current.report)
+        : loaded(current.preview ?? {}, data => review(current, data), configPermission('discover', {namespaceId}))),
+  ];
+}
+
+/** @param {Event} event */
+async function choose(event) {
+  const input = /** @type {HTMLInputElement} */ (event.target);
+  const file = input.files?.[0];
+  if (!file) return;
+  try {
+    // A copy, so that the import sends the very bytes of the preview.
+    upload = {file: file.size > BYTES_MAX ? file : new File([await file.arrayBuffer()], file.name)};
+  } catch (error) {
+    announce(notice('bad', String(error)));
+  }
+  // Otherwise choosing the same file again, after mending it, would go unnoticed.
+  input.value = '';
+  location.replace(link('import'));
+  redraw();
+}
+
+/** @param {Upload} of @returns {Call} */
+const previewCall = ({file, namespaceId}) => ({
+  method: 'POST',
+  path: 'admin/cs/config/import/preview',
+  params: {namespaceId},
+  file,
+});
+
+/** @param {File} file @param {string} namespaceId */
+function previewed(file, namespaceId) {
+  /** @type {Upload} */
+  const started = {file, namespaceId};
+  if (file.size > BYTES_MAX) return {...started, preview: {failure: {status: 413, message: t('import.tooLarge')}}};
+  void send(previewCall(started)).then(preview => {
+    started.preview = preview;
+    redraw();
+  });
+  return started;
+}
+
+/** @param {Upload} current @param {Preview} preview */
+function review(current, preview) {
+  const unreadable = [...preview.invalid, ...preview.unrecognized.map(file => ({file, reason: t('import.noEntry')}))];
+  const lists = {...preview, unreadable};
+  const [kind] =
+    KINDS.find(([each]) => each === route().params.show) ?? KINDS.find(([each]) => lists[each].length) ?? KINDS[1];
+  const changes = written(preview, 'OVERWRITE');
+  return [
+    tally(
+      KINDS.map(([each, tone]) => ({
+        label: t(`import.${each}`),
+        number: lists[each].length,
+        tone,
+        target: here({show: each}),
+        current: each === kind,
+      })),
+    ),
+    notice(changes ? 'plain' : 'good', [
+      html`<span>${t(changes ? 'import.notYet' : 'import.nothing')}</span>`,
+      changes && mayChange({namespaceId: current.namespaceId})
+        ? button(t('import.start'), () => start(current, preview), 'primary')
+        : nothing,
+    ]),
+    card(t(`import.${kind}`), kind === 'unreadable' ? files(unreadable) : entries(lists[kind], kind)),
+    command(previewCall(current)),
+  ];
+}
+
+/** @param {{file: string, reason: string}[]} rows */
+function files(rows) {
+  const page = pageOf(rows.map((row, index) => ({...row, index})));
+  const columns = /** @type {const} */ (['file', 'reason']);
+  return [
+    table(
+      page.pageItems,
+      columns.map(column => ({title: t(`import.${column}`), cell: row => row[column]})),
+    ),
+    pager(page),
+  ];
+}
+
+/** @param {(Name | Changed)[]} rows @param {string} kind */
+function entries(rows, kind) {
+  const page = pageOf(rows);
+  return [
+    table(
+      page.pageItems,
+      [
+        {title: t('dataId'), cell: row => wrapping(row.dataId)},
+        {title: t('group'), cell: row => row.groupName},
+        kind === 'changed' && {
+          title: t('entries.differsIn'),
+          cell: row => ('differences' in row ? fieldNames(row.differences) : nothing),
+        },
+        kind === 'changed' && {
+          title: t('actions'),
+          kind: 'actions',
+          cell: row => ('imported' in row ? button(t('entries.differences'), () => showChange(row)) : nothing),
+        },
+      ],
+      {key: nameKey},
+    ),
+    pager(page),
+  ];
+}
+
+/** @param {Changed} row */
+async function showChange(row) {
+  const key = entryKey({...row, namespaceId: chosenNamespace()});
+  const stored = await get('admin/cs/config', key);
+  const dialog = openDialog(t('entries.differences'));
+  const labels = {beforeLabel: t('import.stored'), afterLabel: t('import.inArchive')};
+  const omitted = row.differences.includes('content') && row.imported.content === undefined;
+  render(
+    html`<form method="dialog">
+      <h2>${row.dataId} <span>${row.groupName}</span></h2>
+      <p>${t('entries.differsIn')} ${fieldNames(row.differences)}</p>
+      ${loaded(stored, entry => entryDiff(entry, row.imported, labels), configPermission('discover', key))}
+      ${omitted ? notice('plain', t('import.noDiff')) : nothing}
+      <div class="tools"><button>${t('close')}</button></div>
+    </form>`,
+    dialog,
+  );
+}
+
+/** @param {Upload} current @param {Preview} preview */
+function start(current, preview) {
+  const {file, namespaceId = ''} = current;
+  const atMillis = Date.now();
+  const unused = preview.invalid.length + preview.unrecognized.length;
+  propose({
+    title: t('import.title'),
+    subject: t('import.into', file.name, namespaceName(namespaceId)),
+    need: configPermission('operate', {namespaceId}),
+    fields: [policyField(() => preview.changed.length > 0)],
+    effect: ({policy}) => [
+      policyEffect(preview, policy),
+      unused ? notice('warn', t('import.leavesOut', unused)) : nothing,
+    ],
+    ready: ({policy}) => written(preview, policy) > 0,
+    calls: ({policy = 'SKIP'}) => ({
+      method: 'POST',
+      path: 'admin/cs/config/import',
+      params: {namespaceId, policy, skipInvalid: preview.invalid.length > 0 || undefined},
+      file,
+    }),
+    done({data}) {
+      current.report = {...data, atMillis};
+      redraw();
+    },
+  });
+}
+
+/** @param {Report} report */
+const result = ({succCount, skipCount, unrecognizedCount = 0, atMillis}) => [
+  figures([
+    [t('import.written'), succCount],
+    [t('import.kept'), skipCount],
+    [t('import.unreadable'), unrecognizedCount],
+  ]),
+  notice('good', [
+    html`<span>${t('import.done')}</span>`,
+    html`<div class="tools">
+      ${linkButton(t('configurationTab.rewind'), link('rewind', {atMillis}))}
+      ${linkButton(t('import.showEntries'), link('configuration'), 'primary')}
+    </div>`,
+  ]),
+];

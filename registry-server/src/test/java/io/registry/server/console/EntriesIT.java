@@ -1,0 +1,250 @@
+package io.registry.server.console;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Download;
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.FilePayload;
+import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.TestServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** The screens about many configuration entries and about namespaces. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class EntriesIT {
+    private static final String MARKUP = "<img src=x onerror=alert(1)>";
+
+    private final Deque<Runnable> closers = new ArrayDeque<>();
+    private Chromium chromium;
+    private AdminApi api;
+    private Entries entries;
+
+    /** Logged in as the administrator. */
+    private Tab tab;
+
+    private Page page;
+
+    @BeforeAll
+    void start() {
+        chromium = Chromium.launch();
+        closers.push(chromium::close);
+        TestServer server = TestServer.start("--registry.access.mode=required");
+        closers.push(server::close);
+        api = AdminApi.of(server);
+        entries = new Entries(api);
+        tab = chromium.open(server, "en", "configuration");
+        page = tab.logIn("nacos", Administrator.PASSWORD).sees("Log out").page();
+    }
+
+    @BeforeEach
+    void dismissOutcome() {
+        page.locator(".toast button:last-child").all().forEach(Locator::click);
+    }
+
+    @AfterAll
+    void stop() {
+        try {
+            if (tab != null) {
+                tab.close();
+            }
+        } finally {
+            closers.forEach(Runnable::run);
+        }
+    }
+
+    @Test
+    void anExportOfNacosIsImportedClonedComparedAndExported() throws IOException {
+        createNamespace("dev", "Development");
+        createNamespace("prod", "Production");
+        entries.publish("dev", "SHOP/orders.yaml", "port: 1", "&type=yaml");
+
+        tab.go("import?namespaceId=dev").sees("to Development");
+        upload(tab, Entries.nacosExport());
+        counts(tab, 1, 9, 0, 0);
+        tab.checkAccessibility("import");
+        tab.click("Differences");
+        assertThat(page.locator("dialog")).containsText("port: 1");
+        assertThat(page.locator("dialog")).containsText("order settings");
+        tab.checkAccessibility("import-differences");
+        tab.confirm().click("Import…").sees("Keeps 1 entry");
+        assertThat(entries.count("dev")).isEqualTo(1);
+        page.locator("dialog select").selectOption("OVERWRITE");
+        tab.sees("Replaces 1 entry").checkAccessibility("import-dialog");
+        tab.confirm().sees("The import is complete").click("Show the entries").seesRow("orders.yaml", "order settings");
+
+        page.getByLabel("Select this page").check();
+        tab.sees("10 of 10 selected").click("Clone");
+        page.locator("dialog select").first().selectOption("prod");
+        tab.sees("Creates 10 entries").checkAccessibility("clone");
+        tab.confirm().sees("Cloned into Production");
+        entries.publish("prod", "SHOP/flags", "a=changed", "&desc=theirs");
+        entries.publish("prod", "OPS/extra", "extra", "");
+        tab.go("compare?namespaceId=dev&other=prod").seesRow("extra", "Only in Production");
+        counts(tab, 1, 0, 1, 9);
+        tab.checkAccessibility("compare");
+
+        tab.click("^flags$").sees("a=changed").checkAccessibility("compare-entry");
+        entries.publish("prod", "SHOP/flags", "a=unseen", "");
+        tab.click("Copy to Production").confirm().sees("Nothing was saved");
+        assertThat(entries.field("prod", "SHOP/flags", "content")).isEqualTo("a=unseen");
+        tab.click("Cancel").sees("a=unseen").click("Copy to Production").confirm();
+        assertThat(page.locator("main h2")).hasText("Equal");
+
+        tab.go("configuration?namespaceId=prod").sees("11 entries").click("Export");
+        Download download = page.waitForDownload(tab::confirm);
+        tab.go("import?namespaceId=dev");
+        upload(tab, Files.readAllBytes(download.path()));
+        counts(tab, 0, 1, 10, 0);
+    }
+
+    @Test
+    void aUserOfOneNamespaceSearchesClonesAndDeletesAllThatMatch() throws IOException {
+        api.reader("team", "team:*:config/*");
+        api.call("POST", "auth/permission?action=w&role=team&resource=team:*:config/*");
+        entries.publish(
+                "team",
+                "G/kept",
+                "other",
+                "&desc=" + AdminApi.encode(MARKUP) + "&configTags=" + AdminApi.encode(MARKUP));
+        try (Tab own = chromium.open(api.server(), "en", "import?namespaceId=team")) {
+            own.logIn("team", "team");
+            upload(
+                    own,
+                    Entries.zip(Stream.concat(files(0, 60), Stream.of("G/<img src=x>", "x"))
+                            .toArray(String[]::new)));
+            own.click("Unreadable")
+                    .seesRow("illegal", "<img src=x>")
+                    .click("Import…")
+                    .confirm();
+            own.click("Show the entries").sees("61 entries");
+            Page list = own.page();
+            list.getByPlaceholder("Name or description").fill("ONERROR");
+            own.sees("1 entry").seesRow("kept", MARKUP).checkAccessibility("entries");
+            assertThat(list.locator("main img")).hasCount(0);
+
+            own.go("configuration?namespaceId=team&text=redis").sees("60 entries");
+            list.getByLabel("Select this page").check();
+            own.click("Select all 60").click("Clone").sees("Equal already: 60 entries");
+            assertThat(list.locator("dialog .primary")).isDisabled();
+            list.getByLabel("Into the group").fill("COPY");
+            own.sees("Creates 60 entries").confirm().sees("120 of 120 selected");
+            own.click("^\\s*Delete$").sees("Deletes 120 entries").checkAccessibility("delete");
+            own.confirm().sees("Deleted 120 entries");
+            assertThat(list.locator(".toast a").first()).hasAttribute("href", "#/deleted?namespaceId=team");
+            assertThat(entries.count("team")).isEqualTo(1);
+
+            own.go("compare?namespaceId=team").sees("no other namespace").go("namespaces?namespaceId=team");
+            assertThat(list.locator("tbody tr")).hasCount(1);
+            assertThat(list.locator("main table button")).hasCount(0);
+        }
+        assertThat(api.values("admin/core/access/denials", "user")).doesNotContain("team");
+    }
+
+    @Test
+    void aNamespaceIsCreatedRenamedAndDeletedOnceItIsEmpty() throws IOException {
+        tab.go("namespaces").click("New namespace");
+        page.locator("dialog input").first().fill("Shop");
+        page.locator("dialog input").nth(1).fill("shop");
+        page.locator("dialog input").nth(2).fill(MARKUP);
+        tab.checkAccessibility("namespace-create");
+        tab.confirm().seesRow("Shop", MARKUP);
+
+        entries.publish("shop", "G/a", "a", "");
+        tab.row("shop").getByText("Rename").click();
+        page.locator("dialog input").first().fill("<b>Store");
+        tab.confirm().seesRow("shop", "<b>Store").checkAccessibility("namespaces");
+        assertThat(page.locator("header option[value=shop]")).hasText("<b>Store");
+        assertThat(page.locator("main :is(img, b)")).hasCount(0);
+
+        tab.row("shop").getByText("Delete").click();
+        tab.sees("It holds 1 entry");
+        assertThat(page.locator("dialog .danger")).isDisabled();
+        page.locator("dialog a").click();
+        page.getByLabel("Select a in G").check();
+        tab.click("^\\s*Delete$").confirm().sees("has no entries yet").go("namespaces");
+        tab.row("shop").getByText("Delete").click();
+        tab.confirm();
+        assertThat(tab.row("shop")).hasCount(0);
+    }
+
+    @Test
+    @Tag("long")
+    void twentyThousandEntriesAreExportedClonedComparedAndDeleted() throws IOException {
+        createNamespace("large", "Large");
+        createNamespace("copy", "Copy");
+        for (int first : List.of(0, 10_000)) {
+            entries.upload(
+                    "/import?namespaceId=large",
+                    Entries.zip(files(first, 10_000).toArray(String[]::new)));
+        }
+        List<Download> downloads = new ArrayList<>();
+        page.onDownload(downloads::add);
+
+        tab.go("configuration?namespaceId=large")
+                .sees("Large")
+                .sees("20,000 entries")
+                .click("Export")
+                .sees("need 2 archives")
+                .confirm();
+        page.waitForCondition(() -> downloads.size() == 2);
+        page.getByLabel("Select this page").check();
+        tab.click("Select all 20,000").click("Clone");
+        page.locator("dialog select").first().selectOption("copy");
+        tab.sees("Creates 20,000 entries").confirm();
+        awaitEntries("copy", 20_000);
+        tab.sees("Cloned into Copy").go("compare?namespaceId=large&other=copy");
+        counts(tab, 0, 0, 0, 20_000);
+        for (Download download : downloads) {
+            tab.go("import?namespaceId=copy");
+            upload(tab, Files.readAllBytes(download.path()));
+            counts(tab, 0, 0, 10_000, 0);
+        }
+        tab.go("configuration?namespaceId=copy").sees("20,000 entries");
+        page.getByLabel("Select this page").check();
+        tab.click("Select all 20,000").click("^\\s*Delete$").confirm();
+        awaitEntries("copy", 0);
+        tab.sees("Deleted 20,000 entries");
+        assertThat(entries.count("large")).isEqualTo(20_000);
+    }
+
+    private void awaitEntries(String namespace, int count) {
+        page.waitForCondition(
+                () -> !page.locator("dialog").isVisible(), new Page.WaitForConditionOptions().setTimeout(300_000));
+        assertThat(entries.count(namespace)).isEqualTo(count);
+    }
+
+    private void createNamespace(String id, String name) {
+        api.call("POST", "admin/core/namespace?namespaceId=" + id + "&namespaceName=" + name);
+    }
+
+    private static Stream<String> files(int first, int count) {
+        return IntStream.range(first, first + count).boxed().flatMap(i -> Stream.of("G/entry-" + i, "redis " + i));
+    }
+
+    private static void upload(Tab into, byte[] zip) {
+        into.page().locator("[type=file]").setInputFiles(new FilePayload("export.zip", "application/zip", zip));
+    }
+
+    private static void counts(Tab in, int... expected) {
+        assertThat(in.page().locator(".tally strong"))
+                .hasText(IntStream.of(expected)
+                        .mapToObj(count -> String.format(Locale.ENGLISH, "%,d", count))
+                        .toArray(String[]::new));
+    }
+}
