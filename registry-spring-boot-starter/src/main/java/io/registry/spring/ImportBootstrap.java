@@ -1,31 +1,31 @@
 package io.registry.spring;
 
 import java.lang.reflect.Method;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
 import org.springframework.boot.context.event.ApplicationFailedEvent;
 import org.springframework.boot.context.event.ApplicationStartingEvent;
 import org.springframework.boot.context.event.SpringApplicationEvent;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 
 /**
  * Keeps an application's {@link Imports} in its bootstrap context, which Spring Cloud also uses for each refresh. Hands
  * them to the application context, and closes them if the start fails.
  *
- * <p>The bootstrap types are in different packages in Spring Boot 3 and 4, so they are called by reflection.
+ * <p>The bootstrap types are in different packages in Spring Boot 3 and 4, so they are called by reflection. The
+ * start of an application that imports nothing uses none.
  */
 final class ImportBootstrap implements ApplicationListener<SpringApplicationEvent> {
 
-    /** Stays empty in an application that imports nothing. */
     private static final class Slot {
         private volatile @Nullable Imports imports;
     }
 
-    private volatile @Nullable SpringApplication application;
-    private volatile Slot slot = new Slot();
+    private volatile @Nullable ApplicationStartingEvent start;
 
     /** Returns the application's imports, which the first call creates. */
     static Imports imports(ConfigDataLocationResolverContext context, Supplier<Imports> first) {
@@ -40,20 +40,24 @@ final class ImportBootstrap implements ApplicationListener<SpringApplicationEven
 
     @Override
     public void onApplicationEvent(SpringApplicationEvent event) {
-        if (event instanceof ApplicationStartingEvent) {
-            application = event.getSpringApplication();
-            slot = slot(ApplicationStartingEvent.class, event);
-        }
-        Imports imports = slot.imports;
-        // The events of a child application arrive here too.
-        if (imports == null || event.getSpringApplication() != application) {
-            return;
-        }
-        if (event instanceof ApplicationContextInitializedEvent initialized) {
-            ImportRefresh.attach(imports, initialized.getApplicationContext());
+        if (event instanceof ApplicationStartingEvent starting) {
+            start = starting;
+        } else if (event instanceof ApplicationContextInitializedEvent initialized) {
+            ConfigurableApplicationContext context = initialized.getApplicationContext();
+            if (context.getEnvironment().getPropertySources().stream()
+                    .anyMatch(source -> source.getName().startsWith(ImportLocation.PREFIX))) {
+                importsOf(event).ifPresent(imports -> ImportRefresh.attach(imports, context));
+            }
         } else if (event instanceof ApplicationFailedEvent) {
-            imports.close();
+            importsOf(event).ifPresent(Imports::close);
         }
+    }
+
+    /** Returns nothing for the events of a child application, which arrive here too. */
+    private Optional<Imports> importsOf(SpringApplicationEvent event) {
+        return Optional.ofNullable(start)
+                .filter(own -> own.getSpringApplication() == event.getSpringApplication())
+                .map(own -> slot(ApplicationStartingEvent.class, own).imports);
     }
 
     private static Slot slot(Class<?> type, Object owner) {
