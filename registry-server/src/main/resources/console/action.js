@@ -67,6 +67,8 @@ addEventListener('session', () => {
     resume?.();
     resume = undefined;
   } else if (!session.expired) {
+    resume = undefined;
+    document.querySelector('dialog')?.close();
     announce(undefined);
   }
 });

@@ -148,7 +148,7 @@ function draw() {
     document.body,
   );
   // A dialog may ask for data too.
-  document.querySelector('dialog')?.dispatchEvent(new Event('draw'));
+  if (ready) document.querySelector('dialog')?.dispatchEvent(new Event('draw'));
   followRendered();
   const title = document.querySelector('h1');
   if (!title) return;
@@ -172,7 +172,8 @@ setInterval(redraw, 30_000);
 matchMedia('(prefers-color-scheme: dark)').addEventListener('change', redraw);
 addEventListener('keydown', event => {
   const inField = event.target instanceof Element && event.target.matches('input, textarea, select');
-  if (event.key === '/' && !inField && !event.ctrlKey && !event.metaKey && hasShortcut()) {
+  const offered = !inField && document.querySelector('.bar .search');
+  if (event.key === '/' && offered && !event.ctrlKey && !event.metaKey && hasShortcut()) {
     event.preventDefault();
     void search();
   }

@@ -52,6 +52,7 @@ export default {
   'topic.override': 'override',
   'topic.drain': 'drain',
   'topic.hold': 'retained instances',
+  'topic.restore': 'progress of a restore',
   'topic.member': 'member',
   'topic.connections': 'connections',
   'topic.state': 'cluster state',

@@ -51,6 +51,7 @@ export default {
   'topic.override': '覆盖',
   'topic.drain': '摘流',
   'topic.hold': '暂留实例',
+  'topic.restore': '恢复进度',
   'topic.member': '节点',
   'topic.connections': '连接',
   'topic.state': '集群状态',
