@@ -22,16 +22,27 @@ import tools.jackson.databind.JsonNode;
 /** The calls behind the console, on a cluster that requires logins. Changes go to one member and reads to another. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class ConsoleCallsTest {
+class ConsoleCallsTest implements NamingCallsContract {
     private TestCluster cluster;
     private AdminApi here;
     private AdminApi there;
 
     @BeforeAll
     void start() {
-        cluster = TestCluster.start(2, "--registry.access.mode=required");
+        cluster = TestCluster.start(
+                2, "--registry.access.mode=required", "--registry.health-check.networks=127.7.0.0/16");
         here = AdminApi.of(cluster.node(0));
         there = AdminApi.of(cluster.node(1));
+    }
+
+    @Override
+    public AdminApi here() {
+        return here;
+    }
+
+    @Override
+    public AdminApi there() {
+        return there;
     }
 
     @AfterAll
@@ -333,6 +344,7 @@ class ConsoleCallsTest {
                 "ns/history",
                 "ns/consumers",
                 "ns/search?search=a",
+                "ns/graph?serviceName=a",
                 "ns/address?ip=a")) {
             assertThat(here.call("GET", "admin/" + path).path("unreachable").toString())
                     .contains(there.server().address());
