@@ -28,7 +28,12 @@ final class Compaction {
      *
      * @param logBytes the sum of all entries applied since the log was opened
      */
-    record Position(TermIndex at, PersistentState state, long stateBytes, long logBytes) {}
+    record Position(TermIndex at, PersistentState state, long stateBytes, long logBytes) {
+
+        long historyBytes() {
+            return state.history().bytes();
+        }
+    }
 
     interface Log {
 
@@ -40,14 +45,14 @@ final class Compaction {
     }
 
     /** What the latest snapshot covers. It does not retain the state. */
-    private record Baseline(long index, long stateBytes, long logBytes) {}
+    private record Baseline(long index, long stateBytes, long historyBytes, long logBytes) {}
 
     private final SnapshotFiles files;
     private final DiskBudget disk;
     private final int entriesMax;
     private final Log log;
     private final ReentrantLock writing = new ReentrantLock();
-    private volatile Baseline baseline = new Baseline(-1, 0, 0);
+    private volatile Baseline baseline = new Baseline(-1, 0, 0, 0);
 
     /** Whether the last attempt has failed, which leaves the retries to {@link #whenDue}. */
     private volatile boolean failing;
@@ -63,7 +68,7 @@ final class Compaction {
 
     /** Records a snapshot that was written, loaded or installed. */
     void covered(Position position) {
-        baseline = new Baseline(position.at().getIndex(), position.stateBytes(), position.logBytes());
+        baseline = new Baseline(position.at().getIndex(), position.stateBytes(), position.historyBytes(), position.logBytes());
         disk.snapshotTaken(files.latestBytes(), position.stateBytes());
     }
 
@@ -73,8 +78,7 @@ final class Compaction {
             Position now = log.position();
             if (checksToSkip > 0) {
                 checksToSkip--;
-            } else if (now != null
-                    && (entries(now) >= entriesMax || disk.isCompactionDue(surplus(now), now.stateBytes()))) {
+            } else if (now != null && isDue(now)) {
                 compact(now);
             }
         });
@@ -101,6 +105,11 @@ final class Compaction {
         }
     }
 
+    private boolean isDue(Position now) {
+        return entries(now) >= entriesMax
+                || disk.isCompactionDue(surplus(now), now.stateBytes(), now.historyBytes() < baseline.historyBytes());
+    }
+
     private boolean isOverdue(Position now) {
         return !failing
                 && (entries(now) >= entriesMax * 3L / 2 || surplus(now) >= disk.surplusMax(now.stateBytes()) * 3 / 2);
@@ -118,8 +127,8 @@ final class Compaction {
 
     private void compact(Position now) {
         try {
-            // Text at most doubles in UTF-8. Only a tight disk is worth measuring it.
-            if (!disk.fits(2 * now.stateBytes()) && !disk.fits(StateCodec.size(now.state()))) {
+            // Only a tight disk is worth measuring the snapshot.
+            if (!disk.fits(DiskBudget.ENCODING_FACTOR * now.stateBytes()) && !disk.fits(StateCodec.size(now.state()))) {
                 throw new IOException("no room on the disk");
             }
             files.write(now.state(), now.at());

@@ -1,5 +1,6 @@
 package io.registry.server.raft;
 
+import java.util.Arrays;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
@@ -8,7 +9,8 @@ import java.util.function.LongSupplier;
  * Decides in bytes what the Raft log may take of its disk. Writes need the reserve plus room for the next snapshot. The
  * reserve is left for what frees space, snapshots and removals, and for the entries of the leader.
  *
- * <p>The history of configuration entries must not cause a refusal, so it counts only for compaction.
+ * <p>The history of configuration entries must not cause a refusal, so it gets only {@linkplain #historyMax what the
+ * rest leaves}.
  *
  * <p>The log is compacted when its <i>surplus</i>, the bytes that are stored beyond one snapshot of the state, reaches a
  * third of the state or 16 MB, whichever is more. Applying waits at one and a half times that. With the open segment,
@@ -24,12 +26,21 @@ final class DiskBudget {
     /** What must stay free even of the reserve, so that the disk does not fill up in the middle of an entry. */
     private static final long MARGIN = 4L * RaftSettings.CHUNK_BYTES_MAX;
 
+    /** The part of the files' bound that does not grow with the state. */
+    private static final long FILES_BASE = SURPLUS_MIN * 3 / 2 + 2L * RaftSettings.SEGMENT_BYTES_MAX;
+
+    /** Text at most doubles in UTF-8. */
+    static final int ENCODING_FACTOR = 2;
+
     private final File directory;
     private final long reserve;
     private final LongSupplier stateBytes;
 
     /** By how much the latest snapshot exceeded its state's size in memory, as UTF-8 makes Chinese text do. */
     private volatile long encodingExcess;
+
+    /** The part of the latest snapshot that falls to the history. */
+    private volatile long storedHistory;
 
     /** With a {@code reserve} of 0 only snapshots are checked. */
     DiskBudget(Path directory, long reserve, LongSupplier stateBytes) {
@@ -40,13 +51,45 @@ final class DiskBudget {
 
     /** Returns whether writes are accepted. */
     boolean hasRoom() {
-        return reserve == 0 || directory.getUsableSpace() >= reserve + snapshotBytes();
+        return reserve == 0 || directory.getUsableSpace() + Math.min(storedHistory, historyInReserve()) >= reserve + snapshotBytes();
+    }
+
+    /** So much of the reserve may hold versions, so that the newest ones outlast a shortage. */
+    private long historyInReserve() {
+        return reserve / 8;
+    }
+
+    /**
+     * Returns the size in memory up to which a history keeps neither a write nor a snapshot from fitting. There is no bound
+     * if the disk is too full even without one. Call while no snapshot is being written.
+     */
+    long historyMax() {
+        long snapshot = snapshotBytes();
+        // In this order, a segment that is deleted meanwhile counts twice, and no version is lost for it.
+        long files = bytes(directory);
+        long usable = directory.getUsableSpace();
+        long forNextSnapshot = usable - snapshot - Math.min(reserve, MARGIN);
+        long forFiles = files + usable - reserve - snapshot;
+        if (forNextSnapshot < 0 || forFiles < snapshot) {
+            return Long.MAX_VALUE;
+        }
+        // The files take up to 2.5 times what a snapshot holds.
+        long spare = Math.max((forFiles - FILES_BASE) * 2 / 5 - snapshot, historyInReserve());
+        return Math.min(spare, forNextSnapshot) / ENCODING_FACTOR;
+    }
+
+    private static long bytes(File file) {
+        File[] children = file.listFiles();
+        return children == null
+                ? file.length()
+                : Arrays.stream(children).mapToLong(DiskBudget::bytes).sum();
     }
 
     void snapshotTaken(long fileBytes, long state) {
         // Without the part that falls to the history.
         double counted = Math.min(1, (double) stateBytes.getAsLong() / (double) Math.max(1, state));
         encodingExcess = (long) (Math.max(0, fileBytes - state) * counted);
+        storedHistory = (long) (fileBytes * (1 - counted));
     }
 
     private long snapshotBytes() {
@@ -63,9 +106,13 @@ final class DiskBudget {
         return Math.max(SURPLUS_MIN, state / 3);
     }
 
-    /** Returns whether compacting should start. A disk without room does not wait for more than a segment. */
-    boolean isCompactionDue(long surplus, long state) {
-        return surplus >= surplusMax(state) || surplus >= RaftSettings.SEGMENT_BYTES_MAX && !hasRoom();
+    /**
+     * Returns whether compacting should start. A disk without room does not wait for more than a segment, and not at all if
+     * the history has shrunk since the latest snapshot.
+     */
+    boolean isCompactionDue(long surplus, long state, boolean historyShrunk) {
+        return surplus >= surplusMax(state)
+                || (historyShrunk || surplus >= RaftSettings.SEGMENT_BYTES_MAX) && !hasRoom();
     }
 
     /** Returns the error message for a rejected write. */

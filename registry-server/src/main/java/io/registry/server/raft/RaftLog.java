@@ -69,6 +69,7 @@ public final class RaftLog implements PersistentLog {
     private final Consumer<String> unusable;
     private final DiskBudget disk;
     private final Admission admission;
+    private final HistoryRoom historyRoom;
     private final GroupMembership membership;
     private final @Nullable GroupParts group;
     private final CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
@@ -119,6 +120,7 @@ public final class RaftLog implements PersistentLog {
         this.unusable = unusable;
         this.disk = new DiskBudget(config.directory(), config.diskReserve(), store::bytes);
         this.admission = new Admission(disk, store);
+        this.historyRoom = new HistoryRoom(disk, store, this);
         this.createdNanos = nanos.getAsLong();
         this.leaderlessSinceNanos = createdNanos;
         this.membership = new GroupMembership(config, loop);
@@ -214,6 +216,7 @@ public final class RaftLog implements PersistentLog {
         OpenLog open = current;
         RaftMember member = open == null ? null : open.member;
         if (open != null && member != null) {
+            open.machine.betweenSnapshots(historyRoom::check);
             open.machine.compactIfDue();
             open.keepVote(member);
             if (group != null) {
@@ -491,6 +494,11 @@ public final class RaftLog implements PersistentLog {
     @Override
     public int featureLevel() {
         return group == null ? FeatureLevel.SUPPORTED : group.levels().committed();
+    }
+
+    @Override
+    public long historyBytesMax() {
+        return historyRoom.bytesMax();
     }
 
     /** Returns the local reason why writes are rejected, or null. Checks the disk but not the quorum. */

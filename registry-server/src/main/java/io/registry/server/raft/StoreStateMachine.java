@@ -165,6 +165,11 @@ final class StoreStateMachine extends BaseStateMachine {
         compaction.whenDue();
     }
 
+    /** Runs a step while no snapshot is being written. Blocks. */
+    void betweenSnapshots(Runnable step) {
+        compaction.exclusively(step);
+    }
+
     private void load() throws IOException {
         SingleFileSnapshotInfo snapshot = files.storage().getLatestSnapshot();
         if (snapshot == null) {

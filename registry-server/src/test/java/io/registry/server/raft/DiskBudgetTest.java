@@ -4,6 +4,8 @@ import static io.registry.server.raft.GroupFixture.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.registry.server.core.persistent.Stamp;
+import io.registry.server.core.persistent.ConfigEdit;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -66,6 +68,44 @@ class DiskBudgetTest {
 
             log.insist(LogFixture.text("next", 900_000, 0));
         }
+    }
+
+    @Test
+    void historyGivesWayOnAllMembersToTheSmallestDisk() throws IOException {
+        try (SmallDisk disk = SmallDisk.of(directory.resolve("node0"), 48 * MB);
+                GroupFixture group = new GroupFixture(directory, 2, 16 * MB)) {
+            assertThat(group.nodes().get(0).data).isEqualTo(disk.path());
+            group.start();
+            LogFixture small = group.nodes().get(0).fixture();
+            LogFixture roomy = group.nodes().get(1).fixture();
+            for (int version = 0; version < 16; version++) {
+                roomy.insist(versioned(version, roomy));
+            }
+            Await.until("versions give way", SOON, () -> roomy.state().history().bytes() <= MB);
+
+            for (int version = 16; version < 60; version++) {
+                small.insist(versioned(version, small));
+                assertThat(small.state().history().bytes()).isLessThanOrEqualTo(MB);
+            }
+            Await.until("the same state", SOON, () -> roomy.state().equals(small.state()));
+        }
+    }
+
+    @Test
+    void historyStaysIfDroppingItWouldNotMakeRoom() throws IOException {
+        try (SmallDisk disk = SmallDisk.of(directory.resolve("disk"), 4 * MB)) {
+            assertThat(new DiskBudget(disk.path(), MB, () -> 0).historyMax()).isLessThan(MB);
+            assertThat(new DiskBudget(disk.path(), 8 * MB, () -> 0).historyMax()).isEqualTo(Long.MAX_VALUE);
+        }
+    }
+
+    private static PersistentCommand versioned(int version, LogFixture through) {
+        String text = version + "x".repeat(900_000);
+        return new PersistentCommand.PublishConfig(
+                new ConfigKey("", "g", "entry"),
+                new ConfigEdit(text, "md5-" + version, null, "", null, "", null, null),
+                null,
+                new Stamp("", "", version, version, 1_000, through.log.historyBytesMax()));
     }
 
     @Test

@@ -207,6 +207,6 @@ public final class HistoryOperator {
                 wallMillis.getAsLong(),
                 ids.getAsLong(),
                 limits.history().versions(),
-                limits.history().bytes());
+                Math.min(limits.history().bytes(), log.historyBytesMax()));
     }
 }

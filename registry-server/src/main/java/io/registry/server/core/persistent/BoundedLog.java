@@ -86,6 +86,11 @@ public final class BoundedLog implements PersistentLog {
     }
 
     @Override
+    public long historyBytesMax() {
+        return log.historyBytesMax();
+    }
+
+    @Override
     public boolean leads() {
         return log.leads();
     }

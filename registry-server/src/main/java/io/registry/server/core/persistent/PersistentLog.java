@@ -62,6 +62,11 @@ public interface PersistentLog extends AutoCloseable {
         return propose(conditional.featureLevel() <= featureLevel() ? conditional : unconditional);
     }
 
+    /** Returns how large a {@link ConfigHistory} this member can store without refusing writes for it. Thread-safe. */
+    default long historyBytesMax() {
+        return Long.MAX_VALUE;
+    }
+
     /** Returns whether this member is the leader, as a standalone node is. Thread-safe. */
     boolean leads();
 
