@@ -31,7 +31,7 @@ final class FailedPushes {
     List<LaggingSubscription> list() {
         List<LaggingSubscription> all = new ArrayList<>(sinceMillis.size());
         sinceMillis.forEach(
-                (slot, since) -> all.add(new LaggingSubscription(slot.subscriber.client, slot.service, since)));
+                (slot, since) -> all.add(new LaggingSubscription(slot.subscriber.client, slot.topic.service, since)));
         return all;
     }
 }

@@ -109,7 +109,7 @@ final class PendingAcks {
     }
 
     private List<Wait> of(PushSlot slot) {
-        List<Wait> found = count == 0 ? null : waits.get(slot.service);
+        List<Wait> found = count == 0 ? null : waits.get(slot.topic.service);
         return found == null ? List.of() : List.copyOf(found);
     }
 

@@ -266,7 +266,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         loop.post(() -> {
             for (PushSlot slot : ofService) {
                 slot.sentRevision = Math.min(slot.sentRevision, revision);
-                whenDue(slot, this::tryPush);
+                postpone(slot);
             }
         });
     }
@@ -413,7 +413,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         if (enabled.getAsBoolean()) {
             return tryPush(slot);
         }
-        deferred.add(slot.service);
+        deferred.add(slot.topic.service);
         return NOT_SENT;
     }
 
@@ -435,10 +435,10 @@ public final class PushService implements Consumer<RegistryEvent> {
             subscriber.blocked.add(slot);
             slot.lastSent = null;
         } catch (RuntimeException | StackOverflowError e) {
-            failed(subscriber.client, slot.service, e);
+            failed(subscriber.client, slot.topic.service, e);
             slot.lastSent = null;
             slot.retryAtMillis = clock.monotonicMillis() + config.retryDelay().toMillis();
-            whenDue(slot, this::tryPush);
+            postpone(slot);
         }
         return NOT_SENT;
     }
@@ -469,13 +469,13 @@ public final class PushService implements Consumer<RegistryEvent> {
 
     /** A removed service has revision 0, and its subscribers need one empty list. */
     private boolean isBehind(PushSlot slot) {
-        long revision = services.revision(slot.service);
+        long revision = services.revision(slot.topic.service);
         return revision == 0 ? slot.sentRevision != 0 : slot.sentRevision < revision;
     }
 
     /** Sends the latest state. Returns {@code NOT_SENT} if it is too large, or must wait for the outbound budget. */
     private long send(PushSlot slot) {
-        ServiceView view = services.viewOrAbsent(slot.service);
+        ServiceView view = services.viewOrAbsent(slot.topic.service);
         ServiceAnswer answer = view.answer(slot.selection, time);
         if (!slot.subscriber.pusher.limit().admits(answer)) {
             failedPushes.gone(slot);
@@ -549,7 +549,7 @@ public final class PushService implements Consumer<RegistryEvent> {
                 slot.retryAtMillis =
                         clock.monotonicMillis() + config.retryDelay().toMillis();
             }
-            whenDue(slot, this::tryPush);
+            postpone(slot);
         }
     }
 
@@ -567,12 +567,12 @@ public final class PushService implements Consumer<RegistryEvent> {
         if (slot.topic.slots.remove(slot)) {
             slots = slots() - 1;
             if (slot.topic.slots.isEmpty()) {
-                topics.remove(slot.service);
+                topics.remove(slot.topic.service);
             }
         }
         slot.subscriber.blocked.remove(slot);
         slot.subscriber.awaitingBudget.remove(slot);
-        bytes.add(slot.subscriber, -SubscriptionBytes.of(slot.service, slot.selection.clusters()));
+        bytes.add(slot.subscriber, -SubscriptionBytes.of(slot.topic.service, slot.selection.clusters()));
         waits.gone(slot);
         withheld.release(slot);
         failedPushes.gone(slot);

@@ -1,6 +1,5 @@
 package io.registry.server.core.push;
 
-import io.registry.api.model.ServiceKey;
 import io.registry.server.core.service.InstanceSnapshot;
 import io.registry.server.core.service.PastView;
 import io.registry.server.core.service.Selection;
@@ -17,7 +16,6 @@ final class PushSlot {
 
     final Subscriber subscriber;
     final Topic topic;
-    final ServiceKey service;
     final Selection selection;
 
     /** Whether the subscription has ended. */
@@ -48,7 +46,7 @@ final class PushSlot {
     /** No push before this time of the monotonic clock. */
     volatile long settleUntilMillis;
 
-    /** Whether a push that was not yet due has a timer. */
+    /** Whether another attempt to push is scheduled. */
     boolean postponed;
 
     /** Earliest retry after a failed push, on the monotonic clock. */
@@ -72,7 +70,6 @@ final class PushSlot {
     PushSlot(Subscriber subscriber, Topic topic, Selection selection) {
         this.subscriber = subscriber;
         this.topic = topic;
-        this.service = topic.service;
         this.selection = selection;
     }
 

@@ -65,18 +65,18 @@ final class Subscriber {
     }
 
     void add(PushSlot slot) {
-        List<PushSlot> after = new ArrayList<>(slots.getOrDefault(slot.service, List.of()));
+        List<PushSlot> after = new ArrayList<>(slots.getOrDefault(slot.topic.service, List.of()));
         after.add(slot);
-        slots.put(slot.service, List.copyOf(after));
+        slots.put(slot.topic.service, List.copyOf(after));
     }
 
     void remove(PushSlot slot) {
-        List<PushSlot> after = new ArrayList<>(slots.getOrDefault(slot.service, List.of()));
+        List<PushSlot> after = new ArrayList<>(slots.getOrDefault(slot.topic.service, List.of()));
         after.remove(slot);
         if (after.isEmpty()) {
-            slots.remove(slot.service);
+            slots.remove(slot.topic.service);
         } else {
-            slots.put(slot.service, List.copyOf(after));
+            slots.put(slot.topic.service, List.copyOf(after));
         }
     }
 }

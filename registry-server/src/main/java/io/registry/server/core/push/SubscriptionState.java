@@ -39,7 +39,7 @@ public record SubscriptionState(
                 long sent = Math.max(slot.pushedRevision, acknowledged.revision());
                 each.accept(new SubscriptionState(
                         slot.subscriber.client,
-                        slot.service,
+                        slot.topic.service,
                         slot.selection.clusters(),
                         sent,
                         acknowledged,

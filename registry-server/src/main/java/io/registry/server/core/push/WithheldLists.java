@@ -62,7 +62,8 @@ final class WithheldLists {
         slot.withheld(list.payload().revision());
         waits.withheld(slot);
         Subscriber to = slot.subscriber;
-        WithheldList entry = new WithheldList(to.client, slot.service, MessageLimit.sizeOf(list), to.pusher.limit());
+        WithheldList entry =
+                new WithheldList(to.client, slot.topic.service, MessageLimit.sizeOf(list), to.pusher.limit());
         return withheld.put(slot, entry) == null;
     }
 
