@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +45,7 @@ final class PropertyFiles extends PropertiesPropertySourceLoader {
             return super.load(name, new ByteArrayResource(plain, resource.getDescription()), StandardCharsets.UTF_8);
         }
         List<PropertySource<?>> documents = super.load(name, resource, encoding);
-        if (encoding != null || !isUtf8BeyondAscii(content)) {
+        if (encoding != null || !SavedText.isUtf8BeyondAscii(content)) {
             return documents;
         }
         List<PropertySource<?>> utf8 = super.load(name, resource, StandardCharsets.UTF_8);
@@ -54,11 +53,6 @@ final class PropertyFiles extends PropertiesPropertySourceLoader {
                 .<PropertySource<?>>mapToObj(
                         i -> new Utf8Document((EnumerablePropertySource<?>) utf8.get(i), documents.get(i)))
                 .toList();
-    }
-
-    private static boolean isUtf8BeyondAscii(byte[] content) {
-        String text = new String(content, StandardCharsets.UTF_8);
-        return text.length() < content.length && Arrays.equals(text.getBytes(StandardCharsets.UTF_8), content);
     }
 
     /**

@@ -7,6 +7,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes text files as editors save them: UTF-8 or UTF-16, with or without a byte-order mark. */
@@ -47,6 +48,12 @@ public final class SavedText {
     public static boolean isMarked(byte[] content) {
         return utf16(content) != null
                 || (content.length >= 3 && at(content, 0) == 0xEF && at(content, 1) == 0xBB && at(content, 2) == 0xBF);
+    }
+
+    /** Returns whether the content is valid UTF-8 that ISO-8859-1 would read differently. */
+    public static boolean isUtf8BeyondAscii(byte[] content) {
+        String text = new String(content, StandardCharsets.UTF_8);
+        return text.length() < content.length && Arrays.equals(text.getBytes(StandardCharsets.UTF_8), content);
     }
 
     /** Detects UTF-16 by the byte-order mark or a zero byte in the first character; null if it has neither. */
