@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading</b>: for the client loop, but for {@link #isAcknowledged(Entry, GrpcConnection)}.
  */
-public final class ConfigListenEntry extends RedoEntry {
+public final class ConfigListenEntry extends ConfigRedoEntry {
 
     /** A third of what nacos-client sends; with the longest names, less than 1 MB. */
     private static final int BATCH_MAX = 1_000;
@@ -95,16 +95,6 @@ public final class ConfigListenEntry extends RedoEntry {
     @Override
     int order() {
         return 3;
-    }
-
-    @Override
-    boolean isNaming() {
-        return false;
-    }
-
-    @Override
-    public boolean isWantedBy(Object owner) {
-        return false;
     }
 
     @Override

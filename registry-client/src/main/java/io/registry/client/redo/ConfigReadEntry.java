@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading</b>: for the client loop.
  */
-public final class ConfigReadEntry extends RedoEntry {
+public final class ConfigReadEntry extends ConfigRedoEntry {
 
     /** What the entry is read for. */
     public interface Reader {
@@ -51,16 +51,6 @@ public final class ConfigReadEntry extends RedoEntry {
     @Override
     int order() {
         return 4;
-    }
-
-    @Override
-    boolean isNaming() {
-        return false;
-    }
-
-    @Override
-    public boolean isWantedBy(Object owner) {
-        return false;
     }
 
     @Override
