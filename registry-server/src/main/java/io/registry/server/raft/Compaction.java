@@ -68,7 +68,8 @@ final class Compaction {
 
     /** Records a snapshot that was written, loaded or installed. */
     void covered(Position position) {
-        baseline = new Baseline(position.at().getIndex(), position.stateBytes(), position.historyBytes(), position.logBytes());
+        baseline = new Baseline(
+                position.at().getIndex(), position.stateBytes(), position.historyBytes(), position.logBytes());
         disk.snapshotTaken(files.latestBytes(), position.stateBytes());
     }
 

@@ -1,8 +1,8 @@
 package io.registry.server.raft;
 
-import java.util.Arrays;
 import java.io.File;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.function.LongSupplier;
 
 /**
@@ -51,7 +51,9 @@ final class DiskBudget {
 
     /** Returns whether writes are accepted. */
     boolean hasRoom() {
-        return reserve == 0 || directory.getUsableSpace() + Math.min(storedHistory, historyInReserve()) >= reserve + snapshotBytes();
+        return reserve == 0
+                || directory.getUsableSpace() + Math.min(storedHistory, historyInReserve())
+                        >= reserve + snapshotBytes();
     }
 
     /** So much of the reserve may hold versions, so that the newest ones outlast a shortage. */

@@ -4,12 +4,12 @@ import static io.registry.server.raft.GroupFixture.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.registry.server.core.persistent.Stamp;
-import io.registry.server.core.persistent.ConfigEdit;
 import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.ConfigEdit;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentState;
+import io.registry.server.core.persistent.Stamp;
 import io.registry.server.raft.GroupFixture.Node;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.SmallDisk;
@@ -95,7 +95,8 @@ class DiskBudgetTest {
     void historyStaysIfDroppingItWouldNotMakeRoom() throws IOException {
         try (SmallDisk disk = SmallDisk.of(directory.resolve("disk"), 4 * MB)) {
             assertThat(new DiskBudget(disk.path(), MB, () -> 0).historyMax()).isLessThan(MB);
-            assertThat(new DiskBudget(disk.path(), 8 * MB, () -> 0).historyMax()).isEqualTo(Long.MAX_VALUE);
+            assertThat(new DiskBudget(disk.path(), 8 * MB, () -> 0).historyMax())
+                    .isEqualTo(Long.MAX_VALUE);
         }
     }
 
