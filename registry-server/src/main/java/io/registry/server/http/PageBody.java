@@ -4,7 +4,10 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.proto.json.Utf8Json;
 import io.registry.server.core.query.Page;
+import io.registry.server.core.query.Paging;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /** The JSON of paged lists in the v3 and account APIs, and the size limits of lists. */
 public final class PageBody {
@@ -16,7 +19,28 @@ public final class PageBody {
 
     /** Rejects the call if the page already exceeds the limit. */
     public static void checkRoom(Utf8Json body) {
-        checkRoom(body, BYTES_MAX, "page", "by a smaller pageSize");
+        checkPage(body.size());
+    }
+
+    private static void checkPage(long bytes) {
+        if (bytes > BYTES_MAX) {
+            throw new RegistryException(
+                    ErrorCode.INVALID_PARAMETER, tooLong("page", BYTES_MAX, "by a smaller pageSize"));
+        }
+    }
+
+    /** Converts the items of a page to the rows that {@link RecordJson} writes; rejects the call if they exceed the limit. */
+    public static <T, R> Page<R> rows(Page<T> page, Function<T, R> row) {
+        if (page.pageItems().size() <= Paging.SIZE_MAX) {
+            return page.map(row);
+        }
+        LongAdder bytes = new LongAdder();
+        return page.map(item -> {
+            checkPage(bytes.sum());
+            R converted = row.apply(item);
+            bytes.add(RecordJson.bytes(converted).length);
+            return converted;
+        });
     }
 
     /**
@@ -25,16 +49,13 @@ public final class PageBody {
      * @param shorter a hint on how to request a shorter list
      */
     public static void checkRoom(Utf8Json body, long bytesMax, String shorter) {
-        checkRoom(body, bytesMax, "list", shorter);
+        if (body.size() > bytesMax) {
+            throw new RegistryException(ErrorCode.OVER_LIMIT, tooLong("list", bytesMax, shorter));
+        }
     }
 
-    private static void checkRoom(Utf8Json body, long bytesMax, String what, String shorter) {
-        if (body.size() > bytesMax) {
-            throw new RegistryException(
-                    ErrorCode.OVER_LIMIT,
-                    "bytes of this " + what + ": more than " + bytesMax + " (expected: fewer, such as " + shorter
-                            + ")");
-        }
+    private static String tooLong(String what, long bytesMax, String shorter) {
+        return "bytes of this " + what + ": more than " + bytesMax + " (expected: fewer, such as " + shorter + ")";
     }
 
     /** Writes an unpaged list, and rejects the call if it exceeds the limit. */
@@ -47,7 +68,7 @@ public final class PageBody {
         return body.endArray();
     }
 
-    /** Writes a page whose items are encoded already, or must be checked for their size while they are written. */
+    /** Writes a page item by item, and rejects the call if it exceeds the limit. */
     public static <T> Utf8Json write(Page<T> page, BiConsumer<T, Utf8Json> item) {
         Utf8Json body = new Utf8Json(1024)
                 .beginObject()
@@ -56,7 +77,10 @@ public final class PageBody {
                 .field("pagesAvailable", page.pagesAvailable())
                 .name("pageItems")
                 .beginArray();
-        page.pageItems().forEach(each -> item.accept(each, body));
+        for (T each : page.pageItems()) {
+            checkRoom(body);
+            item.accept(each, body);
+        }
         return body.endArray().endObject();
     }
 

@@ -9,7 +9,7 @@ public final class PageParams {
 
     public static final Param<Integer> NUMBER = Param.integer("pageNo", "The page, counted from 1.");
     public static final Param<Integer> SIZE =
-            Param.integer("pageSize", "Items per page; more than " + Paging.SIZE_MAX + " count as that many.");
+            Param.integer("pageSize", "Items per page. A page that is too large is rejected, never shortened.");
 
     private PageParams() {}
 
@@ -25,7 +25,14 @@ public final class PageParams {
 
     /** Takes variants of {@link #NUMBER} and {@link #SIZE}. */
     public static ParamGroup<Paging> of(Param.Given<Integer> number, Param.Given<Integer> size) {
-        return ParamGroup.of(params -> Paging.bounded(params.get(number), params.get(size)), number, size);
+        return ParamGroup.of(params -> new Paging(params.get(number), params.get(size)), number, size);
+    }
+
+    /** Rejects a page that has more than so many of a list's items. */
+    public static void checkItems(Paging paging, int total, int itemsMax) {
+        if (Math.min(paging.size(), total - paging.offset()) > itemsMax) {
+            throw SIZE.refusal(paging.size(), "at most " + itemsMax + " for a list of " + total + " items");
+        }
     }
 
     /** Rejects a value below 1 with Nacos's message. */

@@ -72,11 +72,47 @@ public final class Params {
     /** Returns the value or the default. Throws a {@link RegistryException} if it is invalid, or required and absent. */
     public <T> T get(Param.Given<T> param) {
         T value = param.parse(raw(declared(param)));
-        return value != null ? value : param.absent(route == null ? Dialect.JSON : route.dialect());
+        return value != null ? value : param.absent(dialect());
     }
 
     public <T> T get(ParamGroup<T> group) {
         return group.reader().apply(this);
+    }
+
+    /** Returns the value of a parameter that has two names, or null. Rejects a call that gives them different values. */
+    public <T> @Nullable T either(Param<T> param, Param<T> alias) {
+        T value = get(param);
+        T other = get(alias);
+        if (value != null && other != null && !value.equals(other)) {
+            throw alias.refusal(other, "the same as " + param.name() + ", or only one of them");
+        }
+        return value == null ? other : value;
+    }
+
+    /** Returns the trimmed text without converting it, or null if the parameter is absent or blank. */
+    public @Nullable String sent(Param<?> param) {
+        return text(param.name());
+    }
+
+    /** Rejects a call without a required parameter, for when that error comes before those of other values. */
+    public void require(Param.Given<?> param) {
+        if (sent(param) == null) {
+            get(param);
+        }
+    }
+
+    /** Rejects parameters that the call would ignore. It would then affect more than the caller meant. They need not be declared. */
+    public void refuse(String expected, Param<?>... unwanted) {
+        for (Param<?> param : unwanted) {
+            String value = sent(param);
+            if (value != null) {
+                throw param.refusal(value, expected);
+            }
+        }
+    }
+
+    public Dialect dialect() {
+        return route == null ? Dialect.JSON : route.dialect();
     }
 
     /** Returns whether a parameter was sent, blank or not. */

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public record V1Result<T>(
         int code, @Nullable String message, @Nullable T data) {
 
-    public static Response success(Object data) {
+    public static Response success(@Nullable Object data) {
         return RecordJson.bare(new V1Result<>(200, null, data));
     }
 }

@@ -54,6 +54,12 @@ class ConfigApiTest {
 
         done(write(path, "dataId=a&group=G&content=3&desc=&" + tags + "="));
         assertThat(fields(namespace, "a")).containsExactly("3", "yaml", "shop", "", "");
+
+        assertThat(write(path, "dataId=a&group=G&content=4&clearAppName=true&appName=x")
+                        .statusCode())
+                .isEqualTo(400);
+        done(write(path, "dataId=a&group=G&content=4&clearAppName=true&appName="));
+        assertThat(fields(namespace, "a")).containsExactly("4", "yaml", "", "", "");
     }
 
     @ParameterizedTest
@@ -71,11 +77,69 @@ class ConfigApiTest {
                                 .POST(HttpRequest.BodyPublishers.noBody()))
                         .statusCode())
                 .isEqualTo(400);
-        assertThat(http.form("DELETE", address, "").statusCode()).isEqualTo(400);
+        assertThat(http.form("DELETE", address, "").body()).contains("Cas publish fail");
         assertThat(fields(namespace, "a")).startsWith("new");
 
         done(write(path, "dataId=a&group=G&content=mine&casMd5=" + md5));
         assertThat(fields(namespace, "a")).startsWith("mine");
+
+        String removal =
+                address.replace("STALE", entry(namespace, "a").path("md5").asString());
+        done(http.form("DELETE", removal, ""));
+        done(http.form("DELETE", removal, ""));
+        assertThat(names(V1, "search=blur")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {V1, V2, ADMIN, CONSOLE})
+    void twoNamesOfAParameterMustAgree(String path) {
+        String entry = "dataId=a&group=G&content=1&";
+        done(write(path, entry + "groupName=G&tenant=" + namespace + "&configTags=x&config_tags=x"));
+        done(write(path, entry + "groupName=&tenant="));
+
+        assertThat(write(path, entry + "groupName=H").body()).contains("'groupName': H", "the same as group");
+        assertThat(write(path, entry + "configTags=x&config_tags=y").body()).contains("the same as configTags");
+        HttpResponse<String> elsewhere = write(path, entry + "tenant=" + namespace + "2");
+        if (path.equals(V1)) {
+            // As Nacos's console sends it.
+            assertThat(fields(namespace + "2", "a")).startsWith("1");
+        } else {
+            assertThat(elsewhere.body()).contains("'namespaceId': " + namespace, "the same as tenant");
+        }
+    }
+
+    @Test
+    void twoNamesMustAgreeInNamingToo() {
+        String instance = "serviceName=" + namespace + "&ip=127.0.0.9&port=80&";
+
+        assertThat(List.of(
+                        http.post("/v1/ns/instance", instance + "enabled=false&enable=true"),
+                        http.post("/v1/ns/instance", instance + "clusterName=A&cluster=B"),
+                        http.form("PUT", "/v1/ns/health/instance", instance + "healthy=false&valid=true")))
+                .allMatch(answer -> answer.statusCode() == 400 && answer.body().contains("the same as"));
+    }
+
+    @Test
+    void whatTheFirstReleaseTookStillWorks() {
+        publish("dataId=a&group=G&content=1");
+        String unsignedId = Long.toUnsignedString(Long.parseLong(id("a")) | Long.MIN_VALUE);
+
+        assertThat(names(V1, "search=true&dataId=a")).containsExactly("a");
+        assertThat(names(V1, "search=blur&ids=" + unsignedId)).containsExactly("a");
+        done(http.form("DELETE", V1, "delType=one&dataId=a&group=G&tenant=" + namespace));
+        assertThat(names(V1, "search=blur")).isEmpty();
+    }
+
+    @Test
+    void catalogHasTheDetailsOfAnEntry() {
+        String catalog = V1 + "/catalog?dataId=a&group=G&tenant=" + namespace;
+        assertThat(done(http.form("GET", catalog, ""))).isEqualTo("{\"code\":200,\"message\":null,\"data\":null}");
+
+        publish("dataId=a&group=G&content=secret&type=json&desc=Limits");
+
+        assertThat(done(http.form("GET", catalog, "")))
+                .contains("\"createIp\":\"127.0.0.1\",\"desc\":\"Limits\",\"type\":\"json\",\"configTags\":null")
+                .doesNotContain("secret");
     }
 
     @ParameterizedTest
@@ -146,8 +210,7 @@ class ConfigApiTest {
             assertThat(names(list, "search=accurate&groupName=PAY*")).isEmpty();
             assertThat(names(list, "search=accurate&groupName=PAY1&group=&config_tags="))
                     .containsExactly("a");
-            assertThat(http.exchange("GET", list, "search", "fuzzy").statusCode())
-                    .isEqualTo(400);
+            assertThat(names(list, "search=other&groupName=PAY*")).isEmpty();
         }
     }
 
@@ -236,6 +299,18 @@ class ConfigApiTest {
         String empty = "PK\5\6" + "\0".repeat(18);
         assertThat(done(send(V1 + "?import=true&namespace=" + namespace, "application/x-www-form-urlencoded", empty)))
                 .contains("\"succCount\":0");
+    }
+
+    @Test
+    void otherFileWithTheTypeOfAFormIsRefusedAsAFile() {
+        String compressed = "\u001f\u008b\b%zz";
+
+        assertThat(send(V1 + "?import=true&namespace=" + namespace, "application/x-www-form-urlencoded", compressed)
+                        .body())
+                .contains("zip archive");
+        assertThat(send(ADMIN + "?dataId=a&group=G", "application/x-www-form-urlencoded", compressed)
+                        .body())
+                .contains("binary file");
     }
 
     @Test

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -304,5 +305,26 @@ public final class ConfigOperator {
                         new PersistentCommand.DeleteConfig(key, history.stamp(origin)),
                         () -> new PersistentCommand.RemoveConfig(key))
                 .thenAccept(result -> {});
+    }
+
+    /**
+     * Removes an entry if it exists, by compare-and-set. While a member is too old for that, a concurrent write can go
+     * unnoticed.
+     *
+     * @return fails like a publication if the text has another MD5
+     */
+    public CompletionStage<@Nullable Void> remove(Origin origin, ConfigKey key, String expectedMd5) {
+        return log.<@Nullable Void>whenCurrent(() -> {
+            ConfigEntry entry = store.state().configuration().get(key);
+            if (entry == null) {
+                return CompletableFuture.<@Nullable Void>completedFuture(null);
+            }
+            checkNoConflict(entry.md5().equals(expectedMd5) ? CommandResult.DONE : CommandResult.CONFLICT);
+            PersistentCommand conditional =
+                    new PersistentCommand.DeleteConfigIf(key, expectedMd5, history.stamp(origin));
+            return conditional.featureLevel() <= log.featureLevel()
+                    ? log.propose(conditional).thenAccept(ConfigOperator::checkNoConflict)
+                    : remove(origin, key);
+        });
     }
 }

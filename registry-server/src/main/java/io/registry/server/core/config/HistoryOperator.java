@@ -76,6 +76,11 @@ public final class HistoryOperator {
         return versions;
     }
 
+    /** Returns the latest version of an entry that this member has, or null. */
+    public @Nullable ConfigVersion newest(ConfigKey key) {
+        return store.state().history().newest(key);
+    }
+
     public @Nullable ConfigVersion version(long id) {
         boolean caughtUp = complete.getAsBoolean();
         ConfigVersion version = store.state().history().version(id);

@@ -140,6 +140,11 @@ public final class CommandCodec {
             }
         } else if (command instanceof PersistentCommand.DeleteConfig delete) {
             entry.getDeleteConfigBuilder().setKey(toMessage(delete.key())).setStamp(toMessage(delete.stamp()));
+        } else if (command instanceof PersistentCommand.DeleteConfigIf delete) {
+            entry.getDeleteConfigBuilder()
+                    .setKey(toMessage(delete.key()))
+                    .setStamp(toMessage(delete.stamp()))
+                    .setExpectedMd5(delete.expectedMd5());
         } else if (command instanceof PersistentCommand.RollBackConfig back) {
             var out = entry.getRollBackConfigBuilder()
                     .setKey(toMessage(back.key()))
@@ -331,7 +336,11 @@ public final class CommandCodec {
             }
             case DELETE_CONFIG -> {
                 var delete = entry.getDeleteConfig();
-                yield new PersistentCommand.DeleteConfig(fromMessage(delete.getKey()), fromMessage(delete.getStamp()));
+                ConfigKey key = fromMessage(delete.getKey());
+                Stamp stamp = fromMessage(delete.getStamp());
+                yield delete.hasExpectedMd5()
+                        ? new PersistentCommand.DeleteConfigIf(key, delete.getExpectedMd5(), stamp)
+                        : new PersistentCommand.DeleteConfig(key, stamp);
             }
             case ROLL_BACK_CONFIG -> {
                 var back = entry.getRollBackConfig();

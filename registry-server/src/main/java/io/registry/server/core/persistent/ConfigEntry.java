@@ -57,7 +57,7 @@ public record ConfigEntry(
     }
 
     /** Returns the id of the entry that a write creates. */
-    static long idOf(long writeId) {
+    public static long idOf(long writeId) {
         return writeId & Long.MAX_VALUE;
     }
 

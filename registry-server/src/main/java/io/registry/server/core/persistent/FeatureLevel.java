@@ -20,8 +20,11 @@ public final class FeatureLevel {
     /** The history of configuration entries, their descriptions and tags, and log entries above one megabyte. */
     public static final int HISTORY = 3;
 
+    /** Removals of configuration entries by compare-and-set. */
+    public static final int CONDITIONAL_REMOVAL = 4;
+
     /** The highest level that this server supports. */
-    public static final int SUPPORTED = HISTORY;
+    public static final int SUPPORTED = CONDITIONAL_REMOVAL;
 
     static final String SWITCH = "featureLevel";
 

@@ -463,6 +463,22 @@ public sealed interface PersistentCommand {
         }
     }
 
+    /** Like {@link DeleteConfig}, unless the entry's text has another MD5. */
+    record DeleteConfigIf(ConfigKey key, String expectedMd5, Stamp stamp) implements PersistentCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            ConfigEntry before = editor.state().configuration().get(key);
+            return before == null || before.md5().equals(expectedMd5)
+                    ? new DeleteConfig(key, stamp).applyTo(editor)
+                    : editor.conflict();
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.CONDITIONAL_REMOVAL;
+        }
+    }
+
     /**
      * Stores the entry of one of its versions again, and records a version.
      *

@@ -11,13 +11,8 @@ import java.util.List;
  */
 public record Paging(int number, int size) {
 
-    /** The largest page of the HTTP API. */
+    /** The most rows on a page of the admin queries. A page of no more items is short enough for any list. */
     public static final int SIZE_MAX = 500;
-
-    /** Reduces the size to {@link #SIZE_MAX}. */
-    public static Paging bounded(int number, int size) {
-        return new Paging(number, Math.min(size, SIZE_MAX));
-    }
 
     /** Returns the number of items before this page. */
     public long offset() {

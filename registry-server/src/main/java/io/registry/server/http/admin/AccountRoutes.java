@@ -16,6 +16,7 @@ import io.registry.server.core.query.Paging;
 import io.registry.server.http.Access;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
+import io.registry.server.http.PageBody;
 import io.registry.server.http.PageParams;
 import io.registry.server.http.Param;
 import io.registry.server.http.ParamGroup;
@@ -304,7 +305,8 @@ final class AccountRoutes {
                 .sorted(Comparator.comparing(user -> !user.isAdministrator()))
                 .map(user -> new UserRow(user.name(), null))
                 .toList();
-        return params.get(PAGING).of(SortOrder.apply(params.get(USER_SORT), rows, USER_COLUMNS));
+        return PageBody.rows(
+                params.get(PAGING).of(SortOrder.apply(params.get(USER_SORT), rows, USER_COLUMNS)), row -> row);
     }
 
     private Page<RoleRow> roles(Params params) {
@@ -313,7 +315,8 @@ final class AccountRoutes {
                 .flatMap(user -> user.roles().stream().map(role -> new RoleRow(role, user.name())))
                 .filter(matching(params, OF_ROLE, RoleRow::role))
                 .toList();
-        return params.get(PAGING).of(SortOrder.apply(params.get(ROLE_SORT), rows, ROLE_COLUMNS));
+        return PageBody.rows(
+                params.get(PAGING).of(SortOrder.apply(params.get(ROLE_SORT), rows, ROLE_COLUMNS)), row -> row);
     }
 
     private Page<PermissionRow> permissions(Params params) {
@@ -321,7 +324,9 @@ final class AccountRoutes {
                 .filter(matching(params, OF_ROLE, Permission::role))
                 .map(each -> new PermissionRow(each.role(), each.resource(), each.action()))
                 .toList();
-        return params.get(PAGING).of(SortOrder.apply(params.get(PERMISSION_SORT), rows, PERMISSION_COLUMNS));
+        return PageBody.rows(
+                params.get(PAGING).of(SortOrder.apply(params.get(PERMISSION_SORT), rows, PERMISSION_COLUMNS)),
+                row -> row);
     }
 
     private List<String> userNames(Params params) {

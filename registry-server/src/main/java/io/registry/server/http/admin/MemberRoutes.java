@@ -44,7 +44,7 @@ final class MemberRoutes {
     private static final Param.Given<String> ADDRESS = Param.text(
                     "address", "Only members whose host:port starts with this text.")
             .orElse("");
-    private static final Param<String> KEYWORD = Param.text("keyword", "Like address, and used instead of it.");
+    private static final Param<String> KEYWORD = Param.text("keyword", "Another name for address.");
     private static final ParamGroup<Predicate<NacosMember>> FILTER =
             ParamGroup.of(MemberRoutes::filter, STATE, ADDRESS, KEYWORD);
     private static final Param.Given<Boolean> HEALTHY =
@@ -107,7 +107,7 @@ final class MemberRoutes {
 
     private static Predicate<NacosMember> filter(Params params) {
         String state = params.get(STATE);
-        String prefix = Objects.requireNonNullElse(params.get(KEYWORD), params.get(ADDRESS));
+        String prefix = Objects.requireNonNullElse(params.either(ADDRESS, KEYWORD), "");
         return member ->
                 member.address().startsWith(prefix) && (state == null || state.equalsIgnoreCase(member.state()));
     }

@@ -12,6 +12,7 @@ import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosDialect;
 import io.registry.server.http.Param;
 import io.registry.server.http.ParamGroup;
+import io.registry.server.http.Params;
 import io.registry.server.http.RejectedRequest;
 import io.registry.server.http.Response;
 import io.registry.server.http.ResultBody;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +36,7 @@ final class ConfigCalls {
 
     private static final Param<String> CAS = Param.text(
             "casMd5",
-            "Replaces the entry only if its text has this MD5; also as a header. An absent entry is always created.");
+            "Changes the entry only if its text has this MD5; also as a header. An absent entry passes any condition.");
     private static final Param<String> CAS_HEADER = CAS.inHeader();
 
     /** The expected MD5 in the parameters, or the empty text. The header is declared with it. */
@@ -46,6 +48,9 @@ final class ConfigCalls {
             "type", "The format of the text, such as yaml or properties. Absent or blank, it stays as it is.");
     private static final Param<String> APPLICATION =
             Param.text("appName", "The application that the entry belongs to. Absent or blank, it stays as it is.");
+    private static final Param.Given<Boolean> CLEAR_APPLICATION = Param.bool(
+                    "clearAppName", "If true, the entry no longer belongs to an application.")
+            .orElse(false);
     private static final Param.Given<String> DATA_KEY = Param.text(
                     "encryptedDataKey", "The key of a text that the client has encrypted; stored as sent.")
             .orElse("");
@@ -65,13 +70,14 @@ final class ConfigCalls {
                     params.get(CONTENT),
                     params.get(TYPE),
                     params.get(DATA_KEY),
-                    params.get(APPLICATION),
+                    application(params),
                     params.get(DESCRIPTION),
-                    params.get(params.has(TAGS) ? TAGS : TAGS_V1)),
+                    params.either(TAGS, TAGS_V1)),
             CONTENT.required(),
             TYPE,
             DATA_KEY,
             APPLICATION,
+            CLEAR_APPLICATION,
             DESCRIPTION,
             TAGS,
             TAGS_V1);
@@ -89,11 +95,11 @@ final class ConfigCalls {
             BETA_IPS,
             BETA_IPS_HEADER);
 
-    private static final Param<String> CAS_OF_REMOVAL = Param.text("casMd5", "Not offered: any value is rejected.");
+    private static final Param<String> CAS_OF_BATCH = Param.text("casMd5", "Not offered: any value is rejected.");
 
-    /** What a removal rejects. */
+    /** What a removal by ids rejects. */
     static final ParamGroup<Boolean> REMOVAL =
-            ParamGroup.of(params -> params.get(CAS_OF_REMOVAL) != null, VARIANTS, CAS_OF_REMOVAL);
+            ParamGroup.of(params -> params.get(CAS_OF_BATCH) != null, VARIANTS, CAS_OF_BATCH);
 
     private final ConfigOperator configuration;
     private final Consumer<? super RegistryEvent> record;
@@ -102,6 +108,14 @@ final class ConfigCalls {
     ConfigCalls(ConfigOperator configuration, Consumer<? super RegistryEvent> record) {
         this.configuration = configuration;
         this.record = record;
+    }
+
+    private static @Nullable String application(Params params) {
+        if (!params.get(CLEAR_APPLICATION)) {
+            return params.get(APPLICATION);
+        }
+        params.refuse("none beside clearAppName=true", APPLICATION);
+        return "";
     }
 
     ConfigOperator configuration() {
@@ -124,8 +138,12 @@ final class ConfigCalls {
         if ((text == null || text.isBlank()) && !call.path().startsWith("/v1/")) {
             throw new RegistryException(ErrorCode.MISSING_PARAMETER, NacosDialect.V2.missing(CONTENT));
         }
+        awaitWrite(call, key, () -> configuration.publish(call.origin(), key, draft, casMd5(call)));
+    }
+
+    private void awaitWrite(HttpCall call, ConfigKey key, Supplier<CompletionStage<@Nullable Void>> write) {
         try {
-            call.await(audited(call, key, configuration.publish(call.origin(), key, draft, casMd5(call))));
+            call.await(audited(call, key, write.get()));
         } catch (RegistryException e) {
             throw e.code() == ErrorCode.ILLEGAL_STATE ? casFailed(call) : e;
         }
@@ -151,15 +169,20 @@ final class ConfigCalls {
 
     void remove(HttpCall call) {
         ConfigKey key = call.params().get(ConfigParams.KEY);
-        checkRemoval(call);
-        call.await(audited(call, key, configuration.remove(call.origin(), key)));
+        checkPlain(call);
+        String md5 = casMd5(call);
+        Origin origin = call.origin();
+        awaitWrite(
+                call,
+                key,
+                () -> md5.isBlank() ? configuration.remove(origin, key) : configuration.remove(origin, key, md5));
     }
 
-    /** Rejects a removal that would do more than its caller asks for. */
+    /** Rejects a removal by ids that would do more than its caller asks for. */
     static void checkRemoval(HttpCall call) {
         checkPlain(call);
         if (call.params().get(REMOVAL) || call.header(CAS_HEADER) != null) {
-            throw CAS.refusal("given", "none, since a removal has no condition");
+            throw CAS.refusal("given", "none, since a removal by ids has no condition");
         }
     }
 

@@ -4,7 +4,9 @@ import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.TruthWords;
 import io.registry.server.auth.Resource;
 import io.registry.server.core.config.ConfigNames;
+import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.http.NacosDialect;
 import io.registry.server.http.Param;
 import io.registry.server.http.ParamGroup;
 import io.registry.server.http.Params;
@@ -18,13 +20,15 @@ import java.util.stream.Collectors;
 final class ConfigParams {
     static final Param<String> DATA_ID = Param.text("dataId", "The name of the entry.");
     static final Param<String> TENANT = Param.text("tenant", "The namespace; public by default.");
-    static final Param<String> NAMESPACE_ID = Param.text("namespaceId", "Another name for tenant.");
-    static final ParamGroup<String> NAMESPACE = either(TENANT, NAMESPACE_ID, ServiceKey.DEFAULT_NAMESPACE);
+    static final Param<String> NAMESPACE_ID =
+            Param.text("namespaceId", "Another name for tenant. In v1 it counts only without that.");
+    static final ParamGroup<String> NAMESPACE = ParamGroup.of(ConfigParams::namespace, TENANT, NAMESPACE_ID);
 
-    private static final ParamGroup<String> GROUP = either(
-            Param.text("group", "The group of the entry. This or groupName is required."),
-            Param.text("groupName", "Another name for group."),
-            "");
+    private static final Param<String> GROUP_V1 =
+            Param.text("group", "The group of the entry. This or groupName is required.");
+    private static final Param<String> GROUP_NAME = Param.text("groupName", "Another name for group.");
+    private static final ParamGroup<String> GROUP = ParamGroup.of(
+            params -> Objects.requireNonNullElse(params.either(GROUP_V1, GROUP_NAME), ""), GROUP_V1, GROUP_NAME);
 
     /** {@link ConfigNames} reports a missing name, after any invalid one. */
     static final ParamGroup<ConfigKey> KEY = ParamGroup.of(
@@ -64,18 +68,21 @@ final class ConfigParams {
 
     private ConfigParams() {}
 
-    /** Reads the id of an entry. */
+    /** Reads the id of an entry, also with the highest bit that lists of version 0.1 showed. */
     static long id(String name, String text) {
-        return Param.natural(name, "").valueOf(text.strip());
+        try {
+            return ConfigEntry.idOf(Long.parseUnsignedLong(text.strip()));
+        } catch (NumberFormatException e) {
+            throw Params.refusal(name, text.strip(), "a whole number from 0");
+        }
     }
 
-    /** Reads the first of two parameters that is present. */
-    static ParamGroup<String> either(Param<String> first, Param<String> second, String otherwise) {
-        return ParamGroup.of(
-                params -> Objects.requireNonNullElseGet(
-                        params.get(first), () -> Objects.requireNonNullElse(params.get(second), otherwise)),
-                first,
-                second);
+    private static String namespace(Params params) {
+        // Nacos's console adds the namespaceId of its service pages to the calls of v1, whatever their tenant.
+        String tenant = params.dialect() == NacosDialect.V1 ? params.get(TENANT) : null;
+        return tenant != null
+                ? tenant
+                : Objects.requireNonNullElse(params.either(TENANT, NAMESPACE_ID), ServiceKey.DEFAULT_NAMESPACE);
     }
 
     /** Returns a parameter that selects an operation of v1. A value that is no boolean selects nothing. */

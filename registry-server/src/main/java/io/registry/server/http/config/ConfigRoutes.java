@@ -6,6 +6,7 @@ import io.registry.server.auth.Rule;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.ConfigEntry;
+import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.query.Page;
 import io.registry.server.http.Access;
 import io.registry.server.http.Dialect;
@@ -45,8 +46,8 @@ final class ConfigRoutes {
     private static final String ZIP = "application/zip";
 
     private static final String LEFT_OUT =
-            "this call of the configuration is not offered here (expected: to read, publish,"
-                    + " remove, list and listen to entries)";
+            "this call of the configuration is not offered here (expected: one that openapi.json describes;"
+                    + " gray releases, approval and quotas are left out)";
 
     /** The HTTP date format. */
     private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern(
@@ -62,8 +63,9 @@ final class ConfigRoutes {
     private static final Param.Given<Boolean> BETA = ConfigParams.flag("beta", "Not offered: true gets status 501.");
     private static final Param.Given<Boolean> CLONE =
             ConfigParams.flag("clone", "If true, clones the entries that the JSON body names.");
-    private static final Param<String> DELETE_BY =
-            Param.choice("delType", "With ids, removes the entries that ids names.", List.of("ids"), word -> word);
+    private static final Param<String> DELETE_BY = Param.text(
+            "delType",
+            "With ids, removes the entries that ids names. Any other value removes the one entry that the call names.");
 
     private static final Access READ = Access.discover(ConfigParams.ENTRY);
     private static final Access LIST =
@@ -96,7 +98,7 @@ final class ConfigRoutes {
                 .carrying(calls.configuration().textBytesMax())
                 .returns(Boolean.class);
         Operation remove = Operation.of("Removes an entry.", call -> remove(call, TRUE))
-                .params(ConfigParams.KEY, ConfigCalls.REMOVAL)
+                .params(ConfigParams.KEY, ConfigCalls.CONDITION, ConfigCalls.VARIANTS)
                 .returns(Boolean.class);
         routes.under("/v2/cs/config", READ)
                 .get(
@@ -239,6 +241,15 @@ final class ConfigRoutes {
                                 .returnsBare(EntryRow.class)
                                 .returnsBare(Page.class, EntryRow.class)
                                 .returnsFile(ZIP))
+                .with(READ)
+                .get(
+                        "/configs/catalog",
+                        Operation.of(
+                                        "Returns the details of an entry without its text, or null if it is absent.",
+                                        this::catalog)
+                                .params(ConfigParams.KEY)
+                                .returnsBare(V1Result.class, CatalogRow.class)
+                                .returnsBare(V1Result.class, Void.class))
                 .with(writeOrImport)
                 .post(
                         "/configs",
@@ -270,6 +281,7 @@ final class ConfigRoutes {
                                         ConfigParams.KEY,
                                         DELETE_BY,
                                         ConfigParams.IDS,
+                                        ConfigCalls.CONDITION,
                                         ConfigCalls.REMOVAL)
                                 .returnsBare(Boolean.class)
                                 .returnsBare(V1Result.class, Boolean.class))
@@ -322,7 +334,7 @@ final class ConfigRoutes {
     }
 
     private static boolean removesByIds(HttpCall call) {
-        return call.params().get(DELETE_BY) != null;
+        return "ids".equals(call.params().get(DELETE_BY));
     }
 
     /** An import comes first, in the permission as in the handler. */
@@ -399,6 +411,15 @@ final class ConfigRoutes {
         return entry == null
                 ? ResultBody.error(absentStatus, ResultBody.Code.NOT_FOUND, ConfigAnswers.ABSENT)
                 : RecordJson.success(row(call, entry));
+    }
+
+    private Response catalog(HttpCall call) {
+        ConfigKey key = call.params().get(ConfigParams.KEY);
+        ConfigEntry entry = calls.configuration().get(key);
+        return V1Result.success(
+                entry == null
+                        ? null
+                        : CatalogRow.of(entry, calls.configuration().history().newest(key)));
     }
 
     private static EntryRow row(HttpCall call, ConfigEntry entry) {

@@ -43,21 +43,13 @@ final class ConfigSearch {
             ConfigParams.flag("export", "If true, the archive has the older format of Nacos.");
 
     private static final Param.Given<String> SORT = SortOrder.param(COLUMNS);
-    private static final Param.Given<Integer> PAGE_NUMBER =
-            PageParams.positive(PageParams.NUMBER).orElse(1);
-    private static final Param.Given<Integer> PAGE_SIZE = PageParams.positive(
-                    Param.integer("pageSize", "Items per page. A page of more than 16MB is rejected."))
-            .orElse(100);
+    private static final ParamGroup<Paging> PAGING = PageParams.positive(100);
 
     static final ParamGroup<ListQuery> LIST = ParamGroup.of(
-            params -> new ListQuery(
-                    new Paging(params.get(PAGE_NUMBER), params.get(PAGE_SIZE)),
-                    params.get(EntryFilter.PARAMS),
-                    params.get(SORT)),
+            params -> new ListQuery(params.get(PAGING), params.get(EntryFilter.PARAMS), params.get(SORT)),
             EntryFilter.PARAMS,
             SORT,
-            PAGE_NUMBER,
-            PAGE_SIZE);
+            PAGING);
     static final ParamGroup<ExportQuery> EXPORT = ParamGroup.of(
             params -> new ExportQuery(
                     params.get(EntryFilter.PARAMS), params.get(OLD_FORMAT) ? ArchiveMetadata.V1 : ArchiveMetadata.V2),
@@ -94,12 +86,9 @@ final class ConfigSearch {
                         each.getKey().namespace(), name -> policy.mayListEntries(call.caller(), name)))
                 .filter(query.filter().test())
                 .toList();
-        return PageBody.write(query.paging().of(SortOrder.apply(query.sort(), found, COLUMNS)), (each, body) -> {
-            if (body.size() > PageBody.BYTES_MAX) {
-                throw PAGE_SIZE.refusal(query.paging().size(), "a page of at most " + PageBody.BYTES_MAX + " bytes");
-            }
-            body.rawValue(RecordJson.bytes(EntryRow.of(each.getKey(), each.getValue(), withText)));
-        });
+        return PageBody.write(
+                query.paging().of(SortOrder.apply(query.sort(), found, COLUMNS)),
+                (each, body) -> body.rawValue(RecordJson.bytes(EntryRow.of(each.getKey(), each.getValue(), withText))));
     }
 
     private List<Map.Entry<ConfigKey, ConfigEntry>> findAll(EntryFilter filter) {

@@ -41,11 +41,9 @@ record EntryFilter(
 
     private static final int VALUES_MAX = 32;
 
-    static final Param<String> SEARCH = Param.choice(
+    static final Param<String> SEARCH = Param.text(
             "search",
-            "With blur, the default, filters are patterns, and the namespace * searches all that you may read; with accurate, they match exactly.",
-            List.of(BLUR, "accurate"),
-            word -> word);
+            "With blur, the default, filters are patterns, and the namespace * searches all that you may read; with accurate or any other value, they match exactly.");
 
     private static final Param<String> KEYWORD = Param.text(
                     "keyword",
@@ -154,7 +152,9 @@ record EntryFilter(
 
     private static EntryFilter read(Params params) {
         BiPredicate<String, String> fits =
-                Objects.requireNonNullElse(params.get(SEARCH), BLUR).equals(BLUR) ? Glob::fits : String::equals;
+                Objects.requireNonNullElse(params.get(SEARCH), BLUR).equalsIgnoreCase(BLUR)
+                        ? Glob::fits
+                        : String::equals;
         String namespace = params.get(ConfigParams.NAMESPACE);
         Set<Long> ids = params.get(ConfigParams.IDS);
         Predicate<Map.Entry<ConfigKey, ConfigEntry>> test =

@@ -84,10 +84,7 @@ record VersionRow(
 
     /** Writes a page of versions without their texts. */
     static Utf8Json page(Page<ConfigVersion> versions) {
-        return PageBody.write(versions, (version, body) -> {
-            PageBody.checkRoom(body);
-            body.rawValue(RecordJson.bytes(of(version, false)));
-        });
+        return PageBody.write(versions, (version, body) -> body.rawValue(RecordJson.bytes(of(version, false))));
     }
 
     /** Nacos's database pads the letter to ten characters. */

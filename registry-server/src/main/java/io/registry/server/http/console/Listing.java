@@ -45,11 +45,12 @@ record Listing(SearchTerms search, String sort, int pageNo, int pageSize) {
 
     /** Returns how many rows each member must send, or rejects a page that is too far back. */
     int depth() {
-        if ((long) pageNo * pageSize > MERGED_ROWS_MAX) {
+        long depth = new Paging(pageNo, pageSize).offset() + Math.min(pageSize, Paging.SIZE_MAX);
+        if (depth > MERGED_ROWS_MAX) {
             throw PageParams.NUMBER.refusal(
                     pageNo, "a page within the first " + MERGED_ROWS_MAX + " rows; search or sort to reach the others");
         }
-        return pageNo * pageSize;
+        return (int) depth;
     }
 
     /** {@code rows} may lack those after the requested page. */
@@ -59,6 +60,7 @@ record Listing(SearchTerms search, String sort, int pageNo, int pageSize) {
 
     <T> Page<T> page(Stream<T> sorted, int total) {
         Paging paging = new Paging(pageNo, pageSize);
+        PageParams.checkItems(paging, total, Paging.SIZE_MAX);
         return paging.page(sorted.skip(paging.offset()).limit(pageSize).toList(), total);
     }
 }

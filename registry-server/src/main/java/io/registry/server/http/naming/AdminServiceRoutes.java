@@ -121,11 +121,10 @@ final class AdminServiceRoutes {
                 .toList());
         return withInstances
                 ? ResultBody.success(PageBody.write(page, AdminServiceRoutes::withInstances))
-                : RecordJson.success(page.map(CatalogBodies::summary));
+                : RecordJson.success(PageBody.rows(page, CatalogBodies::summary));
     }
 
     private static void withInstances(ServiceView view, Utf8Json body) {
-        PageBody.checkRoom(body);
         body.beginObject()
                 .field("namespaceId", (String) null)
                 .field("serviceName", view.key().name())

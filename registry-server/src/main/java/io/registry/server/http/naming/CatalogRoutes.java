@@ -125,7 +125,8 @@ final class CatalogRoutes {
                         .toList());
         if (!params.get(ServiceParams.WITH_INSTANCES)) {
             return RecordJson.bare(new ServiceList(
-                    page.totalCount(), page.map(CatalogBodies::summary).pageItems()));
+                    page.totalCount(),
+                    PageBody.rows(page, CatalogBodies::summary).pageItems()));
         }
         Utf8Json body = new Utf8Json(1024).beginArray();
         for (ServiceView view : page.pageItems()) {
@@ -201,7 +202,7 @@ final class CatalogRoutes {
             throw new RegistryException(ErrorCode.NOT_FOUND, "cluster " + cluster + " is not found!");
         }
         Utf8Json body = new Utf8Json(1024).beginObject();
-        Host.writeAll(paging.of(hosts).pageItems(), service, body.name("list"));
+        Host.writePage(paging.of(hosts).pageItems(), service, body.name("list"));
         return Response.json(body.field("count", hosts.size()).endObject().toBytes());
     }
 }

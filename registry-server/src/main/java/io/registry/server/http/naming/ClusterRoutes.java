@@ -14,6 +14,7 @@ import io.registry.server.http.ServiceNames;
 import io.registry.server.http.Subject;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** {@code /v1/ns/cluster} and {@code /v1/ns/health}: configures health checks and sets health manually. */
 final class ClusterRoutes {
@@ -70,8 +71,7 @@ final class ClusterRoutes {
     private Response setHealth(HttpCall call) {
         Params params = call.params();
         ServiceKey service = params.get(ServiceNames.SERVICE);
-        Boolean valid = params.get(VALID);
-        boolean healthy = params.get(valid == null ? HEALTHY : HEALTHY.orElse(valid));
+        boolean healthy = Objects.requireNonNullElseGet(params.either(HEALTHY, VALID), () -> params.get(HEALTHY));
         call.await(services.setHealth(
                 call.origin(),
                 service,

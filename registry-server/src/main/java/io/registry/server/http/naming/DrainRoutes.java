@@ -11,6 +11,7 @@ import io.registry.server.http.Audit;
 import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
+import io.registry.server.http.PageBody;
 import io.registry.server.http.PageParams;
 import io.registry.server.http.Param;
 import io.registry.server.http.ParamGroup;
@@ -70,7 +71,7 @@ final class DrainRoutes {
     void addTo(Routes routes) {
         // Only a client target needs a scan. The drain of an address must not wait behind those of others.
         Handler scanning = routes.limited(this::start);
-        Handler start = call -> SentParams.text(call.params(), CLIENT) == null ? start(call) : scanning.handle(call);
+        Handler start = call -> call.params().sent(CLIENT) == null ? start(call) : scanning.handle(call);
         routes.under("/v3/admin/ns/drain", Access.operate(Subject.ALL).audited(Audit.BY_HANDLER))
                 .put(
                         "",
@@ -106,7 +107,7 @@ final class DrainRoutes {
         Params params = call.params();
         String id = params.get(ID);
         if (id != null) {
-            SentParams.refuse(params, "none beside id", IP, PORT, CLIENT);
+            params.refuse("none beside id", IP, PORT, CLIENT);
         }
         Optional<Drain> removed =
                 call.await(drains.remove(id == null ? params.get(TARGET).id() : id));
@@ -133,7 +134,7 @@ final class DrainRoutes {
                 .filter(drain -> search.match(drain.id(), drain.addresses().toString()))
                 .toList();
         return RecordJson.success(
-                paging.of(SortOrder.apply(params.get(SORT), found, COLUMNS)).map(DrainRoutes::row));
+                PageBody.rows(paging.of(SortOrder.apply(params.get(SORT), found, COLUMNS)), DrainRoutes::row));
     }
 
     private static DrainRow row(Drain drain) {
@@ -143,8 +144,7 @@ final class DrainRoutes {
     }
 
     private static DrainOperator.Target target(Params params) {
-        SentParams.refuse(
-                params,
+        params.refuse(
                 "none, because a drain covers all services",
                 ServiceNames.NAME,
                 ServiceNames.GROUP,
@@ -152,7 +152,7 @@ final class DrainRoutes {
                 InstanceParams.CLUSTER);
         String client = params.get(CLIENT);
         if (client != null) {
-            SentParams.refuse(params, "none beside clientId", IP, PORT);
+            params.refuse("none beside clientId", IP, PORT);
             return new DrainOperator.OfClient(client);
         }
         String ip = params.get(IP.required("Required parameter 'ip' or 'clientId' is not present"));

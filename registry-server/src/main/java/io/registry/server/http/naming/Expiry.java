@@ -19,12 +19,12 @@ final class Expiry {
 
     /** Returns the requested expiry in epoch milliseconds, or {@link InstanceOverride#NEVER}. */
     static long read(Params params, long now) {
-        String at = SentParams.text(params, AT);
+        String at = params.sent(AT);
         if (at != null) {
-            SentParams.refuse(params, "not beside expiresAtMillis", AFTER);
+            params.refuse("not beside expiresAtMillis", AFTER);
             return inRange(AT, at, now + 1, now + OverrideOperator.TERM_MAX.toMillis());
         }
-        String after = SentParams.text(params, AFTER);
+        String after = params.sent(AFTER);
         return after == null
                 ? InstanceOverride.NEVER
                 : now + 1_000 * inRange(AFTER, after, 1, OverrideOperator.TERM_MAX.toSeconds());

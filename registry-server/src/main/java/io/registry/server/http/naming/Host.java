@@ -4,6 +4,7 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.InstanceJson;
 import io.registry.proto.json.Utf8Json;
+import io.registry.server.http.PageBody;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +27,21 @@ record Host(
         @Nullable String instanceIdGenerator) {
 
     static Utf8Json writeAll(List<Instance> instances, ServiceKey service, Utf8Json body) {
+        return write(instances, service, body, () -> {});
+    }
+
+    /** Rejects the call if the page becomes too large. */
+    static void writePage(List<Instance> instances, ServiceKey service, Utf8Json body) {
+        write(instances, service, body, () -> PageBody.checkRoom(body));
+    }
+
+    private static Utf8Json write(List<Instance> instances, ServiceKey service, Utf8Json body, Runnable beforeEach) {
         body.beginArray();
         String name = service.groupedName();
-        instances.forEach(instance -> InstanceJson.write(body, instance, name));
+        for (Instance instance : instances) {
+            beforeEach.run();
+            InstanceJson.write(body, instance, name);
+        }
         return body.endArray();
     }
 }

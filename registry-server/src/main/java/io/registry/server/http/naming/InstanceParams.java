@@ -40,8 +40,7 @@ final class InstanceParams {
     private static final Param.Given<Double> WEIGHT_OR_ONE = WEIGHT.orElse(1.0);
     private static final Param.Given<Boolean> HEALTHY_OR_TRUE = HEALTHY.orElse(true);
     private static final Param.Given<Boolean> ENABLED_OR_TRUE = ENABLED.orElse(true);
-    private static final Param.Given<Boolean> OLD_ENABLED =
-            Param.bool("enable", "Like enabled, under its older name.").orElse(true);
+    private static final Param<Boolean> OLD_ENABLED = Param.bool("enable", "Like enabled, under its older name.");
 
     static final ParamGroup<String> V1_CLUSTER = ParamGroup.of(
             params -> Objects.requireNonNullElse(v1Cluster(params), Instance.DEFAULT_CLUSTER), CLUSTER, OLD_CLUSTER);
@@ -95,15 +94,16 @@ final class InstanceParams {
                 port,
                 weight,
                 params.get(HEALTHY_OR_TRUE),
-                params.get(v1 && params.get(ENABLED) == null ? OLD_ENABLED : ENABLED_OR_TRUE),
+                v1
+                        ? Objects.requireNonNullElse(params.either(ENABLED, OLD_ENABLED), true)
+                        : params.get(ENABLED_OR_TRUE),
                 Objects.requireNonNullElse(params.get(EPHEMERAL), switches.defaultInstanceEphemeral()),
                 v1 ? params.get(V1_CLUSTER) : params.get(CLUSTER),
                 metadata);
     }
 
     private static @Nullable String v1Cluster(Params params) {
-        String cluster = params.get(OPTIONAL_CLUSTER);
-        return cluster == null ? params.get(OLD_CLUSTER) : cluster;
+        return params.either(OPTIONAL_CLUSTER, OLD_CLUSTER);
     }
 
     private static ParamGroup<InstanceRef> ref(Param.Given<String> ip, Param.Given<Integer> port) {

@@ -9,6 +9,7 @@ import io.registry.server.core.service.RetainedLoss;
 import io.registry.server.http.Access;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
+import io.registry.server.http.PageBody;
 import io.registry.server.http.PageParams;
 import io.registry.server.http.Param;
 import io.registry.server.http.ParamGroup;
@@ -80,7 +81,7 @@ final class MassLossRoutes {
                         ? namespace == null || loss.service().namespace().equals(namespace)
                         : loss.service().equals(one))
                 .toList();
-        return RecordJson.success(paging.of(found).map(loss -> row(loss, one != null)));
+        return RecordJson.success(PageBody.rows(paging.of(found), loss -> row(loss, one != null)));
     }
 
     private static HoldRow row(RetainedLoss loss, boolean withInstances) {

@@ -70,7 +70,7 @@ final class MetadataBatch {
     private Response change(HttpCall call, boolean remove) {
         Params params = call.params();
         ServiceKey service = params.get(ServiceNames.SERVICE);
-        SentParams.require(params, METADATA);
+        params.require(METADATA);
         List<Instance> concerned =
                 call.await(instances.mergeMetadata(service, params.get(INSTANCES), params.get(METADATA), remove));
         Updated updated = new Updated(concerned.stream()

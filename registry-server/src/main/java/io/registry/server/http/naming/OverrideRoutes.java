@@ -10,6 +10,7 @@ import io.registry.server.core.query.Paging;
 import io.registry.server.http.Access;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
+import io.registry.server.http.PageBody;
 import io.registry.server.http.PageParams;
 import io.registry.server.http.Param;
 import io.registry.server.http.ParamGroup;
@@ -121,7 +122,7 @@ final class OverrideRoutes {
                         search.match(each.service().name(), each.target().toString()))
                 .toList();
         return RecordJson.success(
-                paging.of(SortOrder.apply(params.get(SORT), found, COLUMNS)).map(OverrideRoutes::row));
+                PageBody.rows(paging.of(SortOrder.apply(params.get(SORT), found, COLUMNS)), OverrideRoutes::row));
     }
 
     private static OverrideRow row(OverrideOperator.Entry entry) {
@@ -153,16 +154,12 @@ final class OverrideRoutes {
                         new InstanceKey(params.get(InstanceParams.IP), params.get(InstanceParams.PORT), cluster));
             }
             case "address" -> {
-                SentParams.refuse(params, "none with scope=address", InstanceParams.CLUSTER);
+                params.refuse("none with scope=address", InstanceParams.CLUSTER);
                 yield OverrideTarget.address(params.get(InstanceParams.IP), params.get(InstanceParams.PORT));
             }
             case "service" -> {
-                SentParams.refuse(
-                        params,
-                        "none with scope=service",
-                        InstanceParams.IP,
-                        InstanceParams.PORT,
-                        InstanceParams.CLUSTER);
+                params.refuse(
+                        "none with scope=service", InstanceParams.IP, InstanceParams.PORT, InstanceParams.CLUSTER);
                 yield OverrideTarget.WHOLE_SERVICE;
             }
             default -> throw SCOPE.refusal(scope, "incarnation, address or service");

@@ -6,6 +6,7 @@ import io.registry.server.cluster.SubscriptionFilter;
 import io.registry.server.core.command.SubscriberSearch;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
+import io.registry.server.http.PageParams;
 import io.registry.server.http.Param;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,9 @@ public final class SubscriberList {
     static final Param.Given<Boolean> EVERYWHERE = Param.bool(
                     "aggregation", "Whether the subscribers at other members are listed too.")
             .orElse(true);
+
+    /** The rows of a page are collected from all members before their size is known. */
+    private static final int ROWS_MAX = 10_000;
 
     private final SubscriberSearch search;
 
@@ -64,7 +68,7 @@ public final class SubscriberList {
     CompletionStage<Found> page(ServiceKey wanted, boolean everywhere, Paging paging) {
         Rows rows = new Rows(paging);
         return search.find(SubscriptionFilter.containing(wanted), everywhere, rows)
-                .thenApply(unreachable -> new Found(paging.page(List.copyOf(rows.kept), rows.total), unreachable));
+                .thenApply(unreachable -> new Found(rows.page(), unreachable));
     }
 
     /** Counts all rows, and keeps those of the page. */
@@ -85,10 +89,15 @@ public final class SubscriberList {
                 return;
             }
             last = Row.of(subscription);
-            if (total >= paging.offset() && kept.size() < paging.size()) {
+            if (total >= paging.offset() && kept.size() < Math.min(paging.size(), ROWS_MAX)) {
                 kept.add(last);
             }
             total++;
+        }
+
+        Page<Row> page() {
+            PageParams.checkItems(paging, total, ROWS_MAX);
+            return paging.page(List.copyOf(kept), total);
         }
     }
 }

@@ -38,18 +38,12 @@ import org.jspecify.annotations.Nullable;
 /** {@code /v1/ns/service} and what is below it. */
 public final class V1ServiceRoutes {
 
-    private static final int SUBSCRIBERS_MAX = 1000;
-
     private static final Param.Given<Float> REQUIRED_THRESHOLD = ServiceParams.THRESHOLD.required();
     private static final ParamGroup<Paging> PAGING =
             PageParams.of(PageParams.NUMBER.required(), PageParams.SIZE.required());
     private static final Param<String> ANY_NAMESPACE = Param.text("namespaceId", "The namespace; without it, all.");
     private static final Param<String> EXPRESSION = Param.text("expr", "A part of group@@name; * stands for anything.");
-    private static final Param.Given<Integer> PAGE = PageParams.NUMBER.orElse(1);
-    private static final Param.Given<Integer> SUBSCRIBERS = Param.integer(
-                    "pageSize", "Items per page; more than " + SUBSCRIBERS_MAX + " count as that many.")
-            .map(size -> Math.min(size, SUBSCRIBERS_MAX))
-            .orElse(SUBSCRIBERS_MAX);
+    private static final ParamGroup<Paging> SUBSCRIBER_PAGING = PageParams.lenient(1000);
 
     record V1Service(
             String namespaceId,
@@ -147,7 +141,7 @@ public final class V1ServiceRoutes {
                         Operation.of(
                                         "Lists the subscribers of the services whose group and name contain the given ones.",
                                         routes.limited(this::subscribers))
-                                .params(ServiceParams.V1_SERVICE, SubscriberList.EVERYWHERE, PAGE, SUBSCRIBERS)
+                                .params(ServiceParams.V1_SERVICE, SubscriberList.EVERYWHERE, SUBSCRIBER_PAGING)
                                 .returnsBare(V1Subscribers.class))
                 .with(Access.ANY_USER)
                 .get(
@@ -206,9 +200,10 @@ public final class V1ServiceRoutes {
 
     private Response list(HttpCall call) {
         Params params = call.params();
-        Page<String> names = params.get(PAGING)
-                .of(discovery.keys(params.get(ServiceNames.NAMESPACE), params.get(ServiceNames.GROUP)))
-                .map(ServiceKey::name);
+        Page<String> names = PageBody.rows(
+                params.get(PAGING)
+                        .of(discovery.keys(params.get(ServiceNames.NAMESPACE), params.get(ServiceNames.GROUP))),
+                ServiceKey::name);
         return RecordJson.bare(new V1ServiceNames(names.totalCount(), names.pageItems()));
     }
 
@@ -245,7 +240,7 @@ public final class V1ServiceRoutes {
         SubscriberList.Found found = call.await(subscribers.page(
                 params.get(ServiceParams.V1_SERVICE),
                 params.get(SubscriberList.EVERYWHERE),
-                new Paging(params.get(PAGE), params.get(SUBSCRIBERS))));
+                params.get(SUBSCRIBER_PAGING)));
         Page<V1Subscriber> page = found.page().map(V1ServiceRoutes::subscriber);
         return RecordJson.bare(new V1Subscribers(
                 page.pageItems(), page.totalCount(), found.unreachable().isEmpty() ? null : found.unreachable()));

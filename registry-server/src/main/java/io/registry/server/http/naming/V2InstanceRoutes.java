@@ -104,12 +104,12 @@ final class V2InstanceRoutes {
     /** As in Nacos, absent parameters are reported before a malformed name, weight or metadata. */
     private Response patch(HttpCall call) {
         Params params = call.params();
-        SentParams.require(params, ServiceParams.GROUPED_NAME);
+        params.require(ServiceParams.GROUPED_NAME);
         InstanceRef instance =
                 new InstanceRef(params.get(IP), params.get(PORT), params.get(InstanceParams.OLD_CLUSTER), null);
-        SentParams.require(params, WEIGHT);
+        params.require(WEIGHT);
         boolean enabled = params.get(ENABLED);
-        SentParams.require(params, METADATA);
+        params.require(METADATA);
         ServiceKey service = params.get(ServiceParams.GROUPED);
         call.await(instances.patch(
                 service, instance, new InstancePatch(params.get(WEIGHT), enabled, params.get(METADATA))));

@@ -10,6 +10,7 @@ import io.registry.server.http.Access;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosDialect;
 import io.registry.server.http.Operation;
+import io.registry.server.http.PageBody;
 import io.registry.server.http.PageParams;
 import io.registry.server.http.Param;
 import io.registry.server.http.ParamGroup;
@@ -68,9 +69,10 @@ final class V2ServiceRoutes {
 
     private Response list(HttpCall call) {
         Params params = call.params();
-        Page<String> names = params.get(PAGING)
-                .of(discovery.keys(params.get(ServiceNames.NAMESPACE), params.get(ServiceNames.GROUP)))
-                .map(ServiceKey::name);
+        Page<String> names = PageBody.rows(
+                params.get(PAGING)
+                        .of(discovery.keys(params.get(ServiceNames.NAMESPACE), params.get(ServiceNames.GROUP))),
+                ServiceKey::name);
         return RecordJson.success(new V2ServiceNames(names.totalCount(), names.pageItems()));
     }
 
@@ -88,7 +90,7 @@ final class V2ServiceRoutes {
         List<Instance> page = params.get(PAGING).of(found).pageItems();
         Utf8Json body = new Utf8Json(1024).beginObject();
         if (!page.isEmpty()) {
-            Host.writeAll(page, service, body.name("instances"));
+            Host.writePage(page, service, body.name("instances"));
         }
         return ResultBody.success(body.field("count", found.size()).endObject());
     }

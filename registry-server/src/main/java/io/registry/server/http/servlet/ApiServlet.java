@@ -318,6 +318,9 @@ public final class ApiServlet extends HttpServlet {
         // A missing field of a JSON body is named by its place in it, such as body[0].configId.
         boolean ofParameter = refusal.code() == ErrorCode.MISSING_PARAMETER && !text.startsWith("body");
         String type = ofParameter && notAForm ? RequestBody.type(exchange.request) : null;
+        if (type != null && RequestBody.is(exchange.request, Dialect.FORM)) {
+            return text + " The body is a binary file (expected: a form, or all of it in the address)";
+        }
         return type == null
                 ? text
                 : text + " The body was not read, its type is " + MetadataText.abbreviate(type)
@@ -412,18 +415,23 @@ public final class ApiServlet extends HttpServlet {
                         ? MultipartForm.read(request.getContentType(), body)
                         : null;
                 // Unless told otherwise, curl sends any file with the type of a form.
-                boolean zip = encoded && isZip(body);
-                Params plain = Params.parse(request.getQueryString(), encoded && !zip ? body : NO_BODY);
+                boolean binary = encoded && isBinary(body);
+                Params plain = Params.parse(request.getQueryString(), encoded && !binary ? body : NO_BODY);
                 params = multipart == null ? plain : multipart.after(plain);
-                hasForm = encoded || multipart != null;
-                file = multipart != null ? multipart.file() : zip ? body : NO_BODY;
+                hasForm = encoded && !binary || multipart != null;
+                file = multipart != null ? multipart.file() : NO_BODY;
             }
             return params;
         }
 
-        /** An archive starts with its first file or, if empty, its end record. A form has no control characters. */
-        private static boolean isZip(byte[] body) {
-            return body.length > 2 && body[0] == 'P' && body[1] == 'K' && (body[2] == 3 || body[2] == 5);
+        /** Archives and compressed files have a control character among their first bytes, where a form has a name. */
+        private static boolean isBinary(byte[] body) {
+            for (int i = 0; i < body.length && body[i] != '='; i++) {
+                if (body[i] >= 0 && body[i] < ' ' && "\t\r\n".indexOf(body[i]) < 0) {
+                    return true;
+                }
+            }
+            return false;
         }
 
         HttpCall call(Route route, byte[] body) {

@@ -30,6 +30,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigOperatorTest {
 
@@ -150,6 +152,29 @@ class ConfigOperatorTest {
         await(mixed.remove(ALICE, KEY));
         // So a snapshot has no record that the older member does not know.
         assertThat(store.state()).isEqualTo(PersistentState.EMPTY);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.CONDITIONS, FeatureLevel.HISTORY, FeatureLevel.CONDITIONAL_REMOVAL})
+    void aRemovalComparesAtEveryLevel(int level) {
+        ConfigOperator member = operator(new LevelLog(level));
+        await(member.publish(ALICE, KEY, text("one"), ""));
+
+        assertThatThrownBy(() -> await(member.remove(ALICE, KEY, "other")))
+                .hasMessageContaining(ConfigOperator.CAS_FAILED);
+        await(member.remove(ALICE, KEY, entry().md5()));
+
+        assertThat(configuration.get(KEY)).isNull();
+    }
+
+    @Test
+    void aRemovalComparesAgainWhenItIsApplied() {
+        publish(text("one"), "");
+        PersistentCommand removal = new PersistentCommand.DeleteConfigIf(KEY, entry().md5(), history.stamp(ALICE));
+        publish(text("two"), "");
+
+        assertThat(store.apply(removal).result()).isEqualTo(CommandResult.CONFLICT);
+        assertThat(entry().text()).isEqualTo("two");
     }
 
     @Test

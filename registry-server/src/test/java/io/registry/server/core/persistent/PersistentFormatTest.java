@@ -74,6 +74,7 @@ class PersistentFormatTest {
             new PersistentCommand.RemoveConfig(CONFIG),
             PUBLISH,
             new PersistentCommand.DeleteConfig(CONFIG, STAMP),
+            new PersistentCommand.DeleteConfigIf(CONFIG, "md5", STAMP),
             new PersistentCommand.RollBackConfig(CONFIG, 27, "", STAMP),
             new PersistentCommand.RewindNamespace("dev", 28, "token", STAMP),
             new PersistentCommand.TrimHistory(29, 30),

@@ -104,7 +104,7 @@ class ConfigCallsTest {
         assertThatThrownBy(() -> call("GET", V1, "search=blur&pageSize=1000"))
                 .isInstanceOfSatisfying(
                         RegistryException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_PARAMETER))
-                .hasMessageContaining("'pageSize': 1000");
+                .hasMessageContaining("smaller pageSize");
     }
 
     private Response call(String method, String path, String query) {
