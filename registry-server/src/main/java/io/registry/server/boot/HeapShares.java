@@ -5,6 +5,9 @@ import io.registry.server.http.servlet.HttpLimits;
 /** Lowers the limits on connections and their buffers to what a heap of so many bytes can hold. */
 record HeapShares(long heapBytes) {
 
+    static final int TEXT_BYTES_DEFAULT = 2 << 20;
+    private static final int HEAP_PER_TEXT_BYTE = 48;
+
     private static final long BODIES_BYTES_MAX = 64L << 20;
 
     /** The heap for a gRPC connection with its stream, as measured. */
@@ -21,6 +24,17 @@ record HeapShares(long heapBytes) {
     /** The memory for request bodies in flight, and as much again for responses. */
     long httpBodies() {
         return Math.min(BODIES_BYTES_MAX, heapBytes / 16);
+    }
+
+    /** Rejects a limit for configuration texts that this heap could not take in, store and send. The default always passes. */
+    void checkText(int textBytes, Settings settings) {
+        long bytesMax = Math.max(TEXT_BYTES_DEFAULT, heapBytes / HEAP_PER_TEXT_BYTE);
+        if (textBytes > bytesMax) {
+            throw settings.refusal(
+                    "registry.limits.configuration",
+                    textBytes + " bytes",
+                    "at most " + bytesMax + " bytes, or a heap of " + HEAP_PER_TEXT_BYTE + " times the limit");
+        }
     }
 
     /** The memory for the versions of configuration entries. */

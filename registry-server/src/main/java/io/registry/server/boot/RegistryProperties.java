@@ -123,6 +123,7 @@ record RegistryProperties(
         settings.refuseUnknown();
         properties.checkPortsDiffer(settings);
         properties.limits().checkUnfinished(settings);
+        HeapShares.ofThisJvm().checkText(properties.limits().configBytes(), settings);
         properties.checkTransport(settings);
         return properties;
     }
@@ -286,7 +287,7 @@ record RegistryProperties(
                     settings.integer("registry.limits.persistent-percent", 25, 1, 75),
                     settings.bytes(
                             "registry.limits.configuration",
-                            DataSize.ofMegabytes(2),
+                            DataSize.ofBytes(HeapShares.TEXT_BYTES_DEFAULT),
                             DataSize.ofKilobytes(1),
                             DataSize.ofMegabytes(10)),
                     settings.integer("registry.limits.configuration-entries", 1_000_000, 1, MANY),

@@ -70,6 +70,7 @@ public final class RaftLog implements PersistentLog {
     private final DiskBudget disk;
     private final Admission admission;
     private final HistoryRoom historyRoom;
+    private final LargeProposals large = new LargeProposals(Runtime.getRuntime().maxMemory());
     private final GroupMembership membership;
     private final @Nullable GroupParts group;
     private final CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
@@ -455,6 +456,10 @@ public final class RaftLog implements PersistentLog {
             throw noLongerMember();
         }
         admission.check(entry);
+        return large.admit(entry.length, () -> submit(entry, level));
+    }
+
+    private CompletionStage<CommandResult> submit(byte[] entry, int level) {
         if (group != null) {
             return level <= featureLevel()
                     ? group.forwarding().propose(entry)

@@ -126,6 +126,8 @@ class BoundsIT {
         rows.put("Users", shownBy("KeptTextsTest"));
         rows.put("Permissions", shownBy("KeptTextsTest"));
         rows.put("Configuration text", holds(20, 8, "content: \\d+ bytes .*2097152", BoundsIT::configured));
+        rows.put("Changes above 16KB that await their commit", shownBy("LargeProposalsTest"));
+        rows.put("Configuration texts being encoded for HTTP responses", shownBy("LongTextsTest"));
         rows.put("Configuration entries", shownBy("ConfigPollsTest"));
         rows.put("Persistent state", holds(5, 25, "persistent state: \\d+ and \\d+ more", BoundsIT::filled));
         return rows;

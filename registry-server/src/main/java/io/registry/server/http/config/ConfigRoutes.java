@@ -31,6 +31,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** {@code /v1/cs}, {@code /v2/cs} and the {@code cs} paths of v3: entries, one by one and in lists. */
 final class ConfigRoutes {
@@ -77,6 +78,7 @@ final class ConfigRoutes {
     private final ConfigBatches batches;
     private final NamespaceComparison comparison;
     private final ConfigPolls polls;
+    private final LongTexts longTexts = new LongTexts();
 
     /** Sends an audit event for each change to {@code record}. */
     ConfigRoutes(
@@ -85,7 +87,7 @@ final class ConfigRoutes {
             AccessPolicy policy,
             Consumer<? super RegistryEvent> record) {
         this.calls = new ConfigCalls(configuration, record);
-        this.search = new ConfigSearch(configuration, policy);
+        this.search = new ConfigSearch(configuration, policy, longTexts);
         this.batches = new ConfigBatches(calls, policy);
         this.comparison = new NamespaceComparison(configuration, policy);
         this.polls = polls;
@@ -355,7 +357,7 @@ final class ConfigRoutes {
     }
 
     private Response listWithTexts(HttpCall call) {
-        return Response.jsonUtf8(search.list(call, true).toBytes());
+        return search.list(call, true);
     }
 
     private Response export(HttpCall call) {
@@ -381,12 +383,17 @@ final class ConfigRoutes {
         }
         ConfigEntry entry = calls.get(call);
         if ("all".equals(params.get(SHOW))) {
-            return Response.jsonUtf8(entry == null ? new byte[0] : RecordJson.bytes(row(call, entry)));
+            return Response.jsonUtf8(
+                    entry == null ? new byte[0] : encode(entry, () -> RecordJson.bytes(row(call, entry))));
         }
         if (entry == null) {
             return Response.jsonUtf8(404, (ConfigAnswers.ABSENT + "\n").getBytes(StandardCharsets.US_ASCII));
         }
-        return withHeaders(Response.text(200, entry.text()), entry);
+        return withHeaders(encode(entry, () -> Response.text(200, entry.text())), entry);
+    }
+
+    private <T> T encode(ConfigEntry entry, Supplier<T> response) {
+        return longTexts.encode(entry.text().length(), response);
     }
 
     private static Response withHeaders(Response response, ConfigEntry entry) {
@@ -403,14 +410,16 @@ final class ConfigRoutes {
 
     private Response readV2(HttpCall call) {
         ConfigEntry entry = calls.get(call);
-        return entry == null ? Response.bare(404, ABSENT_V2) : withHeaders(RecordJson.success(entry.text()), entry);
+        return entry == null
+                ? Response.bare(404, ABSENT_V2)
+                : withHeaders(encode(entry, () -> RecordJson.success(entry.text())), entry);
     }
 
     private Response detail(HttpCall call, int absentStatus) {
         ConfigEntry entry = calls.get(call);
         return entry == null
                 ? ResultBody.error(absentStatus, ResultBody.Code.NOT_FOUND, ConfigAnswers.ABSENT)
-                : RecordJson.success(row(call, entry));
+                : encode(entry, () -> RecordJson.success(row(call, entry)));
     }
 
     private Response catalog(HttpCall call) {

@@ -1,11 +1,11 @@
 package io.registry.server.http.config;
 
-import io.registry.proto.json.Utf8Json;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.PageBody;
@@ -43,6 +43,9 @@ final class ConfigSearch {
             ConfigParams.flag("export", "If true, the archive has the older format of Nacos.");
 
     private static final Param.Given<String> SORT = SortOrder.param(COLUMNS);
+    /** About the length of a row without its text. */
+    private static final long ROW_CHARS = 400;
+
     private static final ParamGroup<Paging> PAGING = PageParams.positive(100);
 
     static final ParamGroup<ListQuery> LIST = ParamGroup.of(
@@ -71,14 +74,16 @@ final class ConfigSearch {
 
     private final ConfigOperator configuration;
     private final AccessPolicy policy;
+    private final LongTexts longTexts;
 
-    ConfigSearch(ConfigOperator configuration, AccessPolicy policy) {
+    ConfigSearch(ConfigOperator configuration, AccessPolicy policy, LongTexts longTexts) {
+        this.longTexts = longTexts;
         this.configuration = configuration;
         this.policy = policy;
     }
 
     /** Returns a page of {@link EntryRow}s, from the namespaces that the caller may read as a whole. */
-    Utf8Json list(HttpCall call, boolean withText) {
+    Response list(HttpCall call, boolean withText) {
         ListQuery query = call.params().get(LIST);
         Map<String, Boolean> readable = new HashMap<>();
         List<Map.Entry<ConfigKey, ConfigEntry>> found = configuration.all().entrySet().stream()
@@ -86,9 +91,20 @@ final class ConfigSearch {
                         each.getKey().namespace(), name -> policy.mayListEntries(call.caller(), name)))
                 .filter(query.filter().test())
                 .toList();
+        Page<Map.Entry<ConfigKey, ConfigEntry>> page = query.paging().of(SortOrder.apply(query.sort(), found, COLUMNS));
+        long chars = page.pageItems().stream()
+                .mapToLong(
+                        each -> ROW_CHARS + (withText ? each.getValue().text().length() : 0))
+                .sum();
+        return longTexts.encode(chars, () -> Response.jsonUtf8(write(page, withText)));
+    }
+
+    private static byte[] write(Page<Map.Entry<ConfigKey, ConfigEntry>> page, boolean withText) {
         return PageBody.write(
-                query.paging().of(SortOrder.apply(query.sort(), found, COLUMNS)),
-                (each, body) -> body.rawValue(RecordJson.bytes(EntryRow.of(each.getKey(), each.getValue(), withText))));
+                        page,
+                        (each, body) ->
+                                body.rawValue(RecordJson.bytes(EntryRow.of(each.getKey(), each.getValue(), withText))))
+                .toBytes();
     }
 
     private List<Map.Entry<ConfigKey, ConfigEntry>> findAll(EntryFilter filter) {

@@ -48,10 +48,6 @@ public final class BodyBudget {
         return reserved ? reservedAnswers : answers;
     }
 
-    int bodyBytesMax() {
-        return bodyBytesMax;
-    }
-
     int bodyBytesMax(@Nullable Route route) {
         int text = route == null ? 0 : route.operation().textBytes();
         return text == 0 ? bodyBytesMax : Math.max(bodyBytesMax, ESCAPE_BYTES * text + BESIDE_TEXT_BYTES);

@@ -30,6 +30,8 @@ final class RequestBody {
      */
     private static final int FIRST_ROOM = 2_048;
 
+    private static final int USUAL_BYTES_MAX = 64 * 1024;
+
     private final BodyBudget budget;
     private final int bytesMax;
     private final long announced;
@@ -107,7 +109,7 @@ final class RequestBody {
     Response handle(Function<byte[], @Nullable Response> handler) {
         byte[] whole = length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
         bytes = NOTHING;
-        if (whole.length <= budget.bodyBytesMax()) {
+        if (whole.length <= USUAL_BYTES_MAX) {
             release();
         }
         try {
