@@ -43,8 +43,7 @@ final class ConfigImport {
             .orElse(false);
 
     /** All entries of the namespace that an import names. */
-    static final Subject TARGET =
-            call -> Resource.of(new ConfigKey(namespace(new Upload(call)), Resource.ALL, Resource.ALL));
+    static final Subject TARGET = call -> Resource.of(new ConfigKey(namespace(call), Resource.ALL, Resource.ALL));
 
     // Concurrent writes share a flush of the log; these bounds leave room in it for other writers.
     private static final int PENDING_MAX = 64;
@@ -83,9 +82,9 @@ final class ConfigImport {
         this.call = call;
     }
 
-    private static String namespace(Upload upload) {
+    private static String namespace(HttpCall call) {
         return ConfigNames.namespace(
-                upload.text(NAMESPACE, upload.text(ConfigParams.TENANT, upload.text(ConfigParams.NAMESPACE_ID, ""))));
+                new Upload(call).text(NAMESPACE, call.params().get(ConfigParams.NAMESPACE)));
     }
 
     private static Policy policy(String text) {
@@ -111,7 +110,7 @@ final class ConfigImport {
 
     private ConfigArchive read(boolean lenient) {
         Upload upload = new Upload(call);
-        return ConfigArchive.read(upload.file(), namespace(upload), calls.configuration()::check, lenient);
+        return ConfigArchive.read(upload.file(), namespace(call), calls.configuration()::check, lenient);
     }
 
     /** Stores copies of entries as if they came from an archive. They must have been checked. */

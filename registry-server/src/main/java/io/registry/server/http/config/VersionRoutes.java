@@ -88,6 +88,7 @@ final class VersionRoutes {
 
     private final ConfigOperator configuration;
     private final HistoryOperator history;
+    private final LongTexts longTexts = new LongTexts();
 
     VersionRoutes(ConfigOperator configuration) {
         this.configuration = configuration;
@@ -175,7 +176,7 @@ final class VersionRoutes {
         if (version == null) {
             return api.absent(VERSION.refusal(id, "the id of a version in the history of " + key));
         }
-        return version.key().equals(key) ? api.success(row.apply(version)) : api.ofAnotherEntry();
+        return version.key().equals(key) ? success(api, version, row) : api.ofAnotherEntry();
     }
 
     private Response previous(HttpCall call, Api api) {
@@ -183,10 +184,15 @@ final class VersionRoutes {
         long id = call.params().get(ENTRY_ID);
         for (ConfigVersion version : history.versions(key)) {
             if (version.entry().id() == id) {
-                return api.success(withText(version));
+                return success(api, version, VersionRoutes::withText);
             }
         }
         return api.absent(ENTRY_ID.refusal(id, "the id that " + key + " has in one of its versions"));
+    }
+
+    private Response success(Api api, ConfigVersion version, Function<ConfigVersion, Object> row) {
+        // A row may also hold the text that followed, which is usually about as long.
+        return longTexts.encode(2L * version.entry().text().length(), () -> api.success(row.apply(version)));
     }
 
     private static VersionRow withText(ConfigVersion version) {
