@@ -84,7 +84,7 @@ interface NamingCallsContract {
                     "providers:Cart::",
                     "127.7.1.1",
                     "\"dubbo\":\"2.0.2\",\"application\":\"cart\"");
-            subscribe(interfaces, "dubbo", "prices", "providers:Old::");
+            subscribe(interfaces, "dubbo", "prices", "providers:Old::", "providers:Cart::");
             awaitGraph(here(), "dubbo", "prices", "cart providers:Cart:: 1/1 x1", "");
 
             publish(discovery, "dubbo", "cart", "127.7.1.1", "\"dubbo.metadata.storage-type\":\"local\"");

@@ -22,6 +22,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -46,7 +48,7 @@ final class GraphRoutes {
             @Nullable String application, @Nullable ServiceRow summary, int subscriptions, boolean guessed) {}
 
     /**
-     * @param ownSubscriptions those of the service's clients to the service itself, which are in neither list
+     * @param ownSubscriptions those of the service's clients to what they provide themselves, which are in neither list
      * @param calleesHidden those that the user may not discover
      */
     private record Graph(
@@ -90,7 +92,7 @@ final class GraphRoutes {
 
     private record Part(int own, Edges callers, Edges callees) {}
 
-    private record Client(End end, boolean serves, boolean guessed) {}
+    private record Client(End end, Set<ServiceKey> provides, boolean guessed) {}
 
     private static final Comparator<Node> ORDER = Comparator.comparingInt(GraphRoutes::rank)
             .thenComparing(Comparator.comparingInt(Node::subscriptions).reversed())
@@ -205,24 +207,27 @@ final class GraphRoutes {
         Map<ClientId, Client> clients = new HashMap<>();
         Map<End, Edge> callers = new HashMap<>();
         Map<End, Edge> callees = new HashMap<>();
+        AtomicInteger own = new AtomicInteger();
         SubscriptionState.forEach(core.pushes(), null, state -> {
-            Client client = clients.computeIfAbsent(state.client(), any -> client(state, providers, service));
+            Client client = clients.computeIfAbsent(state.client(), any -> client(state, providers));
             if (client == null) {
                 return;
             }
-            if (client.serves()) {
+            boolean serves = client.provides().contains(service);
+            if (serves && client.provides().contains(state.service())) {
+                own.incrementAndGet();
+            } else if (serves) {
                 End end = new End(ServiceName.of(state.service()), null, null);
                 callees.merge(end, new Edge(end, 1, client.guessed()), Edge::plus);
             } else if (state.service().equals(service)) {
                 callers.merge(client.end(), new Edge(client.end(), 1, client.guessed()), Edge::plus);
             }
         });
-        Edge own = callees.remove(new End(ServiceName.of(service), null, null));
-        return new Part(own == null ? 0 : own.subscriptions(), Edges.of(callers), Edges.of(callees));
+        return new Part(own.get(), Edges.of(callers), Edges.of(callees));
     }
 
     /** Returns null if the subscriber has just left. */
-    private @Nullable Client client(SubscriptionState state, Providers providers, ServiceKey service) {
+    private @Nullable Client client(SubscriptionState state, Providers providers) {
         Consumers.Identity who = consumers.identify(state);
         if (who == null) {
             return null;
@@ -235,14 +240,14 @@ final class GraphRoutes {
                 : providers.guess(who.clientIp().isEmpty() ? who.ip() : who.clientIp(), declared);
         // This is a consumer that only shares the host of its Dubbo provider.
         if (provider == null || (certain == null && provider.isDubbo() && subscribesToOwn(state.client(), provider))) {
-            return new Client(new End(null, declared, null), false, false);
+            return new Client(new End(null, declared, null), Set.of(), false);
         }
         String registered = provider.application();
         End end = new End(
                 ServiceName.of(provider.main().service()),
                 declared,
                 registered == null ? null : Consumers.truncate(registered));
-        return new Client(end, provider.services().contains(service), certain == null);
+        return new Client(end, provider.services(), certain == null);
     }
 
     private boolean subscribesToOwn(ClientId client, Providers.Provider provider) {
