@@ -61,6 +61,7 @@ async function proposeOverrides(place, plan) {
     need: permission('operate', place.service),
     calls: values =>
       Object.entries(changes(values)).map(([scope, set]) => put(place, scope, {...present(scope), ...set})),
+    ready: values => Object.keys(changes(values)).length > 0,
     undo: values => Object.keys(changes(values)).map(scope => put(place, scope, present(scope))),
     guard: {seen: layers, read: () => readLayers(place)},
   });

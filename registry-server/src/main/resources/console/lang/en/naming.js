@@ -46,7 +46,6 @@ export default {
   letGo: 'Let go',
   letGoEffect: 'All members remove the lost instances now, and the others get all traffic. This cannot be undone.',
   servicesIn: 'The services that you may see in {0}.',
-  noServicesHere: 'No services here yet. A service appears when its first instance registers, or when you create it.',
   'serviceState.good': 'Serving',
   'serviceState.warn': 'Partly serving',
   'serviceState.bad': 'None serving',
@@ -140,7 +139,7 @@ export default {
   'check.bad-response': 'No valid HTTP response',
   'check.not-allowed': 'Checks may not connect to this address',
   'check.bad-port': 'The port is not valid',
-  nobodyChecks: 'No member reports checks now: the switch healthCheckEnabled is off, or the leader is missing.',
+  nobodyChecks: 'No member reports checks now: the switch healthCheckEnabled is off, or no leader answers.',
   checkedBy: 'Checked by {0}.',
   checksNote:
     'A refused connection, or a wrong status other than 302 and 503, counts at once. Other failures, and recovery, by default take three results in a row.',
@@ -169,7 +168,7 @@ export default {
     'Drawn from the present subscriptions on all members, not from traffic. Clients that only query are missing, and many subscribe only at their first call.',
 
   // Address
-  addressLead: 'All that a host or client publishes and subscribes to.',
+  addressLead: 'All that a host or client publishes and subscribes to, in every namespace.',
   ipOrHost: 'IP or host name',
   whoHasIt: 'Who still has it?',
   drain: 'Drain',

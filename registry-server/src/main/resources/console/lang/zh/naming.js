@@ -45,7 +45,6 @@ export default {
   letGo: '立即移除',
   letGoEffect: '所有节点立即移除已掉线的实例，其余实例将承担全部流量。无法撤销。',
   servicesIn: '命名空间 {0} 中你有权查看的服务。',
-  noServicesHere: '还没有服务。第一个实例注册后服务即会出现，也可以手动创建。',
   'serviceState.good': '可用',
   'serviceState.warn': '部分可用',
   'serviceState.bad': '全部不可用',
@@ -157,7 +156,7 @@ export default {
   graphNote: '根据所有节点上当前的订阅绘制，而非实际流量。仅查询的客户端不在其中，许多客户端在首次调用时才会订阅。',
 
   // Address
-  addressLead: '一台主机或一个客户端发布和订阅的全部内容。',
+  addressLead: '一台主机或一个客户端在所有命名空间中发布和订阅的全部内容。',
   ipOrHost: 'IP 或主机名',
   whoHasIt: '谁还持有它？',
   drain: '摘流',

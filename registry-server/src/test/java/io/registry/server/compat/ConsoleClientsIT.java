@@ -43,6 +43,7 @@ class ConsoleClientsIT {
             await(tab, "127.0.0.12", "Serving");
             connected.subscribe(GROUP, service, "", "listener");
             search(tab, "127.0.0.12").click("Consumers that still have").seesRow(service, "Nacos-Java-Client");
+            tab.go("graph?serviceName=" + service).sees("to itself (1)").sees("No other application");
             tab.go("service?login=true&serviceName=" + service)
                     .logIn("nacos", Administrator.PASSWORD)
                     .seesRow("127.0.0.12", "Serving");
