@@ -113,6 +113,7 @@ export class Code {
       if (!this.#plain && hasLongLine([...lines, this.#session.getLine(start.row)])) {
         this.#plain = true;
         this.#session.setMode('ace/mode/text');
+        queueMicrotask(() => this.#session.setOption('wrap', true));
       }
       // One command may make thousands of changes.
       if (!this.#pending) queueMicrotask(() => this.#report());

@@ -112,6 +112,7 @@ class EditorIT {
             tab.checkAccessibility("versions");
             tab.click("Roll back");
             assertThat(page.locator("dialog text-diff del")).containsText("port: [8080]");
+            tab.checkAccessibility("rollback");
             confirm("shop.yaml");
             Await.until("the old text", AdminApi.WAIT, () -> received.contains(first));
             assertThat(stored("shop.yaml", "desc")).isEmpty();
@@ -265,7 +266,8 @@ class EditorIT {
                 .checkAccessibility("rewind");
         tab.row("gone").getByText("Differences").click();
         assertThat(page.locator("dialog ins")).containsText("old");
-        tab.confirm().click("Take back");
+        tab.checkAccessibility("rewind-step");
+        tab.confirm().click("Take back").checkAccessibility("rewind-dialog");
         store("unseen", "text");
         tab.confirm().sees("Nothing was saved").click("Cancel").sees("2 to delete");
         tab.click("Take back").confirm().sees("The entries are as they were at that time.");
@@ -274,7 +276,7 @@ class EditorIT {
 
     @Test
     @Tag("long")
-    void unsavedEditsSurviveNavigationAReloadALostConnectionAndALogin() {
+    void unsavedEditsSurviveNavigationAReloadALostConnectionAndALogin() throws IOException {
         Locator text = page.locator(".ace_text-layer");
         edit("draft", "one");
         type("Control+End", " two");
@@ -302,7 +304,8 @@ class EditorIT {
         tab.sees("Your session has ended").logIn(USER, USER);
         assertThat(text).hasText("one two");
 
-        tab.click("Discard").confirm();
+        tab.click("Discard").checkAccessibility("discard");
+        tab.confirm();
         assertThat(page.locator(".entry-text")).hasText("one");
     }
 
