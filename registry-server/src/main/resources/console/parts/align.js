@@ -9,7 +9,7 @@ const STEPS_MAX = 50_000_000;
  * Returns pairs of indexes that cover both sequences in order; -1 stands for no partner. Equal items are paired, and so
  * are those that replace each other. If that takes more than `editsMax` edits, what lies between the first and the last
  * difference is paired by position.
- * @param {string[]} a @param {string[]} b
+ * @param {unknown[]} a @param {unknown[]} b
  */
 export function align(a, b, editsMax = 1_000) {
   const shorter = Math.min(a.length, b.length);

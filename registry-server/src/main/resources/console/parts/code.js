@@ -109,8 +109,9 @@ export class Code {
       wrap: this.#plain || matchMedia('(width < 40rem)').matches,
       indentedSoftWrap: false,
     });
-    this.#session.on('change', ({lines, start}) => {
-      if (!this.#plain && hasLongLine([...lines, this.#session.getLine(start.row)])) {
+    this.#session.on('change', delta => {
+      this.#ends.track(delta, row => this.#session.getLine(row));
+      if (!this.#plain && hasLongLine([...delta.lines, this.#session.getLine(delta.start.row)])) {
         this.#plain = true;
         this.#session.setMode('ace/mode/text');
         queueMicrotask(() => this.#session.setOption('wrap', true));

@@ -164,6 +164,12 @@ class EditorIT {
         save("bytes");
 
         assertThat(stored("bytes", "content")).isEqualTo("\uFEFF0one\nnew\r\n" + rest + "\r\nlast");
+
+        edit("twins", "a\ra\nb\r\nb\r\n");
+        type("Control+Home", "1");
+        type("Control+End", "2");
+        save("twins");
+        assertThat(stored("twins", "content")).isEqualTo("1a\ra\nb\r\nb\r\n2");
     }
 
     @Test
