@@ -64,7 +64,7 @@ export const stateOf = entry =>
   entry ? JSON.stringify([entry.md5, entry.type, entry.desc, entry.configTags, entry.encryptedDataKey]) : '';
 
 /**
- * The server compares only texts, accepts any MD5 for a removed entry, and compares nothing in a removal.
+ * The server compares only texts, and a publication accepts any MD5 for a removed entry.
  * @param {Key} key @param {Entry | null} seen
  */
 export function guard(key, seen) {

@@ -150,7 +150,7 @@ function remove(entry) {
     dangerous: true,
     guard: guard(entry, entry),
     effect: () => [html`<p>${t('removeEntryEffect')}</p>`, audience(entry)],
-    calls: () => ({method: 'DELETE', path: 'admin/cs/config', params: entryKey(entry)}),
+    calls: () => ({method: 'DELETE', path: 'admin/cs/config', params: {...entryKey(entry), casMd5: entry.md5}}),
     undo: () => republish(entry, ABSENT),
   });
 }
