@@ -7,7 +7,7 @@
  *   instances?: number, entries?: number}} Namespace
  * @typedef {Omit<Entry, 'content'>} Row
  * @typedef {{groupName: string, dataId: string}} Name
- * @typedef {{fromEntry?: string, beforeEntry?: string, bytes: number, ids: string[]}} Batch
+ * @typedef {{fromEntry?: string, beforeEntry?: string, ids: string[]}} Batch
  * @typedef {Name & {differences: string[], imported: Partial<Entry>}} Changed
  * @typedef {{added: Name[], changed: Changed[], equal: Name[], invalid: {file: string, reason: string}[],
  *   unrecognized: string[]}} Preview

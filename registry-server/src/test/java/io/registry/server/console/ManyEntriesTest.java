@@ -214,7 +214,7 @@ class ManyEntriesTest {
     @ParameterizedTest
     @CsvSource({
         "compare,otherNamespaceId",
-        "compare?otherNamespaceId=*,namespaceId",
+        "compare?otherNamespaceId=*,otherNamespaceId",
         "compare?namespaceId=*&otherNamespaceId=a,namespaceId",
         "compare?otherNamespaceId=a&state=new,state",
         "compare?otherNamespaceId=a&pageNo=0,pageNo",

@@ -34,7 +34,12 @@ public final class ConfigNames {
 
     /** Returns its argument, or throws {@link RegistryException} if that is invalid. */
     public static String namespace(String namespace) {
-        check("namespaceId/tenant", namespace, NAMESPACE, NAMESPACE_MAX, "letters, digits, - and _");
+        return namespace("namespaceId/tenant", namespace);
+    }
+
+    /** Like the other form, for a parameter of another name. */
+    public static String namespace(String parameter, String namespace) {
+        check(parameter, namespace, NAMESPACE, NAMESPACE_MAX, "letters, digits, - and _");
         return namespace;
     }
 

@@ -68,9 +68,8 @@ final class ConfigSearch {
      * meanwhile.
      *
      * @param fromEntry as the filter of that name; null for no bound, like {@code beforeEntry}
-     * @param bytes an upper bound for the size of their archive, unpacked
      */
-    record Batch(@Nullable String fromEntry, @Nullable String beforeEntry, int bytes, List<String> ids) {}
+    record Batch(@Nullable String fromEntry, @Nullable String beforeEntry, List<String> ids) {}
 
     private final ConfigOperator configuration;
     private final AccessPolicy policy;
@@ -128,7 +127,7 @@ final class ConfigSearch {
             int more = ConfigArchive.bytes(each);
             if (ids.size() == ConfigArchive.ENTRIES_MAX || (!ids.isEmpty() && bytes + more > BATCH_BYTES_MAX)) {
                 String next = each.getKey().group() + "/" + each.getKey().dataId();
-                batches.add(new Batch(from, next, bytes, ids));
+                batches.add(new Batch(from, next, ids));
                 from = next;
                 ids = new ArrayList<>();
                 bytes = 0;
@@ -137,7 +136,7 @@ final class ConfigSearch {
             bytes += more;
         }
         if (!ids.isEmpty()) {
-            batches.add(new Batch(from, filter.before(), bytes, ids));
+            batches.add(new Batch(from, filter.before(), ids));
         }
         return batches;
     }

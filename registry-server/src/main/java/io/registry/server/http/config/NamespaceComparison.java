@@ -10,6 +10,7 @@ import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
 import io.registry.server.http.HttpCall;
+import io.registry.server.http.PageBody;
 import io.registry.server.http.PageParams;
 import io.registry.server.http.Param;
 import io.registry.server.http.ParamGroup;
@@ -42,8 +43,9 @@ final class NamespaceComparison {
         }
     }
 
-    private static final Param.Given<String> OTHER =
-            Param.text("otherNamespaceId", "The namespace to compare with.").required();
+    private static final Param.Given<String> OTHER = Param.text("otherNamespaceId", "The namespace to compare with.")
+            .map(id -> ConfigNames.namespace("otherNamespaceId", id))
+            .required();
     private static final Param<State> STATE = Param.choice(
             "state", "Lists only these entries; the counts cover all.", List.of(State.values()), state -> state.word);
     private static final ParamGroup<Paging> PAGING = PageParams.positive(100);
@@ -74,7 +76,7 @@ final class NamespaceComparison {
     Response compare(HttpCall call) {
         Query query = call.params().get(QUERY);
         String here = ConfigNames.namespace(query.filter().namespace());
-        String there = ConfigNames.namespace(query.other());
+        String there = query.other();
         ConfigBatches.authorize(policy, call, Rule.DISCOVER, List.of(new ConfigKey(there, Resource.ALL, Resource.ALL)));
         configuration.checkComplete("more to compare");
         Map<ConfigKey, ConfigEntry> all = configuration.all();
@@ -96,15 +98,12 @@ final class NamespaceComparison {
                         query.state() == null
                                 ? found.values().stream().flatMap(List::stream).toList()
                                 : keys.apply(query.state()));
-        List<Row> rows = page.pageItems().stream()
-                .map(key -> row(key, all.get(key), all.get(in(there, key))))
-                .toList();
         return RecordJson.success(new Report(
                 keys.apply(State.DIFFERENT).size(),
                 keys.apply(State.ONLY_HERE).size(),
                 keys.apply(State.ONLY_THERE).size(),
                 keys.apply(State.EQUAL).size(),
-                query.paging().page(rows, page.totalCount())));
+                PageBody.rows(page, key -> row(key, all.get(key), all.get(in(there, key))))));
     }
 
     private static ConfigKey in(String namespace, ConfigKey key) {
