@@ -15,7 +15,8 @@ import {policyEffect, policyField, someNames, written} from './entries.js';
 
 const PATH = 'admin/cs/config';
 /** Keeps each curl command below the 128 KB that Linux allows for an argument. */
-const IDS_MAX = 2_500;
+const BODY_CHARS_MAX = 120_000;
+const LONGEST_ID = '9'.repeat(19);
 const TYPING_MILLIS = 300;
 
 /**
@@ -23,12 +24,17 @@ const TYPING_MILLIS = 300;
  * @typedef {{filter: Filter, batches: Batch[], total: number, names: Name[]}} Found
  */
 
+let latest = {link: ''};
+
 /** Fixes which entries match now, and proposes an action on them. @param {Filter} filter @param {(found: Found) => void} act */
 export async function withEntries(filter, act) {
+  const mine = (latest = {link: location.hash});
   const [batches, first] = await Promise.all([
     get(`${PATH}/batches`, filter),
     get(`${PATH}/list`, {...filter, pageSize: NAMES_SHOWN}),
   ]);
+  // The user has left, or has clicked again.
+  if (latest !== mine || location.hash !== mine.link) return;
   const failure = batches.failure ?? first.failure;
   if (failure) return announce(failed(failure, configPermission('discover', {namespaceId: filter.namespaceId})));
   if (!batches.data?.length) return announce(t('noRows'));
@@ -36,11 +42,17 @@ export async function withEntries(filter, act) {
   act({filter, batches: batches.data, total, names: first.data?.pageItems ?? []});
 }
 
-/** @param {Batch[]} batches */
-const idLists = batches =>
-  batches.flatMap(({ids}) =>
-    Array.from({length: Math.ceil(ids.length / IDS_MAX)}, (_, i) => ids.slice(i * IDS_MAX, (i + 1) * IDS_MAX)),
+/**
+ * Makes an item of each id, and divides the items among calls.
+ * @template T
+ * @param {Batch[]} batches @param {(id: string) => T} item
+ */
+function bodies(batches, item) {
+  const size = Math.ceil(BODY_CHARS_MAX / (JSON.stringify(item(LONGEST_ID)).length + 1));
+  return batches.flatMap(({ids}) =>
+    Array.from({length: Math.ceil(ids.length / size)}, (_, i) => ids.slice(i * size, (i + 1) * size).map(item)),
   );
+}
 
 /** @param {Found} found */
 export function exportEntries({filter, batches, total, names}) {
@@ -80,7 +92,11 @@ export function deleteEntries({filter: {namespaceId}, batches, total, names}, do
       html`<p>${t('entries.wayBack')}</p>`,
     ],
     calls: () =>
-      idLists(batches).map(ids => ({method: 'DELETE', path: `${PATH}/batch`, params: {namespaceId, ids: ids.join()}})),
+      bodies(batches, id => id).map(ids => ({
+        method: 'DELETE',
+        path: `${PATH}/batch`,
+        params: {namespaceId, ids: ids.join()},
+      })),
     done() {
       done();
       announce([
@@ -101,11 +117,11 @@ export function cloneEntries({filter: {namespaceId}, batches, total}) {
 
   /** @param {Values} values @param {string} path @param {string} [policy] @returns {Call[]} */
   const calls = ({target, group}, path, policy) =>
-    idLists(batches).map(ids => ({
+    bodies(batches, configId => ({configId, targetGroupName: group?.trim() || undefined})).map(json => ({
       method: 'POST',
       path: `${PATH}/${path}`,
       params: {namespaceId: target, policy},
-      json: ids.map(configId => ({configId, targetGroupName: group?.trim() || undefined})),
+      json,
     }));
 
   /** Starts to load the preview if the values are new. @param {Values} values @returns {Result<Preview>} */
@@ -139,10 +155,7 @@ export function cloneEntries({filter: {namespaceId}, batches, total}) {
       values.target
         ? loaded(previewOf(values), data => policyEffect(data, values.policy), t('clone.need'))
         : t('clone.choose'),
-    ready(values) {
-      const {data} = previewOf(values);
-      return Boolean(data && written(data, values.policy));
-    },
+    ready: values => written(previewOf(values).data, values.policy) > 0,
     calls: values => (values.target ? calls(values, 'clone', values.policy ?? 'SKIP') : []),
     done: (_, {target = ''}) =>
       announce([

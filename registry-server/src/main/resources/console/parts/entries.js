@@ -1,7 +1,7 @@
 // What the screens about many configuration entries share.
 /** @import {Page} from '../types.js' */
 /** @import {Entry} from '../types/entry.js' */
-/** @import {Name} from '../types/entries.js' */
+/** @import {Name, Preview} from '../types/entries.js' */
 /** @import {Field} from '../action.js' */
 import {html, nothing} from '../lit.js';
 import {namespaces} from '../namespaces.js';
@@ -83,10 +83,11 @@ export const policyField = when => ({
   when,
 });
 
-/** How many entries a policy writes. @param {{added: unknown[], changed: unknown[]}} preview @param {string} [policy] */
-export const written = ({added, changed}, policy) => added.length + (policy === 'OVERWRITE' ? changed.length : 0);
+/** How many entries a policy writes. @param {Preview | undefined} preview @param {string} [policy] */
+export const written = (preview, policy) =>
+  preview ? preview.added.length + (policy === 'OVERWRITE' ? preview.changed.length : 0) : 0;
 
-/** @param {{added: Name[], changed: Name[], equal: Name[]}} preview @param {string} [policy] */
+/** @param {Preview} preview @param {string} [policy] */
 export function policyEffect({added, changed, equal}, policy) {
   const replacing = policy === 'OVERWRITE';
   return [

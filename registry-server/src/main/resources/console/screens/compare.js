@@ -6,7 +6,7 @@ import {html, nothing} from '../lit.js';
 import {once, refresh} from '../live.js';
 import {NAMESPACES, namespaceName} from '../namespaces.js';
 import {configurationTabs} from '../parts/configuration-tabs.js';
-import {ABSENT, configPermission, entryKey, republish} from '../parts/editor.js';
+import {ABSENT, audience, configPermission, entryKey, guard, republish} from '../parts/editor.js';
 import {PAGE_SIZE, entryCount, entryDiff, fieldNames, listableNamespaces} from '../parts/entries.js';
 import {mayChange, nameKey, tally, wrapping} from '../parts/entries.js';
 import {chosenNamespace, here, link, route} from '../route.js';
@@ -162,23 +162,22 @@ function sides(mine, theirs) {
   ];
 }
 
-/** Writes the text that the user sees, and only over the text that the user sees. @param {Side} source @param {Side} target */
+/** Writes the text that the user sees, and only over the entry that the user sees. @param {Side} source @param {Side} target */
 function copy(source, target) {
   const entry = /** @type {Entry} */ ({...source, namespaceId: target.namespaceId});
   const into = namespaceName(target.namespaceId);
+  const call = republish(entry, target.md5 ?? ABSENT);
+  const clearAppName = target.appName && !source.appName ? true : undefined;
   propose({
     title: t('compare.copyTo', into),
     subject: source.dataId,
     need: configPermission('operate', target),
+    guard: guard(entry, target.id ? /** @type {Entry} */ (target) : null),
     effect: () => [
       html`<p>${t(target.id ? 'compare.replaces' : 'compare.creates', into)}</p>`,
-      // A publication cannot remove the application.
-      entryDiff(
-        target,
-        {...source, appName: source.appName || target.appName},
-        {beforeLabel: t('compare.now', into), afterLabel: t('compare.afterwards')},
-      ),
+      entryDiff(target, source, {beforeLabel: t('compare.now', into), afterLabel: t('compare.afterwards')}),
+      audience(entry),
     ],
-    calls: () => republish(entry, target.md5 ?? ABSENT),
+    calls: () => ({...call, params: {...call.params, clearAppName}}),
   });
 }

@@ -1,13 +1,15 @@
 /** @import {Call, Result} from '../types.js' */
 /** @import {Changed, ImportReport, Name, Preview} from '../types/entries.js' */
 import {announce, openDialog, propose} from '../action.js';
-import {get, send} from '../api.js';
+import {send} from '../api.js';
 import {html, nothing, render} from '../lit.js';
+import {once} from '../live.js';
 import {namespaceName} from '../namespaces.js';
 import {configPermission, entryKey} from '../parts/editor.js';
 import {entryDiff, fieldNames, mayChange, nameKey, pageOf, policyEffect, policyField} from '../parts/entries.js';
 import {tally, wrapping, written} from '../parts/entries.js';
 import {chosenNamespace, here, link, redraw, route} from '../route.js';
+import {session} from '../session.js';
 import {t} from '../text.js';
 import {button, card, command, figures, heading, icon, linkButton, loaded, notice, pager, table} from '../ui.js';
 
@@ -29,11 +31,12 @@ const KINDS = /** @type {const} */ ([
 /** @type {Upload | undefined} */
 let upload;
 
-// A preview that has been out of sight is stale.
-addEventListener('hashchange', () => {
-  if (route().screen !== 'import') upload = upload && !upload.report ? {file: upload.file} : undefined;
-});
-addEventListener('session', () => (upload = upload && {file: upload.file}));
+/** A preview that has been out of sight is stale. */
+const keepOnlyFile = () => (upload = upload && !upload.report ? {file: upload.file} : undefined);
+
+addEventListener('hashchange', () => route().screen === 'import' || keepOnlyFile());
+// After a logout, the next user must not find the archive.
+addEventListener('session', () => (session.user || session.expired ? keepOnlyFile() : (upload = undefined)));
 
 export function view() {
   const namespaceId = chosenNamespace();
@@ -112,7 +115,7 @@ function review(current, preview) {
     notice(changes ? 'plain' : 'good', [
       html`<span>${t(changes ? 'import.notYet' : 'import.nothing')}</span>`,
       changes && mayChange({namespaceId: current.namespaceId})
-        ? button(t('import.start'), () => start(current, preview), 'primary')
+        ? button(t('import.start'), () => start(current), 'primary')
         : nothing,
     ]),
     card(t(`import.${kind}`), kind === 'unreadable' ? files(unreadable) : entries(lists[kind], kind)),
@@ -149,7 +152,7 @@ function entries(rows, kind) {
         kind === 'changed' && {
           title: t('actions'),
           kind: 'actions',
-          cell: row => ('imported' in row ? button(t('entries.differences'), () => showChange(row)) : nothing),
+          cell: row => ('imported' in row ? button(t('differences'), () => showChange(row)) : nothing),
         },
       ],
       {key: nameKey},
@@ -159,50 +162,58 @@ function entries(rows, kind) {
 }
 
 /** @param {Changed} row */
-async function showChange(row) {
+function showChange(row) {
   const key = entryKey({...row, namespaceId: chosenNamespace()});
-  const stored = await get('admin/cs/config', key);
-  const dialog = openDialog(t('entries.differences'));
+  const dialog = openDialog(t('differences'));
   const labels = {beforeLabel: t('import.stored'), afterLabel: t('import.inArchive')};
   const omitted = row.differences.includes('content') && row.imported.content === undefined;
-  render(
-    html`<form method="dialog">
-      <h2>${row.dataId} <span>${row.groupName}</span></h2>
-      <p>${t('entries.differsIn')} ${fieldNames(row.differences)}</p>
-      ${loaded(stored, entry => entryDiff(entry, row.imported, labels), configPermission('discover', key))}
-      ${omitted ? notice('plain', t('import.noDiff')) : nothing}
-      <div class="tools"><button>${t('close')}</button></div>
-    </form>`,
-    dialog,
-  );
+  const draw = () =>
+    render(
+      html`<form method="dialog">
+        <h2>${row.dataId} <span>${row.groupName}</span></h2>
+        <p>${t('entries.differsIn')} ${fieldNames(row.differences)}</p>
+        ${loaded(once('admin/cs/config', key), entry => entryDiff(entry, row.imported, labels), configPermission('discover', key))}
+        ${omitted ? notice('plain', t('import.noDiff')) : nothing}
+        <div class="tools"><button>${t('close')}</button></div>
+      </form>`,
+      dialog,
+    );
+  dialog.addEventListener('draw', draw);
+  draw();
 }
 
-/** @param {Upload} current @param {Preview} preview */
-function start(current, preview) {
-  const {file, namespaceId = ''} = current;
+/** @param {Upload} shown */
+function start({file, namespaceId = ''}) {
+  // The preview on the screen may be hours old, and must not hide an entry that would be replaced.
+  const current = (upload = previewed(file, namespaceId));
+  const preview = () => current.preview?.data;
   const atMillis = Date.now();
-  const unused = preview.invalid.length + preview.unrecognized.length;
   propose({
     title: t('import.title'),
     subject: t('import.into', file.name, namespaceName(namespaceId)),
     need: configPermission('operate', {namespaceId}),
-    fields: [policyField(() => preview.changed.length > 0)],
-    effect: ({policy}) => [
-      policyEffect(preview, policy),
-      unused ? notice('warn', t('import.leavesOut', unused)) : nothing,
-    ],
-    ready: ({policy}) => written(preview, policy) > 0,
+    fields: [policyField(() => Boolean(preview()?.changed.length))],
+    effect: ({policy}) =>
+      loaded(current.preview ?? {}, data => effect(data, policy), configPermission('discover', {namespaceId})),
+    ready: ({policy}) => written(preview(), policy) > 0,
     calls: ({policy = 'SKIP'}) => ({
       method: 'POST',
       path: 'admin/cs/config/import',
-      params: {namespaceId, policy, skipInvalid: preview.invalid.length > 0 || undefined},
+      params: {namespaceId, policy, skipInvalid: preview()?.invalid.length ? true : undefined},
       file,
     }),
     done({data}) {
-      current.report = {...data, atMillis};
+      // A new login in between has replaced `upload`.
+      if (upload?.file === file) upload = {...current, report: {...data, atMillis}};
       redraw();
     },
   });
+}
+
+/** @param {Preview} preview @param {string} [policy] */
+function effect(preview, policy) {
+  const unused = preview.invalid.length + preview.unrecognized.length;
+  return [policyEffect(preview, policy), unused ? notice('warn', t('import.leavesOut', unused)) : nothing];
 }
 
 /** @param {Report} report */

@@ -31,7 +31,6 @@ export default {
   'entries.restore': 'Restore…',
   'entries.field': 'Property',
   'entries.differsIn': 'Differs in',
-  'entries.differences': 'Differences',
   'entryField.content': 'Text',
   'entryField.type': 'Type',
   'entryField.desc': 'Description',
@@ -104,8 +103,7 @@ export default {
   'compare.open': 'Open in {0}',
   'compare.copyTo': 'Copy to {0}',
   'compare.creates': 'Creates the entry in {0}. If it exists by then, nothing is saved.',
-  'compare.replaces':
-    'Replaces the entry in {0}, and its listeners get the text at once. If its text has changed meanwhile, nothing is saved.',
+  'compare.replaces': 'Replaces the entry in {0}. If it has changed meanwhile, nothing is saved.',
   'compare.now': 'Now in {0}',
   'compare.afterwards': 'Afterwards',
 

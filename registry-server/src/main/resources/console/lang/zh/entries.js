@@ -30,7 +30,6 @@ export default {
   'entries.restore': '恢复…',
   'entries.field': '属性',
   'entries.differsIn': '差异项',
-  'entries.differences': '查看差异',
   'entryField.content': '内容',
   'entryField.type': '类型',
   'entryField.desc': '描述',
@@ -102,7 +101,7 @@ export default {
   'compare.open': '在 {0} 中打开',
   'compare.copyTo': '复制到 {0}',
   'compare.creates': '将在 {0} 中新建此配置项。如果届时它已存在，则不会保存。',
-  'compare.replaces': '将覆盖 {0} 中的配置项，其监听者会立即收到新内容。如果其内容在此期间已被修改，则不会保存。',
+  'compare.replaces': '将覆盖 {0} 中的配置项。如果它在此期间已被修改，则不会保存。',
   'compare.now': '{0} 中的现状',
   'compare.afterwards': '复制之后',
 

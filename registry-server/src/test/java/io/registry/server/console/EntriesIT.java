@@ -82,28 +82,30 @@ class EntriesIT {
         assertThat(page.locator("dialog")).containsText("port: 1");
         assertThat(page.locator("dialog")).containsText("order settings");
         tab.checkAccessibility("import-differences");
-        tab.confirm().click("Import…").sees("Keeps 1 entry");
-        assertThat(entries.count("dev")).isEqualTo(1);
+        entries.publish("dev", "SHOP/flags", "since the preview", "");
+        tab.confirm().click("Import…").sees("Keeps 2 entries");
+        assertThat(entries.count("dev")).isEqualTo(2);
         page.locator("dialog select").selectOption("OVERWRITE");
-        tab.sees("Replaces 1 entry").checkAccessibility("import-dialog");
+        tab.sees("Replaces 2 entries").checkAccessibility("import-dialog");
         tab.confirm().sees("The import is complete").click("Show the entries").seesRow("orders.yaml", "order settings");
 
         page.getByLabel("Select this page").check();
-        tab.sees("10 of 10 selected").click("Clone");
+        tab.sees("10 of 10 selected");
+        page.locator("main button:has-text('Clone')").evaluate("button => { button.click(); button.click(); }");
         page.locator("dialog select").first().selectOption("prod");
         tab.sees("Creates 10 entries").checkAccessibility("clone");
         tab.confirm().sees("Cloned into Production");
-        entries.publish("prod", "SHOP/flags", "a=changed", "&desc=theirs");
+        entries.publish("prod", "SHOP/flags", "a=changed", "&desc=theirs&appName=theirs");
         entries.publish("prod", "OPS/extra", "extra", "");
         tab.go("compare?namespaceId=dev&other=prod").seesRow("extra", "Only in Production");
         counts(tab, 1, 0, 1, 9);
         tab.checkAccessibility("compare");
 
         tab.click("^flags$").sees("a=changed").checkAccessibility("compare-entry");
-        entries.publish("prod", "SHOP/flags", "a=unseen", "");
+        entries.publish("prod", "SHOP/flags", "a=changed", "&desc=unseen");
         tab.click("Copy to Production").confirm().sees("Nothing was saved");
-        assertThat(entries.field("prod", "SHOP/flags", "content")).isEqualTo("a=unseen");
-        tab.click("Cancel").sees("a=unseen").click("Copy to Production").confirm();
+        assertThat(entries.field("prod", "SHOP/flags", "desc")).isEqualTo("unseen");
+        tab.click("Cancel").sees("unseen").click("Copy to Production").confirm();
         assertThat(page.locator("main h2")).hasText("Equal");
 
         tab.go("configuration?namespaceId=prod").sees("11 entries").click("Export");
