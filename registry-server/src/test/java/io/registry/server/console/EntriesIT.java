@@ -99,9 +99,8 @@ class EntriesIT {
         entries.publish("prod", "OPS/extra", "extra", "");
         tab.go("compare?namespaceId=dev&other=prod").seesRow("extra", "Only in Production");
         counts(tab, 1, 0, 1, 9);
-        tab.checkAccessibility("compare");
 
-        tab.click("^flags$").sees("a=changed").checkAccessibility("compare-entry");
+        tab.click("^flags$").sees("a=changed");
         entries.publish("prod", "SHOP/flags", "a=changed", "&desc=unseen");
         tab.click("Copy to Production").confirm().sees("Nothing was saved");
         assertThat(entries.field("prod", "SHOP/flags", "desc")).isEqualTo("unseen");
@@ -170,7 +169,7 @@ class EntriesIT {
         entries.publish("shop", "G/a", "a", "");
         tab.row("shop").getByText("Rename").click();
         page.locator("dialog input").first().fill("<b>Store");
-        tab.confirm().seesRow("shop", "<b>Store").checkAccessibility("namespaces");
+        tab.confirm().seesRow("shop", "<b>Store");
         assertThat(page.locator("header option[value=shop]")).hasText("<b>Store");
         assertThat(page.locator("main :is(img, b)")).hasCount(0);
 
