@@ -62,8 +62,11 @@ export function view() {
       filter('ip', t('address')),
       ip || port ? filter('port', t('port')) : nothing,
       choice('kind', t('event'), [['', t('all')], ...kinds]),
-      periodFilters(),
+      periodFilter(),
     ),
+    chosenPeriod() === 'custom'
+      ? filters(instant('fromMillis', t('periodFrom')), instant('toMillis', t('periodTo')))
+      : nothing,
     service ? past(service, history.data?.entries.at(-1)?.event.atMillis, need) : nothing,
     loaded(
       history,
@@ -93,9 +96,13 @@ function period() {
   return minutes > 0 ? {fromMillis: Math.floor(Date.now() / MINUTE - minutes) * MINUTE} : {fromMillis, toMillis};
 }
 
-function periodFilters() {
+function chosenPeriod() {
   const {lastMinutes = '', fromMillis, toMillis} = route().params;
-  const chosen = lastMinutes || (fromMillis || toMillis ? 'custom' : '');
+  return lastMinutes || (fromMillis || toMillis ? 'custom' : '');
+}
+
+function periodFilter() {
+  const chosen = chosenPeriod();
   /** @param {Event} event */
   function changed(event) {
     const custom = valueOf(event) === 'custom';
@@ -103,10 +110,10 @@ function periodFilters() {
     location.hash = here({lastMinutes: custom ? '' : valueOf(event), fromMillis: custom ? start : '', toMillis: ''});
   }
   return html`<label
-      >${t('period')}<select @change=${changed}>
-        ${PERIODS.map(each => html`<option value=${each} .selected=${each === chosen}>${term('period', each)}</option>`)}
-      </select></label
-    >${chosen === 'custom' ? [instant('fromMillis', t('periodFrom')), instant('toMillis', t('periodTo'))] : nothing}`;
+    >${t('period')}<select @change=${changed}>
+      ${PERIODS.map(each => html`<option value=${each} .selected=${each === chosen}>${term('period', each)}</option>`)}
+    </select></label
+  >`;
 }
 
 /** A field for a time in the browser's zone. @param {string} name @param {string} label */

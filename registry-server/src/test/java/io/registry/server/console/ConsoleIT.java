@@ -138,7 +138,9 @@ class ConsoleIT {
         api.call("POST", "admin/cs/config?content=1&" + retired);
         api.call("DELETE", "admin/cs/config?" + retired);
         api.call("POST", "admin/ns/instance?serviceName=database&ip=127.0.1.8&port=5432&ephemeral=false");
-        try (Tab fresh = chromium.open(cluster.node(0), language, "")) {
+        try (Application caller = Application.connect(api, "checkout", "127.0.1.7");
+                Tab fresh = chromium.open(cluster.node(0), language, "")) {
+            caller.publish("checkout", "127.0.1.7").subscribe("payments", "");
             fresh.page().locator("form").waitFor();
             checkBothWidths(fresh, language + "-login");
             fresh.logIn("nacos", Administrator.PASSWORD)
