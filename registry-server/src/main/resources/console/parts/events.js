@@ -116,7 +116,7 @@ function spell(name, value) {
 }
 
 /** @param {HistoryEvent} event */
-export const caller = ({user, address}) =>
+const caller = ({user, address}) =>
   user || address ? html`${user}<small class="address">${address}</small>` : nothing;
 
 /** @param {HistoryEvent} event */
