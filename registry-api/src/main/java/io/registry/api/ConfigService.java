@@ -39,7 +39,8 @@ public interface ConfigService extends AutoCloseable {
 
     /**
      * Keeps a text on disk as the last one that the application could use. The ordinary disk copy follows the servers,
-     * also to a malformed text. Needs no server; the file is written in the background.
+     * also to a malformed text. Needs no server; the file is written in the background. Has no effect if the client
+     * knows that the entry has been deleted since. Processes with the same cache directory share the marks.
      *
      * @param config an entry as it was read
      */

@@ -172,9 +172,13 @@ public final class ConfigEntries {
     }
 
     public void markGood(Entry key, Config config) {
-        ConfigVersion version = new ConfigVersion(config, 0);
-        track(key).marked = version;
-        good.save(key, version);
+        Tracked entry = track(key);
+        ConfigVersion latest = entry.view.latest();
+        // The entry may have been deleted while the application tried its text.
+        if (latest == null || latest.config() != null) {
+            entry.marked = new ConfigVersion(config, 0);
+            good.save(key, entry.marked);
+        }
     }
 
     /** Reads what was last marked as good. */

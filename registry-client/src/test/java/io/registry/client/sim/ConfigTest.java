@@ -169,6 +169,7 @@ class ConfigTest {
 
         edit("a", null);
         assertThat(first.getConfig("a")).isEmpty();
+        first.markGood(one);
         assertThat(startWithDisk(cache).getLastGood("a", GROUP)).isEmpty();
     }
 
