@@ -9,6 +9,9 @@ final class ImportLoader implements ConfigDataLoader<ImportedEntry> {
 
     @Override
     public ConfigData load(ConfigDataLoaderContext context, ImportedEntry entry) {
-        return new ConfigData(entry.sources());
+        // The option ranks a profile's entry above the profile's files beside the importing one.
+        return entry.location().profileSpecific()
+                ? new ConfigData(entry.sources(), ConfigData.Option.PROFILE_SPECIFIC)
+                : new ConfigData(entry.sources());
     }
 }

@@ -9,6 +9,8 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanCreationException;
@@ -34,6 +36,7 @@ final class ImportRefresh implements ApplicationListener<ApplicationContextEvent
     private static final Logger log = LoggerFactory.getLogger(ImportRefresh.class);
 
     private static final Duration SUBSCRIBE_AGAIN = Duration.ofSeconds(15);
+    private static final Duration CHANGE_AWAITED = Duration.ofSeconds(30);
     private static final String SPRING_CLOUD = "org.springframework.cloud.context.scope.refresh.RefreshScope";
     /** Logs each document with its values at DEBUG, which {@code --debug} turns on. */
     private static final String YAML_LOGGER = "org.springframework.boot.env.OriginTrackedYamlLoader";
@@ -41,6 +44,8 @@ final class ImportRefresh implements ApplicationListener<ApplicationContextEvent
     private final Imports imports;
     private final ConfigurableApplicationContext context;
     private final ScheduledExecutorService thread = Timers.named("registry-config-refresh");
+    /** Held during a change. Reentrant, because a listener of the change may close the context. */
+    private final Lock changing = new ReentrantLock();
 
     private ImportRefresh(Imports imports, ConfigurableApplicationContext context) {
         this.imports = imports;
@@ -69,7 +74,21 @@ final class ImportRefresh implements ApplicationListener<ApplicationContextEvent
             imports.forEachEntry(this::begin);
         } else if (event instanceof ContextClosedEvent) {
             thread.shutdown();
+            awaitChange();
             imports.close();
+        }
+    }
+
+    /** A change that ran on would initialize beans again while the context destroys them. */
+    private void awaitChange() {
+        try {
+            if (changing.tryLock(CHANGE_AWAITED.toMillis(), TimeUnit.MILLISECONDS)) {
+                changing.unlock();
+            } else {
+                log.warn("closing during a refresh, which has not ended in {} s", CHANGE_AWAITED.toSeconds());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -114,13 +133,16 @@ final class ImportRefresh implements ApplicationListener<ApplicationContextEvent
             }
             return;
         }
-        markGood(entry);
+        // A copy that the start has passed over may be the one that failed an earlier start.
+        if (text.config() != null && !text.config().fromDisk()) {
+            markGood(entry);
+        }
     }
 
     private Set<String> change(ImportedEntry entry, EntryText text) {
         Set<String> changed = entry.change(text, context.getEnvironment());
         if (!changed.isEmpty() && ClassUtils.isPresent(SPRING_CLOUD, ImportRefresh.class.getClassLoader())) {
-            BeanRefresh.run(context, text, changed);
+            BeanRefresh.run(context, changed);
         }
         return changed;
     }
@@ -177,10 +199,15 @@ final class ImportRefresh implements ApplicationListener<ApplicationContextEvent
                 report("keeping the old values of " + entry, "it was deleted, and the next start will fail without it");
                 return;
             }
+            changing.lock();
             try {
-                apply(entry, imports.parser().parse(entry.location(), now));
+                if (!thread.isShutdown()) {
+                    apply(entry, imports.parser().parse(entry.location(), now));
+                }
             } catch (MalformedEntryException e) {
                 report("keeping the old values", String.valueOf(e.getMessage()));
+            } finally {
+                changing.unlock();
             }
         }
     }

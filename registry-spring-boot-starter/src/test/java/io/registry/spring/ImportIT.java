@@ -13,13 +13,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -35,6 +38,7 @@ import org.springframework.boot.origin.OriginLookup;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.encrypt.EncryptorFactory;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -222,6 +226,60 @@ class ImportIT {
         assertThat(OriginLookup.getOrigin(
                         app.context.getEnvironment().getPropertySources().get("configurationProperties"), "b"))
                 .hasToString("registry:DEFAULT_GROUP/orders.yaml - 8:4");
+    }
+
+    @Test
+    void theEntryOfAProfileOverridesTheFileOfThatProfile() throws IOException {
+        Files.writeString(directory.resolve("application.yaml"), "spring.config.import: registry:orders.yaml");
+        Files.writeString(directory.resolve("application-prod.yaml"), "a: file\nb: file");
+        publish("orders.yaml", "a: orders");
+        publish("orders-prod.yaml", "b: profile");
+
+        App app = start("", "spring.profiles.active=prod", "spring.config.location=file:" + directory + "/");
+
+        assertThat(List.of("a", "b")).map(app::get).containsExactly("file", "profile");
+    }
+
+    @Test
+    void encryptedValuesFollowChanges() {
+        UnaryOperator<String> cipher =
+                value -> "{cipher}" + new EncryptorFactory().create("key").encrypt(value);
+        publish("orders.properties", "a=" + cipher.apply("1") + "\nb=" + cipher.apply("1"));
+        App app = start("registry:orders.properties", "encrypt.key=key");
+
+        publish("orders.properties", "a=2\nb=" + cipher.apply("2"));
+        app.awaitValue("b", "2");
+        publish("orders.properties", "a=2\nb=3");
+        app.awaitValue("b", "3");
+
+        publish("orders.properties", "shop.limit=" + cipher.apply("secret"));
+        awaitLog("property=shop.limit");
+        app.awaitValue("shop.limit", "unset");
+    }
+
+    @Test
+    void theCloseWaitsForARunningChange() {
+        publish("orders.yaml", "shop.limit: 1");
+        App app = start("registry:orders.yaml");
+        Thread closer = new Thread(app.context::close);
+        CompletableFuture<Boolean> stillActive = new CompletableFuture<>();
+        app.context.addApplicationListener(event -> {
+            if (event instanceof EnvironmentChangeEvent) {
+                closer.start();
+                await("the close waits or has ended", () -> !closer.isAlive() || isWaitingForTheChange(closer));
+                stillActive.complete(app.context.isActive());
+            }
+        });
+
+        publish("orders.yaml", "shop.limit: 2");
+
+        assertThat(stillActive.join()).isTrue();
+        await("closed", () -> !closer.isAlive());
+    }
+
+    private static boolean isWaitingForTheChange(Thread closer) {
+        return Arrays.stream(closer.getStackTrace())
+                .anyMatch(frame -> frame.getMethodName().equals("awaitChange"));
     }
 
     @Test
