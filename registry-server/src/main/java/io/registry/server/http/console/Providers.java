@@ -6,6 +6,7 @@ import io.registry.server.core.command.ClientCatalog;
 import io.registry.server.core.command.ClientCatalog.Published;
 import io.registry.server.core.service.ServiceManager;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,9 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.pcollections.HashTreePSet;
-import org.pcollections.PSet;
 
 /**
  * Finds the instances behind a subscriber, in one namespace. Most clients call themselves {@code unknown}, so what they
@@ -32,7 +32,13 @@ final class Providers {
      * @param main the instance that names it
      * @param services all of which it has an instance
      */
-    record Provider(Published main, PSet<ServiceKey> services) {
+    record Provider(Published main, Set<ServiceKey> services) {
+
+        private static Provider of(List<Published> instances) {
+            return new Provider(
+                    Collections.min(instances, NAMING),
+                    instances.stream().map(Published::service).collect(Collectors.toSet()));
+        }
 
         boolean isDubbo() {
             return Providers.isDubbo(main.instance());
@@ -41,12 +47,7 @@ final class Providers {
         /** Returns the name of the application, where the service is only one of its interfaces. */
         @Nullable
         String application() {
-            return isDubboInterface(main.service()) ? main.instance().metadata().get("application") : null;
-        }
-
-        private Provider merge(Provider other) {
-            return new Provider(
-                    NAMING.compare(main, other.main) <= 0 ? main : other.main, services.plusAll(other.services));
+            return Providers.application(main);
         }
     }
 
@@ -56,7 +57,7 @@ final class Providers {
                     (Published each) -> isDubboInterface(each.service()))
             .thenComparing(Published::service);
 
-    private final Map<String, Provider> byProcess = new HashMap<>();
+    private final Map<String, List<Published>> byProcess = new HashMap<>();
     private final Map<String, List<Published>> byConnection = new HashMap<>();
 
     /** These two hold only the processes that may subscribe elsewhere than they register. */
@@ -72,20 +73,19 @@ final class Providers {
     }
 
     private void add(Published published) {
-        Provider provider = new Provider(published, HashTreePSet.singleton(published.service()));
         String process = process(published);
-        byProcess.merge(process, provider, Provider::merge);
+        byProcess.computeIfAbsent(process, any -> new ArrayList<>()).add(published);
         boolean connected = ClientCatalog.isConnection(published.client());
         if (connected) {
             byConnection
                     .computeIfAbsent(published.client(), any -> new ArrayList<>())
                     .add(published);
         }
-        if (!connected || provider.isDubbo()) {
+        if (!connected || isDubbo(published.instance())) {
             String ip = published.instance().ip();
             processesByIp.computeIfAbsent(ip, any -> new HashSet<>()).add(process);
             String name = Objects.requireNonNullElse(
-                    provider.application(), published.service().name());
+                    application(published), published.service().name());
             processByName.put(new Named(ip, name), process);
         }
     }
@@ -99,20 +99,20 @@ final class Providers {
     /** Returns what a connection has registered, under the service that has the application's name if there is one. */
     @Nullable
     Provider registeredBy(String connection, @Nullable String application) {
-        List<Published> own = byConnection.getOrDefault(connection, List.of());
-        Provider all = own.stream()
+        List<Published> own = byConnection.get(connection);
+        if (own == null) {
+            return null;
+        }
+        Provider all = Provider.of(own.stream()
                 .map(Providers::process)
                 .distinct()
-                .map(process -> Objects.requireNonNull(byProcess.get(process)))
-                .reduce(Provider::merge)
-                .orElse(null);
-        return all == null
-                ? null
-                : own.stream()
-                        .filter(each -> each.service().name().equals(application))
-                        .findFirst()
-                        .map(named -> new Provider(named, all.services()))
-                        .orElse(all);
+                .flatMap(process -> instancesOf(process).stream())
+                .toList());
+        return own.stream()
+                .filter(each -> each.service().name().equals(application))
+                .findFirst()
+                .map(named -> new Provider(named, all.services()))
+                .orElse(all);
     }
 
     /** Returns the process at an address that has the application's name or, without a name, the only one there. */
@@ -120,10 +120,22 @@ final class Providers {
     Provider guess(String ip, @Nullable String application) {
         if (application != null) {
             String process = processByName.get(new Named(ip, application));
-            return process == null ? null : byProcess.get(process);
+            return process == null ? null : Provider.of(instancesOf(process));
         }
         Set<String> processes = processesByIp.getOrDefault(ip, Set.of());
-        return processes.size() == 1 ? byProcess.get(processes.iterator().next()) : null;
+        return processes.size() == 1
+                ? Provider.of(instancesOf(processes.iterator().next()))
+                : null;
+    }
+
+    private List<Published> instancesOf(String process) {
+        return Objects.requireNonNull(byProcess.get(process));
+    }
+
+    private static @Nullable String application(Published published) {
+        return isDubboInterface(published.service())
+                ? published.instance().metadata().get("application")
+                : null;
     }
 
     private static boolean isDubbo(Instance instance) {
