@@ -4,10 +4,10 @@
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {namespaceName} from '../namespaces.js';
-import {noServiceChosen, serviceHeading, serviceHealth, serviceState, serviceTone} from '../parts/service-frame.js';
+import {noServiceChosen, serviceHeading, serviceHealth, serviceTone} from '../parts/service-frame.js';
 import {chosenService, link} from '../route.js';
-import {count, t} from '../text.js';
-import {card, loaded, permission, table} from '../ui.js';
+import {count, t, term} from '../text.js';
+import {badge, card, loaded, permission, table} from '../ui.js';
 
 /** Boxes per side, including the one that counts the rest. The tables have more. */
 const BOXES_MAX = 8;
@@ -89,6 +89,9 @@ function describe({application, summary}, centre) {
 const isDown = summary =>
   summary?.serving === 0 && (summary.instances > 0 || !summary.service.serviceName.startsWith('providers:'));
 
+/** @param {ServiceRow} summary */
+const tone = summary => (isDown(summary) ? 'bad' : serviceTone(summary));
+
 /** @param {'callers' | 'callees'} direction @param {Service} centre @param {GraphNode[]} nodes @param {number} omitted */
 function side(direction, centre, nodes, omitted) {
   const total = nodes.length + omitted;
@@ -129,9 +132,8 @@ function side(direction, centre, nodes, omitted) {
 function box(node, centre) {
   const {name, detail, target} = describe(node, centre);
   const {summary} = node;
-  const tone = summary ? serviceTone(summary) : 'plain';
   return html`<a
-    class="box ${isDown(summary) ? 'bad' : tone} ${node.guessed ? 'guessed' : ''}"
+    class="box ${summary ? tone(summary) : 'plain'} ${node.guessed ? 'guessed' : ''}"
     href=${target}
     title=${[name, detail].join(' ').trim()}
   >
@@ -152,7 +154,10 @@ function nodeTable(title, centre, nodes) {
     nodes,
     [
       {title, cell: named},
-      {title: t('state'), cell: ({summary}) => (summary ? serviceState(summary) : nothing)},
+      {
+        title: t('state'),
+        cell: ({summary}) => (summary ? badge(tone(summary), term('serviceState', serviceTone(summary))) : nothing),
+      },
       {title: t('instances'), cell: ({summary}) => (summary ? serviceHealth(summary) : nothing)},
       {title: t('subscriptions'), kind: 'number', cell: node => count(node.subscriptions)},
     ],
