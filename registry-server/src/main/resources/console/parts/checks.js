@@ -17,8 +17,8 @@ export const checkReason = ({reason, status}) => (status ? t('httpStatus', Strin
 /** @param {ClusterSettings} [cluster] The type MYSQL is stored but never run. */
 const isChecked = cluster => ['TCP', 'HTTP'].includes(cluster?.healthChecker.type ?? 'TCP');
 
-/** @param {Service} service @param {boolean} mayProtect Whether setting a check also sets a threshold of 0. */
-export function checksView(service, mayProtect) {
+/** @param {Service} service */
+export function checksView(service) {
   const need = permission('discover', service);
   const settings = watch('admin/ns/service', service);
   const checks = watch('admin/ns/checks', service, listing());
@@ -27,7 +27,7 @@ export function checksView(service, mayProtect) {
   return [
     card(
       t('checkPerCluster'),
-      loaded(settings, () => clusterTable(service, [...clusters.values()], mayProtect), need),
+      loaded(settings, () => clusterTable(service, [...clusters.values()]), need),
     ),
     card(
       t('lastResults'),
@@ -46,8 +46,8 @@ export function checksView(service, mayProtect) {
   ];
 }
 
-/** @param {Service} service @param {ClusterSettings[]} clusters @param {boolean} mayProtect */
-function clusterTable(service, clusters, mayProtect) {
+/** @param {Service} service @param {ClusterSettings[]} clusters */
+function clusterTable(service, clusters) {
   /** @param {ClusterSettings} row */
   function describe({healthChecker: {type, path, expectedResponseCode}}) {
     if (type !== 'HTTP') return term('checker', type === 'TCP' ? type : 'NONE');
@@ -62,7 +62,7 @@ function clusterTable(service, clusters, mayProtect) {
       {title: t('instanceCluster'), cell: row => row.clusterName},
       {title: t('healthCheck'), cell: describe},
       {title: t('port'), cell: row => (isChecked(row) ? port(row) : nothing)},
-      {title: t('actions'), kind: 'actions', cell: row => button(t('edit'), () => editCheck(service, row, mayProtect))},
+      {title: t('actions'), kind: 'actions', cell: row => button(t('edit'), () => editCheck(service, row))},
     ],
     {key: row => row.clusterName, empty: t('noClusters')},
   );
@@ -71,11 +71,11 @@ function clusterTable(service, clusters, mayProtect) {
 /** @param {Service} service @param {Check[]} rows @param {Map<string, ClusterSettings>} clusters */
 function resultTable(service, rows, clusters) {
   /** @param {Check} row */
-  const manual = row => !isChecked(clusters.get(row.clusterName));
+  const manual = row => clusters.get(row.clusterName)?.healthChecker.type === 'NONE';
   /** @param {Check} row */
   function result(row) {
     const {last} = row;
-    if (!last) return t(manual(row) ? 'notChecked' : 'notYetChecked');
+    if (!last) return t(isChecked(clusters.get(row.clusterName)) ? 'notYetChecked' : 'notChecked');
     return html`${term('passed', String(last.passed ?? 'skipped'))}<small>${checkReason(last)}</small>`;
   }
   return table(
@@ -101,8 +101,8 @@ function resultTable(service, rows, clusters) {
   );
 }
 
-/** @param {Service} service @param {ClusterSettings} cluster @param {boolean} mayProtect */
-function editCheck(service, cluster, mayProtect) {
+/** @param {Service} service @param {ClusterSettings} cluster */
+function editCheck(service, cluster) {
   const {clusterName, healthChecker} = cluster;
   const present = {
     type: isChecked(cluster) ? healthChecker.type : 'NONE',
@@ -176,14 +176,21 @@ function editCheck(service, cluster, mayProtect) {
         when: http,
       },
     ],
-    effect: ({type}) => [
-      html`<p>${term('checkEffect', type)}</p>`,
-      mayProtect ? notice('warn', t('checkSetsThreshold')) : nothing,
-    ],
-    calls: call,
+    effect: ({type}) => term('checkEffect', type),
+    calls: values => [...keepThresholdOff(service), call(values)],
     undo: () => call(present),
     guard: {seen: cluster, read},
   });
+}
+
+/**
+ * A check gives a service without settings a threshold of 0, which hides from consumers that all instances fail.
+ * @param {Service} service @returns {Call[]}
+ */
+function keepThresholdOff(service) {
+  const {data} = watch('admin/ns/catalog/service', service);
+  if (!data || data.protectThreshold !== undefined) return [];
+  return [{method: 'PUT', path: 'admin/ns/service', params: {...service, protectThreshold: -1}}];
 }
 
 /** @param {Service} service @param {Check} row */

@@ -1,9 +1,10 @@
 // The table of instances, and the changes of their registrations.
-/** @import {Call, Page, Params, Service} from '../types.js' */
-/** @import {Check, Instance, Settings} from '../types/naming.js' */
+/** @import {Call, Page, Params, Result, Service} from '../types.js' */
+/** @import {Check, Instance, ServiceDetail, Settings} from '../types/naming.js' */
 import {propose} from '../action.js';
 import {get} from '../api.js';
 import {html, nothing} from '../lit.js';
+import {watch} from '../live.js';
 import {link} from '../route.js';
 import {t, term, time} from '../text.js';
 import {addressLink, badge, button, notice, pager, permission, serviceLink, table, textLink} from '../ui.js';
@@ -139,13 +140,17 @@ function edit(row) {
   const {registered, shown} = row;
   const overridden =
     registered?.weight !== shown?.weight || metadataParam(registered?.metadata) !== metadataParam(shown?.metadata);
+  const path = 'admin/ns/catalog/service';
+  const params = {...row.service, search: `${row.ip}:${row.port}`};
+  /** @param {Result<ServiceDetail>} result */
+  const latest = ({data}) =>
+    data?.instances.pageItems.find(each => each.clientId === row.clientId && each.clusterName === row.clusterName)
+      ?.registered;
+  /** A registration also sets the health, which may have changed since the dialog opened. @param {Result<ServiceDetail>} result */
+  const health = result => ({healthy: (latest(result) ?? registered)?.healthy});
   async function read() {
-    const search = `${row.ip}:${row.port}`;
-    const {data, failure} = await get('admin/ns/catalog/service', {...row.service, search});
-    const now = data?.instances.pageItems.find(
-      each => each.clientId === row.clientId && each.clusterName === row.clusterName,
-    );
-    return {data: chosen(now?.registered), failure};
+    const result = await get(path, params);
+    return {data: chosen(latest(result)), failure: result.failure};
   }
   propose({
     ...common(row),
@@ -153,8 +158,12 @@ function edit(row) {
     fields: [weightField(registered?.weight), metadataField(registered?.metadata)],
     effect: () => [html`<p>${t('editPersistent')}</p>`, overridden ? notice('warn', t('stillOverridden')) : nothing],
     calls: values =>
-      registration(row, {weight: values.weight, metadata: metadataParam(editedMetadata(values.metadata))}),
-    undo: () => registration(row),
+      registration(row, {
+        weight: values.weight,
+        metadata: metadataParam(editedMetadata(values.metadata)),
+        ...health(watch(path, params)),
+      }),
+    undo: async () => registration(row, health(await get(path, params))),
     guard: {seen: chosen(registered), read},
   });
 }

@@ -25,9 +25,7 @@ export function view() {
       notice('plain', [t('noService'), button(t('createService'), () => createService(data.summary.service))]);
     if (!tab) return [absent || nothing, instancesView(data)];
     if (absent) return absent;
-    return tab === 'checks'
-      ? checksView(data.summary.service, data.protectThreshold === undefined)
-      : settingsView(data);
+    return tab === 'checks' ? checksView(data.summary.service) : settingsView(data);
   }
   return [
     serviceHeading(service, detail.data?.revision ? detail.data.summary : undefined, tab),

@@ -110,8 +110,6 @@ export default {
   'checkEffect.HTTP':
     'An instance is healthy if it accepts a connection within 500 ms, and answers with this status within 500 ms more.',
   'checkEffect.NONE': 'Each instance keeps its present health until you mark it otherwise.',
-  checkSetsThreshold:
-    'This also sets the protection threshold to 0%: if no instance is healthy, consumers see all as healthy. You can turn it off under Settings.',
   saveCheck: 'Save health check',
   ownPort: 'That of each instance',
   checkPath: 'Path',

@@ -104,7 +104,6 @@ export default {
   'checkEffect.TCP': '实例在 500 毫秒内接受连接即为健康。',
   'checkEffect.HTTP': '实例在 500 毫秒内接受连接，并在随后 500 毫秒内返回该状态码即为健康。',
   'checkEffect.NONE': '各实例保持当前的健康状态，直到你手动更改。',
-  checkSetsThreshold: '这同时会将保护阈值设为 0%：没有健康实例时，消费者会将全部实例视为健康。可在“设置”中关闭。',
   saveCheck: '保存健康检查',
   ownPort: '各实例自身的端口',
   checkPath: '路径',

@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -91,6 +92,33 @@ class NamingScreensIT {
         tab.click("Instances").click("Remove").confirm().seesRow("127.7.0.1", "Gone");
         tab.click("Settings").click("Delete service").confirm().sees("Done: Delete service");
         api.await("admin/ns/catalog?search=db", "serviceName");
+    }
+
+    @Test
+    @Tag("long")
+    void editsLeaveTheThresholdOffAndTheHealthAsItIsNow() {
+        String instance = "?serviceName=legacy&ip=127.0.6.1&port=80";
+        String detail = "admin/ns/catalog/service?serviceName=legacy";
+        api.call("POST", "admin/ns/instance" + instance + "&ephemeral=false");
+        tab.go("service?serviceName=legacy&tab=checks").click("Edit");
+        select("Type", "No check");
+        tab.confirm()
+                .sees("Mark unhealthy")
+                .click("Instances")
+                .seesRow("127.0.6.1", "Serving")
+                .click("Edit");
+        field("Weight").fill("3");
+
+        api.call("PUT", "admin/ns/health/instance" + instance + "&healthy=false");
+        assertThat(tab.page().locator("dialog pre")).containsText("healthy=false");
+        tab.confirm();
+
+        api.await(detail, "weight", "3.0", "3.0");
+        api.await(detail, "healthy", "false", "false");
+        api.await(detail, "reachProtectionThreshold", "false");
+        tab.click("Undo");
+        api.await(detail, "weight", "1.0", "1.0");
+        api.await(detail, "healthy", "false", "false");
     }
 
     @Test

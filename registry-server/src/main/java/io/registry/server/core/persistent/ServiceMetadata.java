@@ -5,7 +5,7 @@ import java.util.Map;
 /**
  * Operator settings for a service.
  *
- * @param protectThreshold at or below this share of healthy instances, all are reported healthy; negative counts as 0
+ * @param protectThreshold at or below this share of healthy instances, all are reported healthy; negative means none
  * @param metadata for display only
  */
 public record ServiceMetadata(
