@@ -3,6 +3,9 @@ package io.registry.server.raft;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -10,6 +13,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the history of configuration entries within what this member's disk can spare. The member's own writes carry that
  * bound; for those of others it proposes a trim. Both go through the log, so all members keep the same versions.
+ * What they drop is lost, so a shortage counts only once it has lasted.
  *
  * <p><b>Threading</b>: {@link #check} on one thread; {@link #bytesMax} from any.
  */
@@ -17,9 +21,14 @@ final class HistoryRoom {
 
     private static final Logger LOG = LoggerFactory.getLogger(HistoryRoom.class);
 
+    /** The bound is the highest that so many checks in a row have found. */
+    static final int CHECKS_OF_A_SHORTAGE = 60;
+
     private final DiskBudget disk;
     private final PersistentStore store;
     private final PersistentLog log;
+
+    private final Queue<Long> found = new ArrayDeque<>();
 
     private volatile long bytesMax = Long.MAX_VALUE;
     private CompletableFuture<?> trimming = CompletableFuture.completedFuture(null);
@@ -41,7 +50,11 @@ final class HistoryRoom {
         if (!log.staleness().isCurrent()) {
             return;
         }
-        long room = disk.historyMax();
+        if (found.size() == CHECKS_OF_A_SHORTAGE) {
+            found.remove();
+        }
+        found.add(disk.historyMax());
+        long room = Collections.max(found);
         long present = store.state().history().bytes();
         bytesMax = room;
         warnIfNearlyFull(present, room);

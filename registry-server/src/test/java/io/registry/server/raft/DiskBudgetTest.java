@@ -100,6 +100,27 @@ class DiskBudgetTest {
         }
     }
 
+    @Test
+    void historyGivesWayOnlyToAShortageThatLasts() throws IOException {
+        try (SmallDisk disk = SmallDisk.of(directory.resolve("disk"), 64 * MB);
+                LogFixture log = LogFixture.open(config(directory, 0))) {
+            Path own = Files.createDirectory(disk.path().resolve("raft"));
+            HistoryRoom room = new HistoryRoom(new DiskBudget(own, MB, () -> 0), log.store, log.log);
+            log.propose(versioned(0, log));
+            room.check();
+
+            Files.write(disk.path().resolve("ballast"), new byte[24 * MB]);
+            for (int i = 1; i < HistoryRoom.CHECKS_OF_A_SHORTAGE; i++) {
+                room.check();
+            }
+            assertThat(room.bytesMax()).isGreaterThan(log.state().history().bytes());
+            assertThat(log.state().history().size()).isEqualTo(1);
+
+            room.check();
+            Await.until("it gives way", SOON, () -> log.state().history().size() == 0);
+        }
+    }
+
     private static PersistentCommand versioned(int version, LogFixture through) {
         String text = version + "x".repeat(900_000);
         return new PersistentCommand.PublishConfig(
