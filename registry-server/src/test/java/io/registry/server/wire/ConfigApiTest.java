@@ -98,12 +98,14 @@ class ConfigApiTest {
         done(write(path, entry + "groupName=&tenant="));
 
         assertThat(write(path, entry + "groupName=H").body()).contains("'groupName': H", "the same as group");
-        assertThat(write(path, entry + "configTags=x&config_tags=y").body()).contains("the same as configTags");
+        HttpResponse<String> retagged = write(path, entry + "configTags=x&config_tags=y");
         HttpResponse<String> elsewhere = write(path, entry + "tenant=" + namespace + "2");
         if (path.equals(V1)) {
-            // As Nacos's console sends it.
+            // As Nacos's console sends them.
+            assertThat(fields(namespace, "a")).endsWith("y");
             assertThat(fields(namespace + "2", "a")).startsWith("1");
         } else {
+            assertThat(retagged.body()).contains("the same as configTags");
             assertThat(elsewhere.body()).contains("'namespaceId': " + namespace, "the same as tenant");
         }
     }

@@ -61,8 +61,10 @@ final class ConfigCalls {
                     "configTags", "Tags, separated by commas. Absent, they stay as they are; blank removes them.")
             .orBlank()
             .map(ConfigOperator::tags);
-    private static final Param<List<String>> TAGS_V1 =
-            Param.text("config_tags", "Another name for configTags.").orBlank().map(ConfigOperator::tags);
+    private static final Param<List<String>> TAGS_V1 = Param.text(
+                    "config_tags", "Another name for configTags. In v1 it overrides that.")
+            .orBlank()
+            .map(ConfigOperator::tags);
 
     /** {@link #publish} reports a missing content. */
     static final ParamGroup<ConfigOperator.Draft> DRAFT = ParamGroup.of(
@@ -72,7 +74,7 @@ final class ConfigCalls {
                     params.get(DATA_KEY),
                     application(params),
                     params.get(DESCRIPTION),
-                    params.either(TAGS, TAGS_V1)),
+                    tags(params)),
             CONTENT.required(),
             TYPE,
             DATA_KEY,
@@ -116,6 +118,12 @@ final class ConfigCalls {
         }
         params.refuse("none beside clearAppName=true", APPLICATION);
         return "";
+    }
+
+    private static @Nullable List<String> tags(Params params) {
+        // In v1, Nacos's console sends the edited tags beside the configTags that it has read.
+        List<String> edited = params.dialect() == NacosDialect.V1 ? params.get(TAGS_V1) : null;
+        return edited != null ? edited : params.either(TAGS, TAGS_V1);
     }
 
     ConfigOperator configuration() {

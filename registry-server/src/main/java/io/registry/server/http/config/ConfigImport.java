@@ -83,8 +83,11 @@ final class ConfigImport {
     }
 
     private static String namespace(HttpCall call) {
-        return ConfigNames.namespace(
-                new Upload(call).text(NAMESPACE, call.params().get(ConfigParams.NAMESPACE)));
+        String agreed = call.params().get(ConfigParams.NAMESPACE);
+        // A field of the form also counts behind a blank parameter of the query.
+        Upload upload = new Upload(call);
+        return ConfigNames.namespace(upload.text(
+                NAMESPACE, upload.text(ConfigParams.TENANT, upload.text(ConfigParams.NAMESPACE_ID, agreed))));
     }
 
     private static Policy policy(String text) {

@@ -79,12 +79,16 @@ class ConfigArchiveTest {
     }
 
     private String upload(String policy, byte[] zip) throws Exception {
+        return upload("policy=" + policy, "namespace", zip);
+    }
+
+    private String upload(String query, String namespaceField, byte[] zip) throws Exception {
         String part = "--xyz\r\nContent-Disposition: form-data; name=";
-        String form =
-                part + "\"namespace\"\r\n\r\n" + namespace + "\r\n" + part + "\"file\"; filename=\"a.zip\"\r\n\r\n"
-                        + new String(zip, StandardCharsets.ISO_8859_1) + "\r\n--xyz--\r\n";
+        String form = part + "\"" + namespaceField + "\"\r\n\r\n" + namespace + "\r\n" + part
+                + "\"file\"; filename=\"a.zip\"\r\n\r\n" + new String(zip, StandardCharsets.ISO_8859_1)
+                + "\r\n--xyz--\r\n";
         return post(
-                "/v1/cs/configs?import=true&policy=" + policy,
+                "/v1/cs/configs?import=true&" + query,
                 "multipart/form-data; boundary=xyz",
                 form.getBytes(StandardCharsets.ISO_8859_1));
     }
@@ -132,6 +136,13 @@ class ConfigArchiveTest {
         String description = path.contains("export=true") ? null : "";
         assertThat(read(get(path)).entries())
                 .isEqualTo(Map.of(KEY, new ConfigOperator.Draft("a: 1\r\n", "yaml", "", "shop", description, null)));
+    }
+
+    @Test
+    void fieldNamesTheNamespaceBehindABlankParameter() throws Exception {
+        upload("tenant=", "tenant", zip("G/a", "here"));
+
+        assertThat(texts()).containsExactly("here");
     }
 
     @Test
