@@ -58,6 +58,16 @@ class PageSizeTest {
     }
 
     @Test
+    void largePageBehindTheEndOfAMergedListIsEmpty(TestServer server) {
+        String query = "?pageNo=2&pageSize=9999&groupName=G&dataId=" + Unique.name("paged");
+
+        assertThat(new Http(server)
+                        .form("GET", "/v3/admin/cs/config/listeners" + query, "")
+                        .body())
+                .contains("\"pageItems\":[]");
+    }
+
+    @Test
     void rowsAreBoundedByTheirBytes() {
         Page<Integer> page = new Paging(1, COUNT).of(Collections.nCopies(COUNT, 1));
 

@@ -27,10 +27,11 @@ public final class ConfigFeature implements Feature {
 
     @Override
     public void routes(Routes routes) {
-        new ConfigRoutes(node.configuration(), polls, node.policy(), node.audit()).addTo(routes);
+        LongTexts longTexts = new LongTexts(Runtime.getRuntime().maxMemory());
+        new ConfigRoutes(node.configuration(), polls, longTexts, node.policy(), node.audit()).addTo(routes);
         listeners.addTo(routes);
         new SyntaxRoutes(node.nanos(), node.configuration().textBytesMax()).addTo(routes);
-        new VersionRoutes(node.configuration()).addTo(routes);
+        new VersionRoutes(node.configuration(), longTexts).addTo(routes);
         new RollbackRoutes(node.configuration().history(), node.audit()).addTo(routes);
     }
 

@@ -78,12 +78,13 @@ final class ConfigRoutes {
     private final ConfigBatches batches;
     private final NamespaceComparison comparison;
     private final ConfigPolls polls;
-    private final LongTexts longTexts = new LongTexts();
+    private final LongTexts longTexts;
 
     /** Sends an audit event for each change to {@code record}. */
     ConfigRoutes(
             ConfigOperator configuration,
             ConfigPolls polls,
+            LongTexts longTexts,
             AccessPolicy policy,
             Consumer<? super RegistryEvent> record) {
         this.calls = new ConfigCalls(configuration, record);
@@ -91,6 +92,7 @@ final class ConfigRoutes {
         this.batches = new ConfigBatches(calls, policy);
         this.comparison = new NamespaceComparison(configuration, policy);
         this.polls = polls;
+        this.longTexts = longTexts;
     }
 
     void addTo(Routes routes) {

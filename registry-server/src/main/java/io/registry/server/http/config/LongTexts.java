@@ -22,10 +22,6 @@ final class LongTexts {
     private final int charsMax;
     private final Semaphore room;
 
-    LongTexts() {
-        this(Runtime.getRuntime().maxMemory());
-    }
-
     LongTexts(long heapBytes) {
         this.charsMax = (int) Math.min(Integer.MAX_VALUE, heapBytes / 128);
         this.room = new Semaphore(charsMax, true);

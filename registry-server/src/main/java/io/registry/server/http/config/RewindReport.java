@@ -6,6 +6,7 @@ import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.Rewind;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
+import io.registry.server.http.PageBody;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -32,7 +33,7 @@ record RewindReport(
         @Nullable Page<RewindEntry> entries) {
 
     /**
-     * One entry. Its size is bounded by those of names, and a page by its number of rows.
+     * One entry.
      *
      * @param action restore, change, delete or unknown
      * @param nid the version that will be stored
@@ -69,7 +70,7 @@ record RewindReport(
                         plan.incomplete().stream().map(RewindEntry::unknown),
                         plan.steps().stream().map(RewindEntry::of))
                 .toList();
-        return of(plan, paging.of(rows));
+        return of(plan, PageBody.rows(paging.of(rows), row -> row));
     }
 
     static RewindReport done(Rewind plan) {

@@ -39,17 +39,7 @@ final class VersionRoutes {
     private static final Param<String> SEARCH = Param.choice(
             "search", "Lists the versions. Without it, nid is required.", List.of("accurate"), Function.identity());
 
-    /** So many rows of a rewind's preview, which hold only names, fit into {@link PageBody#BYTES_MAX}. */
-    private static final int PAGE_SIZE_MAX = 10_000;
-
-    private static final Param.Given<Integer> PAGE_NUMBER =
-            PageParams.positive(PageParams.NUMBER).orElse(1);
-    private static final Param.Given<Integer> PAGE_SIZE = PageParams.positive(
-                    Param.integer("pageSize", "Items per page, at most " + PAGE_SIZE_MAX + "."))
-            .where(size -> size <= PAGE_SIZE_MAX, "at most " + PAGE_SIZE_MAX)
-            .orElse(100);
-    static final ParamGroup<Paging> PAGING =
-            ParamGroup.of(params -> new Paging(params.get(PAGE_NUMBER), params.get(PAGE_SIZE)), PAGE_NUMBER, PAGE_SIZE);
+    static final ParamGroup<Paging> PAGING = PageParams.positive(100);
 
     private static final String LIST = "Lists the versions of an entry without their texts, the newest first.";
     private static final String ONE =
@@ -88,11 +78,12 @@ final class VersionRoutes {
 
     private final ConfigOperator configuration;
     private final HistoryOperator history;
-    private final LongTexts longTexts = new LongTexts();
+    private final LongTexts longTexts;
 
-    VersionRoutes(ConfigOperator configuration) {
+    VersionRoutes(ConfigOperator configuration, LongTexts longTexts) {
         this.configuration = configuration;
         this.history = configuration.history();
+        this.longTexts = longTexts;
     }
 
     void addTo(Routes routes) {

@@ -51,7 +51,12 @@ final class Consumers {
             @Nullable Address instance,
             boolean holdersOnly,
             boolean behindOnly,
-            Listing listing) {}
+            Listing listing) {
+
+        Query head() {
+            return new Query(namespace, service, consumer, instance, holdersOnly, behindOnly, listing.head());
+        }
+    }
 
     /**
      * Revisions are those of {@code member}. {@code holds} is null if it was not asked for or is uncertain.
@@ -125,11 +130,11 @@ final class Consumers {
 
     Merged find(Query query) {
         Comparator<Row> order = query.listing().order(COLUMNS, BEHIND_FIRST);
-        ClusterCalls.Results<Part> results = parts.apply(query);
+        ClusterCalls.Results<Part> results = parts.apply(query.head());
         Collection<Part> all = results.byMember().values();
         List<Row> rows = all.stream().flatMap(part -> part.first().stream()).toList();
         Page<Row> page = query.listing()
-                .page(rows, order, all.stream().mapToInt(Part::total).sum());
+                .merged(rows, order, all.stream().mapToInt(Part::total).sum());
         return new Merged(new Found(all.stream().mapToInt(Part::behind).sum(), page), results.unreachable());
     }
 

@@ -108,9 +108,9 @@ final class ListenerRoutes {
         ConfigEntry entry = core.local().store().state().configuration().get(key);
         String md5 = entry == null ? "" : entry.md5();
         ClusterCalls.Results<Part> results =
-                parts.apply(new Query(key.namespace(), key.group(), key.dataId(), md5, listing));
+                parts.apply(new Query(key.namespace(), key.group(), key.dataId(), md5, listing.head()));
         Collection<Part> all = results.byMember().values();
-        Page<Row> page = listing.page(
+        Page<Row> page = listing.merged(
                 all.stream().flatMap(part -> part.first().stream()).toList(),
                 order,
                 all.stream().mapToInt(Part::total).sum());

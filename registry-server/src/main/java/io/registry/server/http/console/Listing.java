@@ -43,14 +43,34 @@ record Listing(SearchTerms search, String sort, int pageNo, int pageSize) {
         return sort.isEmpty() ? own : SortOrder.of(sort, columns).thenComparing(own);
     }
 
-    /** Returns how many rows each member must send, or rejects a page that is too far back. */
+    /**
+     * Returns what to ask of each member: one page with all rows up to the end of this one. Members of every version accept
+     * its size. Rejects a page that is too far back.
+     */
+    Listing head() {
+        checkDepth((long) pageNo * Math.min(pageSize, Paging.SIZE_MAX));
+        return new Listing(search, sort, 1, depth());
+    }
+
+    /** Returns how many rows a member sends. */
     int depth() {
-        long depth = new Paging(pageNo, pageSize).offset() + Math.min(pageSize, Paging.SIZE_MAX);
-        if (depth > MERGED_ROWS_MAX) {
+        return (int) Math.min(MERGED_ROWS_MAX, (long) pageNo * pageSize);
+    }
+
+    /** Returns this page from the rows that the members have sent for its {@link #head}. */
+    <T> Page<T> merged(Collection<T> rows, Comparator<T> order, int total) {
+        Page<T> page = page(rows, order, total);
+        if (new Paging(pageNo, pageSize).offset() < total) {
+            checkDepth(Math.min(total, (long) pageNo * pageSize));
+        }
+        return page;
+    }
+
+    private void checkDepth(long lastRow) {
+        if (lastRow > MERGED_ROWS_MAX) {
             throw PageParams.NUMBER.refusal(
                     pageNo, "a page within the first " + MERGED_ROWS_MAX + " rows; search or sort to reach the others");
         }
-        return (int) depth;
     }
 
     /** {@code rows} may lack those after the requested page. */
