@@ -6,7 +6,9 @@ import io.registry.server.http.servlet.HttpLimits;
 record HeapShares(long heapBytes) {
 
     static final int TEXT_BYTES_DEFAULT = 2 << 20;
-    private static final int HEAP_PER_TEXT_BYTE = 48;
+
+    /** Lets 10MB pass with {@code -Xmx512m}, of which a collector may report as little as 455MB. */
+    private static final int HEAP_PER_TEXT_BYTE = 45;
 
     private static final long BODIES_BYTES_MAX = 64L << 20;
 

@@ -16,9 +16,9 @@ class HeapSharesTest {
     void longerTextsNeedALargerHeap() {
         assertThatThrownBy(() -> new HeapShares(256 * MB).checkText(10 * MB, settings))
                 .hasMessageContaining("registry.limits.configuration")
-                .hasMessageContaining("at most 5592405 bytes");
+                .hasMessageContaining("at most 5965232 bytes");
         assertThatCode(() -> {
-                    new HeapShares(480 * MB).checkText(10 * MB, settings);
+                    new HeapShares(455 * MB).checkText(10 * MB, settings);
                     new HeapShares(64 * MB).checkText(HeapShares.TEXT_BYTES_DEFAULT, settings);
                 })
                 .doesNotThrowAnyException();
