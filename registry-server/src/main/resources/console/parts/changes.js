@@ -10,12 +10,13 @@ import {loaded} from '../ui.js';
 import {sideBySide} from './diff.js';
 import {audience, configPermission, entryKey, guard} from './editor.js';
 
-/** @typedef {Details & {content: string}} Text */
+/** @typedef {Details & {content: string, appName: string}} Text */
 
 const DETAILS = /** @type {const} */ ([
   ['type', 'type'],
   ['desc', 'description'],
   ['configTags', 'tags'],
+  ['appName', 'application'],
 ]);
 
 /** @param {Change} change */
@@ -26,7 +27,7 @@ export function heldText(key, nid) {
   const {data, failure} = once('admin/cs/history', {...entryKey(key), nid});
   if (!data) return {failure};
   const {c_desc: desc, config_tags: configTags} = JSON.parse(data.extInfo);
-  return {data: {content: data.content, type: data.type, desc, configTags}};
+  return {data: {content: data.content, type: data.type, appName: data.appName, desc, configTags}};
 }
 
 /**

@@ -51,11 +51,20 @@ ace.config.set('basePath', `${ROOT}/src-min-noconflict`);
 /** One editor shows each text in turn. @type {{editor: Ace.Editor, language: string} | undefined} */
 let shared;
 
-function sharedEditor() {
-  if (shared?.language === language) return shared.editor;
-  // Ace reads its messages only once, and destroys the session that it shows.
+function dropEditor() {
+  // Ace destroys the session that it shows.
   shared?.editor.setSession(ace.createEditSession(''));
   shared?.editor.destroy();
+  shared = undefined;
+}
+
+// The next user must not see what is in the search box.
+addEventListener('session', dropEditor);
+
+function sharedEditor() {
+  // Ace reads its messages only once.
+  if (shared?.language === language) return shared.editor;
+  dropEditor();
   const messages = Object.fromEntries(MESSAGES.map(name => [name, t(`ace.${name}`)]));
   ace.config.setMessages({...ace.require('ace/lib/default_english_messages').defaultEnglishMessages, ...messages});
   const editor = ace.edit(document.createElement('div'), {

@@ -1,23 +1,20 @@
-// Unsaved edits. They stay in this tab through navigation, logins and reloads, and closing it asks first.
+// Unsaved edits. They stay in this tab through navigation and logins, and closing or reloading it asks first.
+// They may hold secrets, so they never go into the browser's storage.
 /** @import {Entry, Key} from '../types/entry.js' */
 import {session} from '../session.js';
 
 /**
  * @typedef {{content: string, type: string, desc: string, configTags: string, appName: string,
  *   encryptedDataKey: string}} Values
- * @typedef {{id: string, key: Key, base: Entry | null, values: Values}} Draft The base is what a save will replace.
- *   The type of a new entry is empty while it follows the extension.
+ * @typedef {{id: string, owner?: string, key: Key, base: Entry | null, values: Values}} Draft The base is what a save
+ *   will replace. The type of a new entry is empty while it follows the extension.
  */
 
-const STORAGE = 'registry.drafts';
+/** @type {Set<Draft>} */
+const drafts = new Set();
 
-/** @type {Map<string, Draft>} */
-const drafts = new Map(JSON.parse(sessionStorage.getItem(STORAGE) ?? '[]'));
-sessionStorage.removeItem(STORAGE);
-
-/** Another user of this tab does not get to see a draft. @param {Key} key */
-const idOf = ({namespaceId, groupName, dataId}) =>
-  JSON.stringify([session.user?.username, namespaceId, groupName, dataId]);
+/** @param {Key} key */
+const idOf = ({namespaceId, groupName, dataId}) => JSON.stringify([namespaceId, groupName, dataId]);
 
 /** @param {Partial<Values> | null} entry @returns {Values} */
 function valuesOf(entry) {
@@ -31,7 +28,7 @@ export function tidy(values) {
   return {...values, desc: values.desc.trim(), configTags: [...tags].filter(Boolean).join(',')};
 }
 
-/** Returns those values that differ from an entry's. @param {Values} values @param {Entry | null} entry @returns {Partial<Values>} */
+/** Returns those values that differ from an entry's. @param {Values} values @param {Partial<Values> | null} entry @returns {Partial<Values>} */
 export function edits(values, entry) {
   const stored = tidy(valuesOf(entry));
   return Object.fromEntries(
@@ -39,35 +36,50 @@ export function edits(values, entry) {
   );
 }
 
+/** @param {Values} values @param {Partial<Values> | null} entry */
+export const matches = (values, entry) => Object.keys(edits(values, entry)).length === 0;
+
 /** @param {Draft | undefined} draft */
-export const isEdited = draft => draft !== undefined && Object.keys(edits(draft.values, draft.base)).length > 0;
+export const isEdited = draft => draft !== undefined && !matches(draft.values, draft.base);
 
 /** @param {Key} key */
-export const findDraft = key => drafts.get(idOf(key));
+const draftsOf = key => [...drafts].filter(draft => draft.id === idOf(key));
 
-/** @param {Key} key @param {Entry | null} base */
+/** @param {Draft} draft */
+const isOwn = draft => draft.owner === session.user?.username;
+
+/** Another user of this tab does not get to see a draft. @param {Key} key */
+export const findDraft = key => draftsOf(key).find(isOwn);
+
+/** Returns the users who have left edits of an entry in this tab. @param {Key} key */
+export const otherEditors = key =>
+  draftsOf(key).flatMap(draft => (draft.owner && !isOwn(draft) && isEdited(draft) ? [draft.owner] : []));
+
+/** @param {Key} key @param {Entry | null} base @returns {Draft} */
 export function startDraft(key, base) {
-  const draft = {id: idOf(key), key: {...key}, base, values: valuesOf(base)};
-  drafts.set(draft.id, draft);
+  const draft = {id: idOf(key), owner: session.user?.username, key: {...key}, base, values: valuesOf(base)};
+  drafts.add(draft);
   return draft;
 }
 
 /** @param {Draft} draft */
-export const dropDraft = draft => drafts.get(draft.id) === draft && drafts.delete(draft.id);
+export const dropDraft = draft => drafts.delete(draft);
 
-/** Lets a draft replace what somebody else has stored. Details that only they changed stay theirs. @param {Draft} draft @param {Entry | null} theirs */
+/** Applies the edits to what somebody else has stored. What only they changed stays theirs. @param {Pick<Draft, 'base' | 'values'>} draft @param {Entry | null} theirs @returns {Values} */
+export function merged({base, values}, theirs) {
+  if (!theirs) return values;
+  const mine = edits(values, base);
+  // Only its own key decrypts a text.
+  const {encryptedDataKey} = 'content' in mine ? values : theirs;
+  return {...valuesOf(theirs), ...mine, encryptedDataKey};
+}
+
+/** Lets a draft replace what somebody else has stored. @param {Draft} draft @param {Entry | null} theirs */
 export function rebase(draft, theirs) {
-  if (theirs) draft.values = {...valuesOf(theirs), ...edits(draft.values, draft.base), content: draft.values.content};
+  draft.values = merged(draft, theirs);
   draft.base = theirs;
 }
 
-const unsaved = () => [...drafts].filter(([, draft]) => isEdited(draft));
-
-addEventListener('beforeunload', event => unsaved().length > 0 && event.preventDefault());
-addEventListener('pagehide', () => {
-  try {
-    sessionStorage.setItem(STORAGE, JSON.stringify(unsaved()));
-  } catch (error) {
-    console.info('unsaved edits do not fit into the storage of the tab', error);
-  }
-});
+// Edits from before a login belong to the user who logs in.
+addEventListener('session', () => drafts.forEach(draft => (draft.owner ??= session.user?.username)));
+addEventListener('beforeunload', event => [...drafts].some(isEdited) && event.preventDefault());

@@ -3,9 +3,9 @@
 /** @import {Entry, Key} from '../types/entry.js' */
 import {get} from '../api.js';
 import {html} from '../lit.js';
-import {once, watch} from '../live.js';
+import {connection, once, repeatCalls, watch} from '../live.js';
 import {namespaceName} from '../namespaces.js';
-import {chosenNamespace, link, route} from '../route.js';
+import {chosenNamespace, link, redraw, route} from '../route.js';
 import {t} from '../text.js';
 import {tabs} from '../ui.js';
 
@@ -13,6 +13,10 @@ const PATH = 'admin/cs/config';
 /** Matches no text, so the write succeeds only if the entry does not exist. */
 export const ABSENT = '0';
 const LISTENERS_NAMED = 6;
+const CATCH_UP_MILLIS = 2_000;
+
+/** A response whose text is not the one that the stream names. @type {{result: Result<Entry>, timer: number} | undefined} */
+let outdated;
 
 /** @param {Partial<Entry>} entry */
 export const entryKey = ({namespaceId, groupName, dataId}) => ({namespaceId, groupName, dataId});
@@ -47,7 +51,24 @@ export const readEntry = async key => orAbsent(await get(PATH, entryKey(key)));
 /** Follows an entry and its listeners. The text may be too long for the stream, so it is fetched again after each write. @param {Key} key */
 export function followEntry(key) {
   const listeners = watch('admin/cs/config/listeners', key);
-  return {listeners, entry: orAbsent(once(PATH, key, {version: listeners.data?.entryId}))};
+  const result = once(PATH, key, {version: listeners.data?.entryId});
+  const entry = orAbsent(result);
+  const streaming = listeners.data && !document.hidden && !connection.paused;
+  readAgain(
+    streaming && entry.data !== undefined && (entry.data?.md5 ?? '') !== listeners.data?.md5 ? result : undefined,
+  );
+  return {listeners, entry};
+}
+
+/** Behind a load balancer, a read may reach a member that does not have the write yet. @param {Result<Entry> | undefined} result */
+function readAgain(result) {
+  if (result === outdated?.result) return;
+  clearTimeout(outdated?.timer);
+  function repeat() {
+    repeatCalls(PATH, 'admin/cs/history/list');
+    redraw();
+  }
+  outdated = result && {result, timer: setTimeout(repeat, CATCH_UP_MILLIS)};
 }
 
 /** @param {Key} key @param {Params} params @returns {Call} */
@@ -61,7 +82,9 @@ export function republish(entry, casMd5) {
 
 /** All that a write replaces. @param {Entry | null} [entry] */
 export const stateOf = entry =>
-  entry ? JSON.stringify([entry.md5, entry.type, entry.desc, entry.configTags, entry.encryptedDataKey]) : '';
+  entry
+    ? JSON.stringify([entry.md5, entry.type, entry.desc, entry.configTags, entry.appName, entry.encryptedDataKey])
+    : '';
 
 /**
  * The server compares only texts, and a publication accepts any MD5 for a removed entry.

@@ -1,8 +1,9 @@
-import {html} from '../lit.js';
+import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {author, rollBack} from '../parts/changes.js';
 import {configurationTabs} from '../parts/configuration-tabs.js';
 import {configPermission, entryKey} from '../parts/editor.js';
+import {mayChange} from '../parts/entries.js';
 import {chosenNamespace, link, route} from '../route.js';
 import {t} from '../text.js';
 import {ago, button, card, heading, loaded, pager, table} from '../ui.js';
@@ -27,7 +28,7 @@ export function view() {
               {
                 title: t('actions'),
                 kind: 'actions',
-                cell: row => button(t('restoreEntry'), () => rollBack(row, row.id, null)),
+                cell: row => (mayChange(row) ? button(t('restoreEntry'), () => rollBack(row, row.id, null)) : nothing),
               },
             ],
             {key: row => row.id, empty: t('noDeleted')},

@@ -9,7 +9,18 @@ import {refresh} from '../live.js';
 import {namespaceName} from '../namespaces.js';
 import {comparison} from '../parts/changes.js';
 import {Code} from '../parts/code.js';
-import {dropDraft, edits, findDraft, isEdited, rebase, startDraft, tidy} from '../parts/drafts.js';
+import {
+  dropDraft,
+  edits,
+  findDraft,
+  isEdited,
+  matches,
+  merged,
+  otherEditors,
+  rebase,
+  startDraft,
+  tidy,
+} from '../parts/drafts.js';
 import {
   ABSENT,
   audience,
@@ -24,6 +35,7 @@ import {
   stateOf,
   trailTo,
 } from '../parts/editor.js';
+import {mayChange} from '../parts/entries.js';
 import {formatOf, hasSyntaxCheck, typeByExtension, TYPES} from '../parts/formats.js';
 import {link, redraw, route} from '../route.js';
 import {t, time} from '../text.js';
@@ -63,8 +75,10 @@ export function view() {
   const present = follows ? followEntry(draft?.key ?? key).entry : {data: null};
   const theirs = present.data;
   const differs = () => theirs !== undefined && stateOf(theirs) !== stateOf(draft?.base);
-  if (theirs !== undefined && (!draft || (key.dataId && differs() && !isEdited(draft))))
+  if (theirs !== undefined && (!draft || (key.dataId && differs() && !isEdited(draft)))) {
+    if (draft) dropDraft(draft);
     draft = startDraft(key, theirs);
+  }
   const trail = trailTo(key.dataId ? key : undefined);
   if (!draft)
     return [
@@ -73,7 +87,7 @@ export function view() {
     ];
 
   // A save has succeeded, perhaps without its answer.
-  if (theirs && differs() && !Object.keys(edits(filled(draft), theirs)).length) rebase(draft, theirs);
+  if (theirs && differs() && matches(filled(draft), theirs)) rebase(draft, theirs);
   const work = workOn(draft);
   if (differs()) work.dialog?.close();
   shown = {draft, key};
@@ -95,6 +109,8 @@ export function view() {
         ],
         trail,
       )}
+      ${otherEditors(key).map(user => notice('warn', t('editsOfUser', user)))}
+      ${key.dataId && !mayChange(key) ? notice('warn', t('readOnlyEntry', configPermission('operate', key))) : nothing}
       ${differs() ? conflict(work, theirs ?? null) : nothing}
       ${isEncrypted(draft) ? notice('warn', t('encryptedEntry')) : nothing} ${details(work, !key.dataId)}
       ${work.code.view(format(draft), error)} ${verdict(work, error)}
@@ -140,7 +156,7 @@ function workOn(draft) {
   return work;
 }
 
-/** @param {Draft} draft */
+/** @param {Pick<Draft, 'key' | 'values'>} draft */
 const filled = ({key, values}) => ({...tidy(values), type: values.type || typeByExtension(key.dataId)});
 
 /** @param {Draft} draft */
@@ -240,10 +256,13 @@ function verdict(work, error) {
 /** @param {Work} work @param {Entry | null} theirs */
 function conflict(work, theirs) {
   const {draft} = work;
-  const mine = {...filled(draft), content: work.settled};
+  const values = merged({base: draft.base, values: {...draft.values, content: work.settled}}, theirs);
+  const mine = filled({key: draft.key, values});
   const cause = draft.base ? t('changedMeanwhile', time(theirs?.modifyTime ?? 0)) : t('existsAlready');
   function keep() {
+    const {content} = draft.values;
     rebase(draft, theirs);
+    if (draft.values.content !== content) works.delete(draft);
     changed(work);
   }
   return html`<div class="conflict">
@@ -253,7 +272,7 @@ function conflict(work, theirs) {
         html`<div class="notice warn" role="alert">${theirs ? cause : t('deletedMeanwhile')}</div>`,
         comparison(theirs, mine, t(theirs ? 'storedText' : 'absentEntry'), t('yourText')),
         theirs && draft.base
-          ? html`<details>
+          ? html`<details ?open=${[draft.base.content, mine.content].includes(theirs.content)}>
               <summary>${t('theirChange')}</summary>
               ${comparison(draft.base, theirs, t('asOpened'), t('storedText'))}
             </details>`
@@ -290,7 +309,7 @@ function leave(draft, target) {
 
 /** @param {KeyboardEvent} event @param {Work} work */
 function saveByKey(event, work) {
-  if (event.key !== 's' || !(event.ctrlKey || event.metaKey)) return;
+  if (!['s', 'S'].includes(event.key) || !(event.ctrlKey || event.metaKey)) return;
   event.preventDefault();
   void save(work);
 }
@@ -349,7 +368,7 @@ function confirmSave(draft, malformed) {
     calls: () => publish(key, {...Object.fromEntries(changes), content, encryptedDataKey, casMd5: base?.md5 ?? ABSENT}),
     undo: base ? () => undoSave(base, content) : undefined,
     // The user may have typed on while the answer was on its way.
-    done: () => draft.values.content === content && leave(draft, link('entry', key)),
+    done: () => matches(filled(draft), values) && leave(draft, link('entry', key)),
   });
 }
 

@@ -17,6 +17,7 @@ import {
   republish,
   trailTo,
 } from '../parts/editor.js';
+import {mayChange} from '../parts/entries.js';
 import {linesOf} from '../parts/line-ends.js';
 import {link, listing} from '../route.js';
 import {t} from '../text.js';
@@ -50,10 +51,12 @@ export function view() {
     heading(
       key.dataId || t('configuration'),
       place(key),
-      data && [
-        button([icon('remove'), t('remove')], () => remove(data)),
-        linkButton([icon('edit'), t('edit')], link('edit', key), 'primary'),
-      ],
+      data && mayChange(key)
+        ? [
+            button([icon('remove'), t('remove')], () => remove(data)),
+            linkButton([icon('edit'), t('edit')], link('edit', key), 'primary'),
+          ]
+        : nothing,
       trailTo(),
     ),
     entryTabs(key),
@@ -65,7 +68,7 @@ export function view() {
       found =>
         found
           ? [facts(found, all), text(found)]
-          : notice('plain', [t('noEntry'), linkButton(t('create'), link('edit', key))]),
+          : notice('plain', [t('noEntry'), mayChange(key) ? linkButton(t('create'), link('edit', key)) : nothing]),
       need,
     ),
     entry.failure ? nothing : listeners(key, need),
@@ -103,7 +106,7 @@ function text({content}) {
   const rest = content.length - lines.join('').length;
   return card(t('text'), [
     html`<pre class="entry-text" tabindex="0">${lines.map(line => html`<span>${line}</span>`)}</pre>`,
-    rest > 0 ? html`<small>${t('restInEditor', rest)}</small>` : nothing,
+    rest > 0 ? html`<small><a href=${link('edit', chosenEntry())}>${t('restInEditor', rest)}</a></small>` : nothing,
   ]);
 }
 

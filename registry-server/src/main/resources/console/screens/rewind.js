@@ -8,6 +8,7 @@ import {namespaceName} from '../namespaces.js';
 import {comparison, heldText} from '../parts/changes.js';
 import {configurationTabs} from '../parts/configuration-tabs.js';
 import {configPermission, followEntry} from '../parts/editor.js';
+import {mayChange} from '../parts/entries.js';
 import {chosenNamespace, here, link, redraw, route} from '../route.js';
 import {t, time} from '../text.js';
 import {badge, button, card, heading, icon, loaded, notice, pager, table, valueOf} from '../ui.js';
@@ -108,7 +109,9 @@ function preview(plan) {
       ],
       [
         button(t('previewAgain'), refresh),
-        steps ? button([icon('undo'), t('rewindNamespace')], () => rewind(plan), 'primary') : nothing,
+        steps && mayChange({namespaceId})
+          ? button([icon('undo'), t('rewindNamespace')], () => rewind(plan), 'primary')
+          : nothing,
       ],
     ),
   ];

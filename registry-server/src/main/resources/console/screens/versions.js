@@ -6,6 +6,7 @@ import {html, nothing} from '../lit.js';
 import {once} from '../live.js';
 import {author, comparison, heldText, rollBack} from '../parts/changes.js';
 import {chosenEntry, configPermission, entryTabs, followEntry, place, trailTo} from '../parts/editor.js';
+import {mayChange} from '../parts/entries.js';
 import {here, redraw, route} from '../route.js';
 import {t, time} from '../text.js';
 import {ago, badge, button, card, heading, loaded, pager, table} from '../ui.js';
@@ -79,7 +80,9 @@ function listed(key, versions, present) {
   /** @param {Version} version */
   const actions = ({id, nid, current}) => [
     button(t('showChange'), () => compare({from: undefined, to: id})),
-    nid && !current ? button(t(present ? 'rollBack' : 'restoreEntry'), () => rollBack(key, nid, present)) : nothing,
+    nid && !current && mayChange(key)
+      ? button(t(present ? 'rollBack' : 'restoreEntry'), () => rollBack(key, nid, present))
+      : nothing,
   ];
 
   /** @param {Version | undefined} version */

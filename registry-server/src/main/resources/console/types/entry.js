@@ -6,8 +6,9 @@
  * @typedef {{type: string, desc?: string, configTags?: string}} Details
  * @typedef {Key & Details & {md5: string, appName: string, id: string, encryptedDataKey: string, modifyTime: number,
  *   content: string}} Entry
- * @typedef {Key & {id: string, opType: string, md5: string, type: string, extInfo: string, srcUser: string | null,
- *   srcIp: string, modifyTime: number}} Change It holds the first text of an entry, or the text that it has replaced.
+ * @typedef {Key & {id: string, opType: string, md5: string, type: string, appName: string, extInfo: string,
+ *   srcUser: string | null, srcIp: string, modifyTime: number}} Change It holds the first text of an entry, or the text
+ *   that it has replaced.
  * @typedef {{valid: boolean, line: number, column: number, message: string}} Verdict
  * @typedef {{groupName: string, dataId: string, action: 'restore' | 'change' | 'delete' | 'unknown', nid?: string,
  *   currentMd5?: string}} RewindStep
@@ -16,7 +17,7 @@
  *   entries: Page<RewindStep>}} Rewind
  * @typedef {{
  *   'admin/cs/config': Entry,
- *   'admin/cs/config/listeners': {entryId: string, behind: number,
+ *   'admin/cs/config/listeners': {entryId: string, md5: string, behind: number,
  *     listeners: Page<{ip: string, application: string, protocol: string, member: string, current: boolean}>},
  *   'admin/cs/history': Change & {content: string},
  *   'admin/cs/history/list': Page<Change>,

@@ -36,6 +36,8 @@ export default {
   unsaved: 'Unsaved',
   discardEdits: 'These edits are not saved, and will be lost.',
   editsKept: 'Your edits of {0} are not saved. This tab keeps them.',
+  editsOfUser: 'This tab keeps unsaved edits by {0}. Log in as {0} to continue with them.',
+  readOnlyEntry: 'You can read this entry, but not save it. That needs {0}.',
   continueEditing: 'Continue editing',
   encryptedEntry: 'A client may have encrypted this text. It is stored as you enter it, without a check.',
   cursorAt: 'Line {0}, column {1}',

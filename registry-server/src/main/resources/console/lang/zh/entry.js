@@ -35,6 +35,8 @@ export default {
   unsaved: '未保存',
   discardEdits: '以下修改尚未保存，放弃后将丢失。',
   editsKept: '对 {0} 的修改尚未保存，已暂存在此标签页中。',
+  editsOfUser: '此标签页暂存着 {0} 尚未保存的修改。以 {0} 登录即可继续编辑。',
+  readOnlyEntry: '你可以查看此配置，但不能保存。保存需要：{0}。',
   continueEditing: '继续编辑',
   encryptedEntry: '此内容可能已由客户端加密。它将按原样保存，不做语法检查。',
   cursorAt: '第 {0} 行，第 {1} 列',

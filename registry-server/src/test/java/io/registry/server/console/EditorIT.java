@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import io.registry.api.ConfigService;
 import io.registry.api.model.Config;
 import io.registry.client.RegistryClient;
+import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
@@ -199,7 +201,7 @@ class EditorIT {
         type("Control+End", " mine");
         press("Control+s");
         assertThat(page.locator("dialog")).isVisible();
-        entries.publish(NAMESPACE, GROUP + "/shared", "theirs", "&desc=kept");
+        entries.publish(NAMESPACE, GROUP + "/shared", "theirs", "&desc=kept&encryptedDataKey=theirs");
         assertThat(page.locator(".conflict text-diff").first())
                 .containsText(Pattern.compile("theirs.*base mine", Pattern.DOTALL));
         tab.click("Save").sees("Nothing was saved").checkAccessibility("conflict");
@@ -209,8 +211,40 @@ class EditorIT {
         api.call("DELETE", "admin/cs/config?" + key("shared"));
         tab.sees("Somebody deleted this entry").click("Continue with mine");
         save("shared");
-        assertThat(List.of(stored("shared", "content"), stored("shared", "desc")))
-                .containsExactly("base mine", "kept");
+        assertThat(List.of(stored("shared", "content"), stored("shared", "desc"), stored("shared", "encryptedDataKey")))
+                .containsExactly("base mine", "kept", "");
+    }
+
+    @Test
+    @Tag("long")
+    void aNewDescriptionLeavesAConcurrentTextAlone() {
+        edit("described", "base");
+        page.getByLabel("Description").fill("mine");
+        entries.publish(NAMESPACE, GROUP + "/described", "theirs", "&appName=shop");
+        assertThat(page.locator(".conflict details .detail ins")).hasText("shop");
+        tab.click("Continue with mine");
+        assertThat(page.locator(".ace_text-layer")).hasText("theirs");
+        save("described");
+
+        assertThat(List.of(stored("described", "content"), stored("described", "desc")))
+                .containsExactly("theirs", "mine");
+    }
+
+    @Test
+    @Tag("long")
+    void aTextFromALaggingMemberIsReadAgain() {
+        store("lagging", "old");
+        String old = "{\"code\":0,\"data\":" + api.get("admin/cs/config?" + key("lagging")) + "}";
+        tab.go(link("entry", "lagging")).sees("No client listens.").sees("old");
+        page.route(
+                Pattern.compile("cs/config\\?"),
+                route -> route.fulfill(new Route.FulfillOptions()
+                        .setContentType("application/json")
+                        .setBody(old)),
+                new Page.RouteOptions().setTimes(1));
+        store("lagging", "new");
+
+        assertThat(page.locator(".entry-text")).hasText("new");
     }
 
     @Test
@@ -282,7 +316,7 @@ class EditorIT {
 
     @Test
     @Tag("long")
-    void unsavedEditsSurviveNavigationAReloadALostConnectionAndALogin() throws IOException {
+    void unsavedEditsSurviveNavigationARefusedReloadALostConnectionAndALogin() throws IOException {
         Locator text = page.locator(".ace_text-layer");
         edit("draft", "one");
         type("Control+End", " two");
@@ -296,18 +330,25 @@ class EditorIT {
         List<String> questions = new ArrayList<>();
         page.onceDialog(question -> {
             questions.add(question.type());
-            question.accept();
+            question.dismiss();
         });
-        page.reload();
+        page.evaluate("setTimeout(() => location.reload())");
+        page.waitForCondition(() -> questions.contains("beforeunload"));
         assertThat(text).hasText("one two");
-        assertThat(questions).containsExactly("beforeunload");
 
+        tab.click("Find");
+        page.getByPlaceholder("Replace with").fill("secret");
         page.context().setOffline(true);
         tab.click("Save").sees("The server did not answer.");
         page.context().setOffline(false);
         // A new password ends the user's tokens.
         api.call("PUT", "auth/user?username=" + USER + "&newPassword=" + USER);
-        tab.sees("Your session has ended").logIn(USER, USER);
+        tab.sees("Your session has ended").logIn("nacos", Administrator.PASSWORD);
+        tab.sees("This tab keeps unsaved edits by " + USER);
+        assertThat(text).hasText("one");
+        assertThat(page.getByPlaceholder("Replace with")).hasCount(0);
+        page.getByText("Log out").click();
+        tab.logIn(USER, USER);
         assertThat(text).hasText("one two");
 
         tab.click("Discard").checkAccessibility("discard");
