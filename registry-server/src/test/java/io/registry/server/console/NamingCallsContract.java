@@ -99,6 +99,7 @@ interface NamingCallsContract {
     default void aLargeGraphSaysHowManyItOmits() {
         try (Application gateway = Application.connect(there(), "gateway", "127.0.0.1")) {
             publish(gateway, "wide", "gateway", "127.7.2.1", "");
+            here().call("POST", "admin/ns/service?namespaceId=wide&serviceName=s0&ephemeral=true&metadata=a%3D1");
             subscribe(
                     gateway,
                     "wide",
@@ -108,6 +109,7 @@ interface NamingCallsContract {
 
             assertThat(graph.path("callees")).hasSize(100);
             assertThat(graph.path("calleesOmitted").asInt()).isEqualTo(3);
+            assertThat(graph.findValues("metadata")).isEmpty();
         }
     }
 

@@ -42,6 +42,7 @@ final class GraphRoutes {
     /**
      * A caller or callee. A caller with neither {@code application} nor {@code summary} stands for all unnamed clients.
      *
+     * @param summary without metadata, which for all nodes could exceed what a change stream carries
      * @param guessed whether only IP addresses tie these subscriptions to the calling service
      */
     private record Node(
@@ -181,7 +182,9 @@ final class GraphRoutes {
                         .filter(Objects::nonNull)
                         .min(Comparator.naturalOrder())
                         .orElse(null),
-                service == null ? null : ServiceRow.of(services.viewOrAbsent(service.key())),
+                service == null
+                        ? null
+                        : ServiceRow.of(services.viewOrAbsent(service.key())).withoutMetadata(),
                 sum.subscriptions(),
                 sum.guessed());
     }

@@ -38,4 +38,8 @@ record ServiceRow(
                 disabled,
                 settings == null || settings.metadata().isEmpty() ? null : settings.metadata());
     }
+
+    ServiceRow withoutMetadata() {
+        return new ServiceRow(service, ephemeral, instances, serving, unhealthy, disabled, null);
+    }
 }
