@@ -179,9 +179,9 @@ public final class AccessPolicy {
         return forAll || rights.administrator();
     }
 
-    /** Returns what a caller may do with services and entries: everything, unless operators must log in. */
+    /** Returns what a caller may do with services and entries without being denied or reported. */
     public List<Grant> grants(Principal caller) {
-        return config.operators() != AccessConfig.Login.REQUIRED || isAdministrator(caller)
+        return config.operators() == AccessConfig.Login.OPEN || isAdministrator(caller)
                 ? List.of(PermissionPattern.of(Resource.ALL, "rw").parts())
                 : rights(caller.name()).permissions().stream()
                         .map(PermissionPattern::parts)

@@ -86,7 +86,7 @@ final class AccessRoutes {
                 .get(
                         "/grants",
                         Operation.of(
-                                        "Lists the caller's permissions; one for everything, unless the mode is required.",
+                                        "Lists the caller's permissions; in the mode open, one for everything.",
                                         call -> RecordJson.success(policy.grants(call.caller())))
                                 .returns(Grant[].class))
                 .with(Access.ADMINISTER)
