@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * @param text one sentence on the problem and its cause
  * @param advice one sentence on the remedy
  * @param sinceMillis when it began, in epoch milliseconds; 0 if the source does not track that
- * @param reason names the sentences, so that they can be translated; empty from a member of version 0.1
+ * @param reason names the sentences, so that they can be translated; empty from an older member
  * @param values what the sentences say beyond the subject, by name
  */
 public record Problem(

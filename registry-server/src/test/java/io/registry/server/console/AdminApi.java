@@ -109,7 +109,7 @@ public record AdminApi(TestServer server, String authorization) {
     }
 
     private HttpRequest request(String method, String path) {
-        return HttpRequest.newBuilder(server.url("/v3/" + path))
+        return HttpRequest.newBuilder(server.url("/v3/" + path).normalize())
                 .header("Authorization", authorization)
                 .method(method, HttpRequest.BodyPublishers.noBody())
                 .build();

@@ -260,6 +260,18 @@ class ConsoleCallsTest implements NamingCallsContract {
     }
 
     @Test
+    void theHistoryOfANamespaceHasItsChangesByTheOldRoutesToo() {
+        here.call("POST", "../v1/console/namespaces?customNamespaceId=renamed&namespaceName=a");
+        here.call("PUT", "../v1/console/namespaces?namespace=renamed&namespaceShowName=b");
+
+        here.await(
+                "admin/ns/history?audit=true&namespaceId=renamed",
+                "detail",
+                "namespace=renamed namespaceShowName=b",
+                "customNamespaceId=renamed namespaceName=a");
+    }
+
+    @Test
     void everyMemberReportsItsVersionAndStart() {
         assertThat(here.values("admin/core/state/summary", "version"))
                 .containsExactly(AboutCommand.version(), AboutCommand.version());

@@ -29,8 +29,8 @@ final class MemberHistory {
     /** Bounds a part, in characters, and with it the cache and the message to another member. */
     private static final int TEXT_MAX = 200_000;
 
-    private static final Pattern NAMESPACE_IN_DETAIL =
-            Pattern.compile("(?:outcome unknown: \\w+ )?(?:namespaceId=)?([^ @=]+)(?:@@| |$)");
+    private static final Pattern NAMESPACE_IN_DETAIL = Pattern.compile(
+            "(?:outcome unknown: \\w+ )?(?:(?:namespaceId|customNamespaceId|namespace)=|(?=[^ =]+@@))([^ @]+)");
 
     /** The audit log's fields; absent ones are null. */
     record Event(

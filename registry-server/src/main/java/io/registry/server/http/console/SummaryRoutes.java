@@ -27,7 +27,7 @@ final class SummaryRoutes {
     /** One member's view of its replication to another. */
     private record Link(String address, boolean up, long waiting, long lagMillis, long differing) {}
 
-    /** A member of version 0.1 reports neither its version nor its start. */
+    /** An older member reports neither its version nor its start. */
     private record Figures(
             String status,
             int services,
