@@ -62,15 +62,15 @@ export function announce(content) {
 /** Reopens the dialog that had to wait for a login. @type {(() => void) | undefined} */
 let resume;
 
+addEventListener('handover', () => {
+  resume = undefined;
+  document.querySelector('dialog')?.close();
+  announce(undefined);
+});
 addEventListener('session', () => {
-  if (session.user) {
-    resume?.();
-    resume = undefined;
-  } else if (!session.expired) {
-    resume = undefined;
-    document.querySelector('dialog')?.close();
-    announce(undefined);
-  }
+  if (!session.user) return;
+  resume?.();
+  resume = undefined;
 });
 addEventListener('hashchange', () => document.querySelector('dialog')?.dispatchEvent(new Event('dismiss')));
 

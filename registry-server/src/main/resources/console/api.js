@@ -1,7 +1,7 @@
 // Calls of the public API. Paths are relative to /nacos/v3/.
 /** @import {Call, Failure, Params, Responses, Result} from './types.js' */
 import {query} from './route.js';
-import {session, setUser} from './session.js';
+import {endSession, session} from './session.js';
 import {t} from './text.js';
 
 const CONFLICT = 20005;
@@ -30,7 +30,7 @@ export function unwrap(status, body) {
   if (status === 200 && !body.code) return {data: body.code === 0 ? body.data : body, unreachable: body.unreachable};
   const message = body.code === CONFLICT ? t('conflict') : String(body.data ?? body.message ?? body);
   const failure = {status, code: body.code, message};
-  if (session.user && lacksLogin(failure)) setUser(null, true);
+  if (lacksLogin(failure)) endSession(true);
   return {failure};
 }
 

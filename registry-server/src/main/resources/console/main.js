@@ -7,7 +7,7 @@ import {entrance, home, menuItems, SCREENS, selector} from './menu.js';
 import {NAMESPACES} from './namespaces.js';
 import {grants, mayOpen} from './rights.js';
 import {here, link, redraw, route} from './route.js';
-import {session, setUser} from './session.js';
+import {endSession, session} from './session.js';
 import {language, switchLanguage, t} from './text.js';
 import {badge, button, heading, linkButton, loaded, notice} from './ui.js';
 
@@ -73,7 +73,7 @@ function showMenu(open) {
 function menu(screen, ready) {
   const loggingIn = screen === 'login';
   const account = session.user
-    ? button([icon('logOut'), t('logOut', session.user.username)], () => setUser(null))
+    ? button([icon('logOut'), t('logOut', session.user.username)], () => endSession())
     : html`<a href=${here({login: true})}>${icon('user')}${t('logIn')}</a>`;
   return html`<nav class="menu" aria-label=${t('menu')}>
     ${button(t('skip'), () => document.querySelector('h1')?.focus(), 'skip')}

@@ -5,45 +5,67 @@ import {redraw} from './route.js';
 /** @typedef {{accessToken: string, username: string, globalAdmin: boolean, endsAt: number}} User */
 
 const KEY = 'registry.session';
-/** Names the current login by its end. A tab that slept through a logout, or is restored later, learns of it here. */
+/**
+ * Names the current login by its end, and is empty after a logout. It decides, and messages only carry the token,
+ * because a tab may sleep through them or be restored later.
+ */
 const CURRENT = 'registry.login';
 const ASK = 'ask';
 
 const tabs = new BroadcastChannel(KEY);
 
 /** @type {{user: User | null, expired: boolean}} */
-export const session = {user: null, expired: false};
+export const session = {user: JSON.parse(sessionStorage.getItem(KEY) ?? 'null'), expired: false};
 
-/** Logs all tabs in or out. @param {User | null} user */
-export function setUser(user, expired = false) {
-  localStorage.setItem(CURRENT, String(user?.endsAt));
-  tabs.postMessage({user, expired});
-  adopt({user, expired});
+/** Whose work this tab holds. It outlasts an expired login; a logout or another user causes the event `handover`. */
+let owner = session.user?.username;
+
+/** Logs all tabs in. @param {User} user */
+export function startSession(user) {
+  localStorage.setItem(CURRENT, String(user.endsAt));
+  adopt(user);
 }
 
-/** @param {typeof session} state */
-function adopt({user, expired}) {
-  if (user?.accessToken === session.user?.accessToken && user?.endsAt === session.user?.endsAt) return;
-  Object.assign(session, {user, expired});
+/** Logs all tabs out, unless they have a later login than this one. */
+export function endSession(expired = false) {
+  if (isCurrent(session.user)) localStorage.setItem(CURRENT, expired ? 'expired' : '');
+  dropIfEnded();
+}
+
+/** @param {User | null} user */
+function isCurrent(user) {
+  return user !== null && Date.now() < user.endsAt && String(user.endsAt) === localStorage.getItem(CURRENT);
+}
+
+/** @param {User | null} user */
+function adopt(user) {
+  Object.assign(session, {user, expired: !user && Boolean(localStorage.getItem(CURRENT))});
   sessionStorage.setItem(KEY, JSON.stringify(user));
+  if (!session.expired) {
+    if (owner && owner !== user?.username) dispatchEvent(new Event('handover'));
+    owner = user?.username;
+  }
   dispatchEvent(new Event('session'));
   redraw();
 }
 
-function checkEnd() {
-  if (session.user && Date.now() >= session.user.endsAt) adopt({user: null, expired: true});
+function dropIfEnded() {
+  if (!session.user || isCurrent(session.user)) return;
+  adopt(null);
+  tabs.postMessage(ASK);
 }
 
-/** @type {User | null} */
-const stored = JSON.parse(sessionStorage.getItem(KEY) ?? 'null');
-if (stored && String(stored.endsAt) === localStorage.getItem(CURRENT)) session.user = stored;
-else sessionStorage.removeItem(KEY);
-checkEnd();
+function catchUp() {
+  if (session.user) dropIfEnded();
+  else tabs.postMessage(ASK);
+}
 
 tabs.onmessage = ({data}) => {
-  if (data !== ASK) adopt(data);
-  else if (session.user) tabs.postMessage(session);
+  if (data !== ASK && !isCurrent(session.user) && isCurrent(data)) adopt(data);
+  if (data === ASK && isCurrent(session.user)) tabs.postMessage(session.user);
 };
-if (!session.user) tabs.postMessage(ASK);
+addEventListener('storage', catchUp);
+document.addEventListener('visibilitychange', catchUp);
 // A single long timer would not count the time that the computer sleeps.
-setInterval(checkEnd, 1000);
+setInterval(dropIfEnded, 1000);
+catchUp();

@@ -9,7 +9,6 @@ import {configPermission, entryKey} from '../parts/editor.js';
 import {entryDiff, fieldNames, mayChange, nameKey, pageOf, policyEffect, policyField} from '../parts/entries.js';
 import {tally, wrapping, written} from '../parts/entries.js';
 import {chosenNamespace, here, link, redraw, route} from '../route.js';
-import {session} from '../session.js';
 import {t} from '../text.js';
 import {button, card, command, figures, heading, icon, linkButton, loaded, notice, pager, table} from '../ui.js';
 
@@ -35,8 +34,8 @@ let upload;
 const keepOnlyFile = () => (upload = upload && !upload.report ? {file: upload.file} : undefined);
 
 addEventListener('hashchange', () => route().screen === 'import' || keepOnlyFile());
-// After a logout, the next user must not find the archive.
-addEventListener('session', () => (session.user || session.expired ? keepOnlyFile() : (upload = undefined)));
+addEventListener('session', keepOnlyFile);
+addEventListener('handover', () => (upload = undefined));
 
 export function view() {
   const namespaceId = chosenNamespace();

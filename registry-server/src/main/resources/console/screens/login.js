@@ -1,13 +1,18 @@
+/** @import {Failure} from '../types.js' */
 import {send} from '../api.js';
 import {html, nothing} from '../lit.js';
 import {here, redraw} from '../route.js';
-import {setUser} from '../session.js';
+import {startSession} from '../session.js';
 import {t} from '../text.js';
 import {heading} from '../ui.js';
 
-let error = '';
+/** @type {Failure | undefined} */
+let failure;
+
+addEventListener('session', () => (failure = undefined));
 
 export function view() {
+  const error = failure && ({0: t('noAnswer'), 403: t('wrongLogin')}[failure.status] ?? failure.message);
   return html`<form class="card login" @submit=${logIn}>
     ${heading(t('logIn'), t('loginLead'))}
     <label>${t('user')}<input name="username" autocomplete="username" required /></label>
@@ -22,12 +27,9 @@ async function logIn(event) {
   event.preventDefault();
   const form = new FormData(/** @type {HTMLFormElement} */ (event.target));
   const params = {username: String(form.get('username')).trim(), password: String(form.get('password'))};
-  const {data, failure} = await send({method: 'POST', path: 'auth/user/login', params});
-  if (failure) {
-    error = {0: t('noAnswer'), 403: t('wrongLogin')}[failure.status] ?? failure.message;
-    return redraw();
-  }
-  error = '';
+  const result = await send({method: 'POST', path: 'auth/user/login', params});
+  failure = result.failure;
+  if (failure) return redraw();
   history.replaceState(null, '', here({login: undefined}));
-  setUser({...data, endsAt: Date.now() + data.tokenTtl * 1000});
+  startSession({...result.data, endsAt: Date.now() + result.data.tokenTtl * 1000});
 }
