@@ -4,7 +4,7 @@ import {curl, lacksLogin, lacksPermission} from './api.js';
 import {icon} from './icons.js';
 import {html, nothing, repeat} from './lit.js';
 import {namespaceName} from './namespaces.js';
-import {mayOpen} from './rights.js';
+import {may, mayOpen} from './rights.js';
 import {chosenNamespace, here, link, listing, redraw, route} from './route.js';
 import {session} from './session.js';
 import {count, fromNow, t, time} from './text.js';
@@ -299,7 +299,9 @@ export function choice(name, label, options) {
 /** @param {...unknown} inputs */
 export const filters = (...inputs) => html`<div class="filters">${inputs}</div>`;
 
+/** Absent for a user whom another name would shut out of the screen. */
 export function serviceFilters() {
+  if (!may('discover', 'services', {namespaceId: chosenNamespace()})) return nothing;
   const named = Boolean(route().params.serviceName);
   return [filter('serviceName', t('service')), named ? filter('groupName', t('group'), 'DEFAULT_GROUP') : nothing];
 }

@@ -39,7 +39,7 @@ function row(problem) {
 /** A member of another version may report a problem that has only its English sentences. @param {Problem} problem */
 function sentences({reason, subject, text, advice, values = {}}) {
   if (!term('text', reason, '')) return {text, advice, lang: 'en'};
-  const {namespaceId = '', groupName, serviceName, action = '', cause, endsMillis, omitted} = values;
+  const {namespaceId = '', groupName, serviceName, action = '', addresses = '', cause, endsMillis, omitted} = values;
   const place = [namespaceId !== 'public' && namespaceName(namespaceId), groupName !== 'DEFAULT_GROUP' && groupName]
     .filter(Boolean)
     .join(' / ');
@@ -48,6 +48,7 @@ function sentences({reason, subject, text, advice, values = {}}) {
     ...values,
     subject,
     service: place ? `${serviceName} (${place})` : serviceName,
+    addresses: Number(values.count) > addresses.split(', ').length ? t('andOthers', addresses) : addresses,
     action: callName(action),
     cause: term('cause', cause),
     end: time(Number(endsMillis)),

@@ -1,6 +1,6 @@
 /** @import {Service} from '../types.js' */
 import {html, nothing} from '../lit.js';
-import {once, watch} from '../live.js';
+import {connection, once, watch} from '../live.js';
 import {audit, eventTable} from '../parts/events.js';
 import {chosenAddress, chosenService, here, link, route} from '../route.js';
 import {t, term, time} from '../text.js';
@@ -89,11 +89,14 @@ const serviceTrail = service => [
   [service.serviceName, link('service', service)],
 ];
 
-/** A recent period begins on a full minute, so that the call changes only that often. */
+let nowMillis = Date.now();
+
+/** A recent period begins on a full minute, so that the call changes only that often: a changed call ends a pause. */
 function period() {
+  if (!connection.paused) nowMillis = Date.now();
   const {lastMinutes, fromMillis, toMillis} = route().params;
   const minutes = Number(lastMinutes);
-  return minutes > 0 ? {fromMillis: Math.floor(Date.now() / MINUTE - minutes) * MINUTE} : {fromMillis, toMillis};
+  return minutes > 0 ? {fromMillis: Math.floor(nowMillis / MINUTE - minutes) * MINUTE} : {fromMillis, toMillis};
 }
 
 function chosenPeriod() {

@@ -18,7 +18,7 @@ export function view() {
   const drains = watch('admin/ns/drain/list', {pageSize: 1}).data?.totalCount;
   return [
     heading(t('now'), t('nowLead')),
-    loaded(summary, data => [tiles(data, problems.data), data.services ? trend(data.activity) : firstStep()]),
+    loaded(summary, data => [tiles(data, problems.data), isUnused(data) ? firstStep() : trend(data.activity)]),
     loaded(problems, problemCard),
     drains ? notice('warn', [t('activeDrains', drains), linkButton(t('show'), link('address'))]) : nothing,
     card(
@@ -47,6 +47,10 @@ function tiles({services, instances, connections, subscriptions, members}, probl
     [t('problems'), problems?.length ?? '…', {picture, tone: problems && tone}],
   ]);
 }
+
+/** A server that is still starting, or has just lost its services, is not new. @param {Responses['admin/core/state/summary']} summary */
+const isUnused = ({services, members, activity}) =>
+  !services && !activity.gone.some(Boolean) && members.some(({self, figures}) => self && figures?.status === 'UP');
 
 /** @param {Activity} activity */
 function trend(activity) {

@@ -326,6 +326,9 @@ class ConsoleIT {
 
     @Test
     void aMissingPermissionIsGrantedFromTheReport() {
+        // The console follows these, so that looking at it adds nothing to the report.
+        assertThat(api.as("billing", "billing").values("admin/core/access/grants", "name"))
+                .containsExactly("orders");
         tab.go("access?search=billing")
                 .seesRow("billing", "config/orders.yaml")
                 .click("Grant")
@@ -363,7 +366,13 @@ class ConsoleIT {
             admin.register("stock", "127.0.5.1", "&namespaceId=staging");
 
             try (Tab second = first.another("access")) {
-                second.sees("Token keys").page().getByText("Log out nacos").click();
+                // It misses the logout, as a sleeping tab would.
+                second.sees("Token keys")
+                        .page()
+                        .evaluate(
+                                "addEventListener('storage', event => event.stopImmediatePropagation(), {capture: true, once: true})");
+                first.page().getByText("Log out nacos").click();
+                assertThat(second.page().locator("h1")).hasText("Log in");
                 first.logIn("viewer", "viewer").seesRow("stock", "staging");
                 second.sees("Your permissions").seesRow("staging", "discover");
             }
@@ -378,6 +387,8 @@ class ConsoleIT {
             }
             assertThat(page.locator(".selector option")).hasText(new String[] {"All namespaces", "staging"});
             first.go("cluster").sees("viewer may not see this");
+            admin.call("POST", "auth/permission?action=r&role=viewer&resource=unused:*:*");
+            first.go("services?namespaceId=unused").sees("no services here that your permissions cover");
             first.go("service?namespaceId=staging&serviceName=stock").seesRow("127.0.5.1", "Serving");
             assertThat(admin.values("admin/ns/history?audit=true&kind=refused", "user"))
                     .doesNotContain("viewer");
