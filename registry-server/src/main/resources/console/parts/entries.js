@@ -8,12 +8,9 @@ import {namespaces} from '../namespaces.js';
 import {may} from '../rights.js';
 import {route} from '../route.js';
 import {count, t, term} from '../text.js';
-import {table} from '../ui.js';
-import {sideBySide} from './diff.js';
 
 export const PAGE_SIZE = 50;
 export const NAMES_SHOWN = 6;
-const DETAILS = /** @type {const} */ (['type', 'desc', 'configTags', 'appName']);
 
 /** The namespaces whose entries the user may list. */
 export const listableNamespaces = () =>
@@ -97,23 +94,5 @@ export function policyEffect({added, changed, equal}, policy) {
           ${someNames(changed, changed.length)}`
       : nothing,
     equal.length ? html`<p>${t('policy.equal', entryCount(equal.length))}</p>` : nothing,
-  ];
-}
-
-/**
- * Shows in what two entries differ. Without `content` in the second, it leaves the texts out.
- * @param {Partial<Entry>} before @param {Partial<Entry>} after @param {{beforeLabel: string, afterLabel: string}} labels
- */
-export function entryDiff(before, after, labels) {
-  const fields = DETAILS.filter(field => (before[field] ?? '') !== (after[field] ?? ''));
-  return [
-    fields.length
-      ? table(fields, [
-          {title: t('entries.field'), cell: field => t(`entryField.${field}`)},
-          {title: labels.beforeLabel, cell: field => before[field] || '—'},
-          {title: labels.afterLabel, cell: field => after[field] || '—'},
-        ])
-      : nothing,
-    after.content === undefined ? nothing : sideBySide(before.content ?? '', after.content, labels),
   ];
 }

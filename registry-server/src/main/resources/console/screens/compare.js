@@ -5,9 +5,10 @@ import {propose} from '../action.js';
 import {html, nothing} from '../lit.js';
 import {once, refresh} from '../live.js';
 import {NAMESPACES, namespaceName} from '../namespaces.js';
+import {comparison} from '../parts/changes.js';
 import {configurationTabs} from '../parts/configuration-tabs.js';
 import {ABSENT, audience, configPermission, entryKey, guard, republish} from '../parts/editor.js';
-import {PAGE_SIZE, entryCount, entryDiff, fieldNames, listableNamespaces} from '../parts/entries.js';
+import {PAGE_SIZE, entryCount, fieldNames, listableNamespaces} from '../parts/entries.js';
 import {mayChange, nameKey, tally, wrapping} from '../parts/entries.js';
 import {chosenNamespace, here, link, route} from '../route.js';
 import {t} from '../text.js';
@@ -46,12 +47,12 @@ function overview(namespaceId, other) {
       choice('other', t('compare.with', namespaceName(namespaceId)), [['', t('entries.choose')], ...others]),
       other ? [filter('search', t('search'), t('entries.searchHint')), filter('group', t('group'))] : nothing,
     ),
-    other ? comparison(namespaceId, other) : html`<p class="empty">${t('compare.chooseFirst')}</p>`,
+    other ? differences(namespaceId, other) : html`<p class="empty">${t('compare.chooseFirst')}</p>`,
   ];
 }
 
 /** @param {string} namespaceId @param {string} other */
-function comparison(namespaceId, other) {
+function differences(namespaceId, other) {
   const {search, group, state, pageNo} = route().params;
   const path = 'admin/cs/config/compare';
   const both = {namespaceId, otherNamespaceId: other, pageSize: PAGE_SIZE};
@@ -130,13 +131,12 @@ function read(name, namespaceId) {
   return result.failure?.status === 404 ? {data: {namespaceId, ...name}} : result;
 }
 
+/** @param {Side} side */
+const stored = side => (side.id ? /** @type {Entry} */ (side) : null);
+
 /** @param {Side} before @param {Side} after */
 const diff = (before, after) =>
-  entryDiff(
-    before,
-    {content: '', ...after},
-    {beforeLabel: namespaceName(before.namespaceId), afterLabel: namespaceName(after.namespaceId)},
-  );
+  comparison(stored(before), stored(after), namespaceName(before.namespaceId), namespaceName(after.namespaceId));
 
 /** @param {Side} mine @param {Side} theirs */
 function sides(mine, theirs) {
@@ -172,10 +172,10 @@ function copy(source, target) {
     title: t('compare.copyTo', into),
     subject: source.dataId,
     need: configPermission('operate', target),
-    guard: guard(entry, target.id ? /** @type {Entry} */ (target) : null),
+    guard: guard(entry, stored(target)),
     effect: () => [
       html`<p>${t(target.id ? 'compare.replaces' : 'compare.creates', into)}</p>`,
-      entryDiff(target, source, {beforeLabel: t('compare.now', into), afterLabel: t('compare.afterwards')}),
+      comparison(stored(target), entry, t('compare.now', into), t('compare.afterwards')),
       audience(entry),
     ],
     calls: () => ({...call, params: {...call.params, clearAppName}}),

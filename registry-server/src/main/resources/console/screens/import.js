@@ -1,12 +1,14 @@
 /** @import {Call, Result} from '../types.js' */
+/** @import {Entry} from '../types/entry.js' */
 /** @import {Changed, ImportReport, Name, Preview} from '../types/entries.js' */
 import {announce, openDialog, propose} from '../action.js';
 import {send} from '../api.js';
 import {html, nothing, render} from '../lit.js';
 import {once} from '../live.js';
 import {namespaceName} from '../namespaces.js';
+import {comparison} from '../parts/changes.js';
 import {configPermission, entryKey} from '../parts/editor.js';
-import {entryDiff, fieldNames, mayChange, nameKey, pageOf, policyEffect, policyField} from '../parts/entries.js';
+import {fieldNames, mayChange, nameKey, pageOf, policyEffect, policyField} from '../parts/entries.js';
 import {tally, wrapping, written} from '../parts/entries.js';
 import {chosenNamespace, here, link, redraw, route} from '../route.js';
 import {t} from '../text.js';
@@ -164,14 +166,23 @@ function entries(rows, kind) {
 function showChange(row) {
   const key = entryKey({...row, namespaceId: chosenNamespace()});
   const dialog = openDialog(t('differences'));
-  const labels = {beforeLabel: t('import.stored'), afterLabel: t('import.inArchive')};
+  /** @param {Entry} stored */
+  function changes(stored) {
+    const [details, texts] = comparison(
+      stored,
+      {...stored, ...row.imported},
+      t('import.stored'),
+      t('import.inArchive'),
+    );
+    return [details, row.imported.content === undefined ? nothing : texts];
+  }
   const omitted = row.differences.includes('content') && row.imported.content === undefined;
   const draw = () =>
     render(
       html`<form method="dialog">
         <h2>${row.dataId} <span>${row.groupName}</span></h2>
         <p>${t('entries.differsIn')} ${fieldNames(row.differences)}</p>
-        ${loaded(once('admin/cs/config', key), entry => entryDiff(entry, row.imported, labels), configPermission('discover', key))}
+        ${loaded(once('admin/cs/config', key), changes, configPermission('discover', key))}
         ${omitted ? notice('plain', t('import.noDiff')) : nothing}
         <div class="tools"><button>${t('close')}</button></div>
       </form>`,

@@ -29,7 +29,6 @@ export default {
     'While the history keeps them, you can restore single entries under Deleted, or all under Point in time.',
   'entries.deleted': 'Deleted {0}.',
   'entries.restore': 'Restore…',
-  'entries.field': 'Property',
   'entries.differsIn': 'Differs in',
   'entryField.content': 'Text',
   'entryField.type': 'Type',

@@ -28,7 +28,6 @@ export default {
   'entries.wayBack': '只要历史版本仍在保留期内，就可以在“已删除”中逐个恢复，或用“按时间点恢复”全部找回。',
   'entries.deleted': '已删除 {0}。',
   'entries.restore': '恢复…',
-  'entries.field': '属性',
   'entries.differsIn': '差异项',
   'entryField.content': '内容',
   'entryField.type': '类型',
