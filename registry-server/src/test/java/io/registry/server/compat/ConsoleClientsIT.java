@@ -70,7 +70,7 @@ class ConsoleClientsIT {
             await(tab, "127.0.0.14", "Heartbeat timed out");
 
             search(tab, "127.0.0.13").click("What happened").sees("Newest first");
-            tab.seesRow("DELETE /v3/admin/ns/instance", service).seesRow("DELETE /v3/admin/ns/instance", "nacos");
+            tab.seesRow("Deregister instance", service).seesRow("Deregister instance", "nacos");
         }
     }
 
