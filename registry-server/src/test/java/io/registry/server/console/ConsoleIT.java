@@ -11,27 +11,21 @@ import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The frame of the console and the screens about the whole cluster in Chromium, on a cluster in report mode. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class ConsoleIT {
+class ConsoleIT extends BrowserSuite {
     private static final String ENTRY = "groupName=DEFAULT_GROUP&dataId=orders.yaml";
     private static final String TEXT = "pool:\r\n  size: 20\r\n  timeout: 2s\r\ncurrency: EUR\r\n";
 
@@ -39,20 +33,15 @@ class ConsoleIT {
     private static final int DESKTOP = 1280;
     private static final int PHONE = 390;
 
-    private final Deque<Runnable> closers = new ArrayDeque<>();
-    private Chromium chromium;
     private TestCluster cluster;
     private AdminApi api;
 
-    /** Logged in as the administrator, and shared because a new profile is expensive. */
+    /** Logged in as the administrator. */
     private Tab tab;
 
     @BeforeAll
     void start() {
-        chromium = Chromium.launch();
-        closers.push(chromium::close);
-        cluster = TestCluster.start(3, "--registry.access.mode=report");
-        closers.push(cluster::close);
+        cluster = closedAfterAll(TestCluster.start(3, "--registry.access.mode=report"));
         cluster.nodes().forEach(AdminApi::of);
         api = AdminApi.of(cluster.node(1));
         api.call("POST", "admin/cs/config?type=yaml&appName=orders&" + ENTRY + "&content=" + AdminApi.encode(TEXT));
@@ -76,31 +65,12 @@ class ConsoleIT {
         api.call("POST", "admin/cs/config?type=yaml&content=a&namespaceId=" + EUROPE + "&" + ENTRY);
         api.register("legacy-erp", "127.0.1.9", "&healthy=false&namespaceId=" + EUROPE);
         api.reader("billing", "public:*:naming/orders").get("admin/cs/config?" + ENTRY);
-        tab = chromium.open(cluster.node(0), "en", "now");
+        tab = openSharedTab(cluster.node(0), "now");
         tab.logIn("nacos", Administrator.PASSWORD).sees("Log out");
     }
 
     private Application application(String name, String ip) {
-        Application application = Application.connect(api, name, ip);
-        closers.push(application::close);
-        return application;
-    }
-
-    /** The undo of an earlier test must not be mistaken for this one's. */
-    @BeforeEach
-    void dismissOutcome() {
-        tab.page().locator(".toast button:last-child").all().forEach(button -> button.click());
-    }
-
-    @AfterAll
-    void stop() {
-        try {
-            if (tab != null) {
-                tab.close();
-            }
-        } finally {
-            closers.forEach(Runnable::run);
-        }
+        return closedAfterAll(Application.connect(api, name, ip));
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.registry.server.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertAll;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
@@ -16,30 +15,24 @@ import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** The editor and the versions of entries in Chromium, for a user with rights on one namespace. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class EditorIT {
+class EditorIT extends BrowserSuite {
     private static final String USER = "alice";
     private static final String NAMESPACE = "staging";
     private static final String GROUP = "DEFAULT_GROUP";
 
-    private final Deque<Runnable> closers = new ArrayDeque<>();
     private TestServer server;
     private AdminApi api;
     private Entries entries;
@@ -48,23 +41,14 @@ class EditorIT {
 
     @BeforeAll
     void start() {
-        Chromium chromium = Chromium.launch();
-        closers.push(chromium::close);
-        server = TestServer.start("--registry.access.mode=required");
-        closers.push(server::close);
+        server = closedAfterAll(TestServer.start("--registry.access.mode=required"));
         api = AdminApi.of(server);
         entries = new Entries(api);
         api.call("POST", "auth/user?username=" + USER + "&password=" + USER);
         api.call("POST", "auth/role?username=" + USER + "&role=" + USER);
         api.call("POST", "auth/permission?action=rw&role=" + USER + "&resource=" + NAMESPACE + ":*:*");
-        tab = chromium.open(server, "en", "deleted?namespaceId=" + NAMESPACE);
-        closers.push(tab::close);
+        tab = openSharedTab(server, "deleted?namespaceId=" + NAMESPACE);
         page = tab.logIn(USER, USER).sees("No deleted entry").page();
-    }
-
-    @AfterAll
-    void stop() {
-        assertAll(closers.stream().map(closer -> closer::run));
     }
 
     @Test

@@ -4,34 +4,25 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Download;
-import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.FilePayload;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 
 /** The screens about many configuration entries and about namespaces. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class EntriesIT {
+class EntriesIT extends BrowserSuite {
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
 
-    private final Deque<Runnable> closers = new ArrayDeque<>();
-    private Chromium chromium;
     private AdminApi api;
     private Entries entries;
 
@@ -42,30 +33,11 @@ class EntriesIT {
 
     @BeforeAll
     void start() {
-        chromium = Chromium.launch();
-        closers.push(chromium::close);
-        TestServer server = TestServer.start("--registry.access.mode=required");
-        closers.push(server::close);
+        TestServer server = closedAfterAll(TestServer.start("--registry.access.mode=required"));
         api = AdminApi.of(server);
         entries = new Entries(api);
-        tab = chromium.open(server, "en", "configuration");
+        tab = openSharedTab(server, "configuration");
         page = tab.logIn("nacos", Administrator.PASSWORD).sees("Log out").page();
-    }
-
-    @BeforeEach
-    void dismissOutcome() {
-        page.locator(".toast button:last-child").all().forEach(Locator::click);
-    }
-
-    @AfterAll
-    void stop() {
-        try {
-            if (tab != null) {
-                tab.close();
-            }
-        } finally {
-            closers.forEach(Runnable::run);
-        }
     }
 
     @Test

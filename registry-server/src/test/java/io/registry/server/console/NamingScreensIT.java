@@ -10,55 +10,27 @@ import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Objects;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 
 /** Services, their instances and who calls whom, in Chromium. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class NamingScreensIT {
+class NamingScreensIT extends BrowserSuite {
 
-    private final Deque<Runnable> closers = new ArrayDeque<>();
     private AdminApi api;
     private Tab tab;
 
     @BeforeAll
     void start() {
-        Chromium chromium = Chromium.launch();
-        closers.push(chromium::close);
-        TestServer server = TestServer.start(
+        TestServer server = closedAfterAll(TestServer.start(
                 "--registry.health-check.networks=127.7.0.0/16",
                 "--registry.override.incarnation-gap=1s",
-                "--registry.empty-service.expire-after=1s");
-        closers.push(server::close);
+                "--registry.empty-service.expire-after=1s"));
         api = AdminApi.of(server);
-        tab = chromium.open(server, "en", "services?login=true");
+        tab = openSharedTab(server, "services?login=true");
         tab.logIn("nacos", Administrator.PASSWORD).sees("Create service");
-    }
-
-    /** The undo or the open dialog of an earlier test must not disturb this one. */
-    @BeforeEach
-    void tidy() {
-        tab.page().evaluate("document.querySelector('dialog')?.close()");
-        tab.page().locator(".toast button:last-child").all().forEach(Locator::click);
-    }
-
-    @AfterAll
-    void stop() {
-        try {
-            if (tab != null) {
-                tab.close();
-            }
-        } finally {
-            closers.forEach(Runnable::run);
-        }
     }
 
     @Test
