@@ -84,10 +84,14 @@ export function command(calls) {
     : nothing;
 }
 
+/** A browser would wrap a line between the hyphen and the name of an option. @param {string} text */
+const withWholeOptions = text =>
+  text.split(/( --?[a-zA-Z][\w-]{0,20})/).map((part, i) => (i % 2 ? html`${' '}<span>${part.slice(1)}</span>` : part));
+
 /** @param {string} text */
 export const copyable = text =>
   html`<div class="copyable">
-    <pre>${text}</pre>
+    <pre>${withWholeOptions(text)}</pre>
     <button type="button" aria-label=${t('copy')} title=${t('copy')} @click=${copy}>
       ${icon('copy')}${icon('check')}
     </button>

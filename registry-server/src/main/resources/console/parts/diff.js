@@ -1,5 +1,5 @@
 // Two texts side by side. Equal lines are folded, and what is shown is bounded.
-import {html, render} from '../lit.js';
+import {html, nothing, render} from '../lit.js';
 import {language, t} from '../text.js';
 import {button} from '../ui.js';
 import {align} from './align.js';
@@ -82,8 +82,8 @@ function show({before, after, beforeLabel, afterLabel}, host) {
     render(
       html`<div tabindex="0" role="group" aria-label=${t('comparison', beforeLabel, afterLabel)}>
         <div class="sides">
-          <p>${beforeLabel} <b class="bad">−${removed}</b></p>
-          <p>${afterLabel} <b class="good">+${added}</b></p>
+          <p>${beforeLabel} ${removed ? html`<b class="bad">−${removed}</b>` : nothing}</p>
+          <p>${afterLabel} ${added ? html`<b class="good">+${added}</b>` : nothing}</p>
         </div>
         ${rows}
       </div>`,

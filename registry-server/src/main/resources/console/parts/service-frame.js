@@ -54,8 +54,11 @@ export function serviceHeading(service, summary, tab) {
 }
 
 /** @param {Service} service @returns {[string, string][]} */
-export const serviceTrail = ({namespaceId, groupName}) => [
+const serviceTrail = ({namespaceId, groupName}) => [
   [t('services'), link('services', {namespaceId: ''})],
   [namespaceName(namespaceId), link('services', {namespaceId})],
   [groupName, link('services', {namespaceId, search: groupName})],
 ];
+
+/** The breadcrumbs of another screen about a service. @param {Service} service @returns {[string, string][]} */
+export const trailThrough = service => [...serviceTrail(service), [service.serviceName, link('service', service)]];

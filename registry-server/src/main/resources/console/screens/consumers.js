@@ -1,9 +1,9 @@
 /** @import {Params} from '../types.js' */
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
-import {serviceTrail} from '../parts/service-frame.js';
+import {trailThrough} from '../parts/service-frame.js';
 import {subscriptionTable} from '../parts/subscriptions.js';
-import {chosenAddress, chosenService, link, listing, route} from '../route.js';
+import {chosenAddress, chosenService, listing, route} from '../route.js';
 import {session} from '../session.js';
 import {t, term} from '../text.js';
 import {
@@ -29,12 +29,7 @@ export function view() {
   const found = watch('admin/ns/consumers', {...chosen, behind}, listing());
   const explainable = service && ip && port;
   return [
-    heading(
-      t('consumers'),
-      t('consumersLead'),
-      nothing,
-      service && [...serviceTrail(service), [service.serviceName, link('service', service)]],
-    ),
+    heading(t('consumers'), t('consumersLead'), nothing, service && trailThrough(service)),
     filters(
       filter('search', t('search')),
       filter('consumer', t('consumerFilter')),

@@ -20,7 +20,7 @@ import {
 import {mayChange} from '../parts/entries.js';
 import {linesOf} from '../parts/line-ends.js';
 import {link, listing} from '../route.js';
-import {t} from '../text.js';
+import {t, term} from '../text.js';
 import {
   addressLink,
   ago,
@@ -53,7 +53,7 @@ export function view() {
       place(key),
       data && mayChange(key)
         ? [
-            button([icon('remove'), t('remove')], () => remove(data)),
+            button([icon('remove'), t('entries.delete')], () => remove(data)),
             linkButton([icon('edit'), t('edit')], link('edit', key), 'primary'),
           ]
         : nothing,
@@ -124,7 +124,7 @@ function listeners(key, need) {
             {
               title: t('application'),
               sort: 'application',
-              cell: row => html`${row.application}<small>${row.protocol}</small>`,
+              cell: row => html`${row.application}<small>${term('protocol', row.protocol)}</small>`,
             },
             {title: t('address'), sort: 'address', cell: addressLink},
             {
@@ -147,7 +147,7 @@ function listeners(key, need) {
 /** @param {Entry} entry */
 function remove(entry) {
   propose({
-    title: t('remove'),
+    title: t('entries.delete'),
     subject: entry.dataId,
     need: configPermission('operate', entry),
     dangerous: true,

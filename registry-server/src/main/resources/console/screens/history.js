@@ -2,7 +2,8 @@
 import {html, nothing} from '../lit.js';
 import {connection, once, watch} from '../live.js';
 import {audit, eventTable} from '../parts/events.js';
-import {chosenAddress, chosenService, here, link, route} from '../route.js';
+import {trailThrough} from '../parts/service-frame.js';
+import {chosenAddress, chosenService, here, route} from '../route.js';
 import {t, term, time} from '../text.js';
 import {
   addressLink,
@@ -55,7 +56,7 @@ export function view() {
   /** @type {[string, string][]} */
   const kinds = KINDS.map(each => [each, term('kind', each)]);
   return [
-    heading(t('history'), t('historyLead'), nothing, service && serviceTrail(service)),
+    heading(t('history'), t('historyLead'), nothing, service && trailThrough(service)),
     filters(
       filter('search', t('search')),
       serviceFilters(),
@@ -82,12 +83,6 @@ export function view() {
     audit() ? nothing : html`<p class="footnote">${t('callersHidden')}</p>`,
   ];
 }
-
-/** @param {Service} service @returns {[string, string][]} */
-const serviceTrail = service => [
-  [t('services'), link('services')],
-  [service.serviceName, link('service', service)],
-];
 
 let nowMillis = Date.now();
 

@@ -12,6 +12,8 @@ export default {
   listenersUnknown: 'The listeners could not be listed. They get this change at once.',
   noEntry: 'This entry does not exist.',
   restInEditor: '{0} more characters follow. The editor shows the whole text.',
+  'protocol.grpc': 'gRPC',
+  'protocol.http': 'HTTP',
   removeEntryEffect:
     'Applications lose the text. You can restore it from the deleted entries while its versions are kept.',
 

@@ -12,6 +12,8 @@ export default {
   listenersUnknown: '无法列出监听者。它们将立即收到此变更。',
   noEntry: '该配置不存在。',
   restInEditor: '其后还有 {0} 个字符，可在编辑器中查看全文。',
+  'protocol.grpc': 'gRPC',
+  'protocol.http': 'HTTP',
   removeEntryEffect: '应用将失去此配置。在历史版本的保留期内，可从已删除的配置中恢复。',
 
   // Comparison

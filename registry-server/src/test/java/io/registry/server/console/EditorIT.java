@@ -276,7 +276,7 @@ class EditorIT extends BrowserSuite {
         store("gone", "old");
         long before = Long.parseLong(stored("gone", "modifyTime"));
         Await.until("the clock advances", AdminApi.WAIT, () -> System.currentTimeMillis() > before);
-        tab.go(link("entry", "gone")).sees("old").click("Remove").confirm().sees("This entry does not exist.");
+        tab.go(link("entry", "gone")).sees("old").click("Delete").confirm().sees("This entry does not exist.");
         tab.go("deleted?namespaceId=" + NAMESPACE).seesRow("gone", USER).checkAccessibility("deleted");
         tab.row("gone").getByText("Restore").click();
         confirm("gone");
