@@ -81,7 +81,9 @@ class BoundsIT {
         rows.put("Time for an HTTP request to arrive", shownBy("HttpCapacityTest"));
         rows.put("HTTP request body", shownBy("NodeLimitsWireTest"));
         rows.put("HTTP request buffers", shownBy("ApiServletTest"));
-        rows.put("HTTP response buffers", holds(12, 80, "responses in flight: \\d+ bytes", this::unread));
+        rows.put(
+                "HTTP response buffers",
+                holds(12, 80, "responses in flight: \\d+ bytes", keepingRefusal(this::unread)));
         rows.put("Page with all instances", holds(8, 50, "this page: more than \\d+", i -> page("500")));
         rows.put("List of service names or clients", shownBy("ListsOfEverythingTest"));
         rows.put("Admin list of a cluster's instances", shownBy("ListsOfEverythingTest"));
@@ -209,6 +211,18 @@ class BoundsIT {
                             .text())
                     .contains("10.0.0.1");
             assertThat(server.log()).doesNotContain("OutOfMemoryError");
+        };
+    }
+
+    /** Stalled responses time out and make room again, so on a slow machine the last call need not be the refused one. */
+    private static Call keepingRefusal(Call call) {
+        List<Reply> refusals = new ArrayList<>();
+        return number -> {
+            Reply reply = call.make(number);
+            if (!reply.text().startsWith("HTTP/1.1 200")) {
+                refusals.add(reply);
+            }
+            return refusals.isEmpty() ? reply : refusals.get(refusals.size() - 1);
         };
     }
 
