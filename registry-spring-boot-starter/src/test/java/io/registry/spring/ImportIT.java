@@ -45,6 +45,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.env.StandardEnvironment;
 
 /** Applications without a web server that import entries of a real registry. */
 class ImportIT {
@@ -156,6 +157,10 @@ class ImportIT {
         }
         SpringApplication application = new SpringApplication(Application.class);
         application.setWebApplicationType(WebApplicationType.NONE);
+        // The machine's variables would override imported properties of the same name.
+        StandardEnvironment environment = new StandardEnvironment();
+        environment.getPropertySources().remove(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME);
+        application.setEnvironment(environment);
         application.addInitializers(context -> logs.attach());
         setup.accept(application);
         ConfigurableApplicationContext context = application.run(all.entrySet().stream()
