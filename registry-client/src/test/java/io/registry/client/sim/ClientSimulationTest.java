@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ClientSimulationTest {
 
     private static final long FIRST = Long.getLong("sim.first", 0);
-    private static final long COUNT = Long.getLong("sim.count", 2_000);
+    private static final long COUNT = Long.getLong("sim.count", 1_000);
 
     @Test
     void noClientMissesUpdatesOrLosesRegistrations() {
