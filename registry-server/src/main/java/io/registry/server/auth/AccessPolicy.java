@@ -215,8 +215,12 @@ public final class AccessPolicy {
 
     /** Returns whether a list may show all configuration entries of a namespace to a caller. */
     public boolean mayListEntries(Principal caller, String namespace) {
-        return !clientsMustLogIn()
-                || allows(caller, Rule.DISCOVER, new Resource(namespace, Resource.ALL, Resource.ALL, true));
+        return mayRead(caller, new Resource(namespace, Resource.ALL, Resource.ALL, true));
+    }
+
+    /** Returns whether a list may show what a client could read with the caller's permissions. */
+    public boolean mayRead(Principal caller, Resource resource) {
+        return !clientsMustLogIn() || allows(caller, Rule.DISCOVER, resource);
     }
 
     /** Returns whether clients must log in and hold permissions. */

@@ -1,5 +1,6 @@
 /**
- * The current problems of this member and of the cluster, each with its cause and remedy.
+ * The current problems of this member and of the cluster, each with its cause and remedy; and what else explains
+ * an incident: recent changes and the results of health checks.
  */
 @NullMarked
 package io.registry.server.diagnostics;

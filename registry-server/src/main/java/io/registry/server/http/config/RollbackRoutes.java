@@ -22,7 +22,6 @@ import io.registry.server.http.Response;
 import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -61,10 +60,9 @@ final class RollbackRoutes {
             .orElse(false);
 
     /** Filters of other calls. Ignoring one would take back more than the caller means to. */
-    private static final List<Param<String>> FILTERS = Stream.of("dataId", "group", "groupName")
-            .map(name -> Param.text(name, "Not offered: any value is rejected.")
-                    .where(value -> false, "none, since this call is about a whole namespace"))
-            .toList();
+    private static final Param<?>[] FILTERS = Stream.of("dataId", "group", "groupName")
+            .map(name -> Param.text(name, "Not offered: any value is rejected."))
+            .toArray(Param<?>[]::new);
 
     private static final Subject REWOUND = call -> Resource.of(
             new ConfigKey(Objects.requireNonNullElse(call.params().get(NAMESPACE_ID), ""), Resource.ALL, Resource.ALL));
@@ -94,7 +92,7 @@ final class RollbackRoutes {
                                         "Lists the last version of each deleted entry of a namespace, the newest first.",
                                         routes.limited(this::deleted))
                                 .params(ConfigParams.NAMESPACE, VersionRoutes.PAGING)
-                                .params(FILTERS.toArray(Param<?>[]::new))
+                                .params(FILTERS)
                                 .returns(Page.class, VersionRow.class))
                 .with(Access.discover(REWOUND))
                 .get(
@@ -103,7 +101,7 @@ final class RollbackRoutes {
                                         "Shows what taking a namespace back to a point in time would do.",
                                         routes.limited(this::preview))
                                 .params(NAMESPACE, AT, VersionRoutes.PAGING)
-                                .params(FILTERS.toArray(Param<?>[]::new))
+                                .params(FILTERS)
                                 .returns(RewindReport.class))
                 .with(Access.configure(REWOUND))
                 .post(
@@ -112,7 +110,7 @@ final class RollbackRoutes {
                                         "Takes all entries of a namespace back to a point in time, atomically.",
                                         routes.limited(withConflicts(this::rewind)))
                                 .params(NAMESPACE, AT, TOKEN, EVEN_IF_INCOMPLETE)
-                                .params(FILTERS.toArray(Param<?>[]::new))
+                                .params(FILTERS)
                                 .returns(RewindReport.class));
     }
 
@@ -134,7 +132,7 @@ final class RollbackRoutes {
     }
 
     private static Params unfiltered(HttpCall call) {
-        FILTERS.forEach(call.params()::get);
+        call.params().refuse("none, since this call is about a whole namespace", FILTERS);
         return call.params();
     }
 

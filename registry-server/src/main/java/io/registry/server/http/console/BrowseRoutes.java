@@ -5,7 +5,6 @@ import io.registry.api.model.ServiceKey;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Principal;
 import io.registry.server.auth.Resource;
-import io.registry.server.auth.Rule;
 import io.registry.server.core.LocalState;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.ServiceMetadata;
@@ -248,7 +247,7 @@ final class BrowseRoutes {
     private List<EntryName> entries(SearchTerms search, Principal caller) {
         return store.state().configuration().keySet().stream()
                 .filter(key -> search.match(key.dataId()))
-                .filter(key -> !policy.clientsMustLogIn() || policy.allows(caller, Rule.DISCOVER, Resource.of(key)))
+                .filter(key -> policy.mayRead(caller, Resource.of(key)))
                 .sorted(Comparator.comparingInt(key -> key.dataId().length()))
                 .limit(HITS_MAX)
                 .map(key -> new EntryName(key.namespace(), key.group(), key.dataId()))

@@ -36,7 +36,6 @@ public final class ConsoleFeature implements Feature {
             "/v3/admin/cs/config/list",
             "/v3/admin/cs/history/list",
             "/v3/admin/cs/history/deleted",
-            "/v3/admin/core/namespace/list",
             "/v3/auth/user/list",
             "/v3/auth/role/list",
             "/v3/auth/permission/list",
