@@ -52,7 +52,7 @@ export function may(action, area, {namespaceId, groupName, serviceName, dataId} 
 }
 
 /** Whether the user may see anything in a namespace, or in any. @param {Area} area @param {string} [namespaceId] */
-export const seesAny = (area, namespaceId) =>
+const seesAny = (area, namespaceId) =>
   held('discover', area).some(grant => !namespaceId || fits(grant.namespaceId, namespaceId));
 
 /** Whether the screen behind a link has anything to show to the user. @param {string} target */

@@ -78,3 +78,8 @@ export function duration(millis) {
   if (hours >= 24) return t('daysAndHours', Math.floor(hours / 24), hours % 24);
   return hours ? t('hoursAndMinutes', hours, minutes % 60) : t('minutesOnly', minutes);
 }
+
+/** Returns the value of a `datetime-local` field, or nothing for an invalid time. @param {number} millis */
+export function localTime(millis) {
+  return new Date(millis - new Date(millis).getTimezoneOffset() * 60_000).toJSON()?.slice(0, 19) ?? '';
+}

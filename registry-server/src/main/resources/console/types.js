@@ -45,8 +45,6 @@
  *     instances: Page<{ip: string, port: number, clusterName: string, clientId: string, healthy?: boolean}>},
  *   'admin/core/state/summary': Figures & {members: Member[], activity: Activity},
  *   'admin/core/state/problems': Problem[],
- *   'admin/core/namespace/list': {namespace: string, namespaceShowName: string, namespaceDesc?: string,
- *     configCount: number, type: number}[],
  *   'admin/core/cluster/distro/service/verify': {equal: boolean, differences: number,
  *     members: {address: string, records?: number, reason?: string}[]},
  *   'admin/core/access/mode': {clients: string, loginRequired: boolean},

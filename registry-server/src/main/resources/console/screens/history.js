@@ -4,7 +4,7 @@ import {connection, once, watch} from '../live.js';
 import {audit, eventTable} from '../parts/events.js';
 import {trailThrough} from '../parts/service-frame.js';
 import {chosenAddress, chosenService, here, route} from '../route.js';
-import {t, term, time} from '../text.js';
+import {localTime, t, term, time} from '../text.js';
 import {
   addressLink,
   badge,
@@ -116,8 +116,6 @@ function periodFilter() {
 
 /** A field for a time in the browser's zone. @param {string} name @param {string} label */
 function instant(name, label) {
-  const date = new Date(Number(filterValue(name) || NaN));
-  const local = new Date(date.getTime() - date.getTimezoneOffset() * MINUTE).toJSON()?.slice(0, 19);
   /** @param {Event} event */
   function changed(event) {
     const {value, validity} = /** @type {HTMLInputElement} */ (event.target);
@@ -129,7 +127,7 @@ function instant(name, label) {
       step="1"
       min="2000-01-01T00:00"
       max="9999-01-01T00:00"
-      .value=${local ?? ''}
+      .value=${localTime(Number(filterValue(name) || NaN))}
       @change=${changed}
   /></label>`;
 }

@@ -10,7 +10,7 @@ import {configurationTabs} from '../parts/configuration-tabs.js';
 import {configPermission, followEntry} from '../parts/editor.js';
 import {mayChange} from '../parts/entries.js';
 import {chosenNamespace, here, link, redraw, route} from '../route.js';
-import {t, time} from '../text.js';
+import {localTime, t, time} from '../text.js';
 import {badge, button, card, heading, icon, loaded, notice, pager, table, valueOf} from '../ui.js';
 
 const PATH = 'admin/cs/history/rewind';
@@ -41,7 +41,6 @@ export function view() {
 
 /** @param {number} atMillis */
 function timeField(atMillis) {
-  const local = new Date(atMillis - new Date(atMillis).getTimezoneOffset() * MINUTE).toJSON()?.slice(0, 19) ?? '';
   /** @param {number} millis */
   function choose(millis) {
     // A date that is being typed passes through the first centuries.
@@ -54,7 +53,7 @@ function timeField(atMillis) {
       >${t('pointInTime')}<input
         type="datetime-local"
         step="1"
-        .value=${local}
+        .value=${localTime(atMillis)}
         @change=${(/** @type {Event} */ event) => choose(new Date(valueOf(event)).getTime())}
     /></label>
     ${PRESETS.map(([label, millis]) => button(t(label), () => choose(Date.now() - millis)))}
