@@ -81,10 +81,9 @@
       <artifactId>ratis-metrics-default</artifactId>
     </dependency>
     <dependency>
-      <!-- Its tests need a server. -->
+      <!-- The mirror is a client of the other side. Its tests that need a server are in this module too. -->
       <groupId>io.registry</groupId>
       <artifactId>registry-client</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <!-- Makes the image of docker/ and runs it, where a Docker engine answers. -->
