@@ -1,16 +1,13 @@
 package io.registry.server.cli;
 
+import io.registry.server.nacos.Reasons;
 import java.io.Console;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpTimeoutException;
-import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -119,32 +116,7 @@ record AdminClient(URI base, String user, @Nullable String authorization) {
 
     CommandFailure unreachable(Throwable failure) {
         String port = base.getPort() < 0 ? "; without a port, it is that of " + base.getScheme() + ", not 8848" : "";
-        return new CommandFailure("no answer from " + base + ": " + reason(failure)
+        return new CommandFailure("no answer from " + base + ": " + Reasons.ofSilence(failure)
                 + " (expected: the HTTP port of a running server in --server" + port + ")");
-    }
-
-    /** Most exceptions of the JDK's client have no message. */
-    private static String reason(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof UnresolvedAddressException) {
-                return "unknown host";
-            }
-            if (cause instanceof GeneralSecurityException) {
-                return "its certificate is not accepted: " + cause.getMessage()
-                        + "; name a trust store with java -Djavax.net.ssl.trustStore=FILE";
-            }
-        }
-        if (failure instanceof HttpTimeoutException) {
-            return "timed out";
-        }
-        if (failure instanceof ConnectException) {
-            return "cannot connect";
-        }
-        String message = failure.getMessage();
-        if (message == null) {
-            return "the connection was closed";
-        }
-        // The message then quotes what was received.
-        return message.contains("status line") ? "not HTTP/1.1; it may be the gRPC port" : message;
     }
 }
