@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -79,10 +80,15 @@ public final class ProblemWatch {
         this.loop = loop;
         this.clock = clock;
         this.blockingExecutor = blockingExecutor;
-        this.sources = List.copyOf(sources);
+        this.sources = new CopyOnWriteArrayList<>(sources);
         this.blocking = List.copyOf(blocking);
         this.hanging = hanging;
         this.stuck = stuck;
+    }
+
+    /** Adds a source that runs on the loop. */
+    public void add(ProblemSource source) {
+        sources.add(source);
     }
 
     /** Polls now and then periodically. */

@@ -68,8 +68,9 @@ class ConsoleTextsTest {
 
     private static Map<String, Set<String>> valuesByReason() throws IOException {
         Map<String, Set<String>> reasons = new TreeMap<>();
-        for (String source : sources(SERVER.resolve("boot"), SERVER.resolve("diagnostics"))) {
-            if (source.contains("new Problem(")) {
+        for (String source : sources(SERVER)) {
+            // The package cluster only copies and decodes problems.
+            if (source.contains("new Problem(") && !source.startsWith("package io.registry.server.cluster;")) {
                 assertThat(source.split("\\.because\\(", -1))
                         .as("a reason for each problem")
                         .hasSameSizeAs(source.split("new Problem\\(", -1));
@@ -96,13 +97,11 @@ class ConsoleTextsTest {
         return pattern.matcher(text).results().map(each -> each.group(1)).collect(Collectors.toSet());
     }
 
-    private static List<String> sources(Path... directories) throws IOException {
+    private static List<String> sources(Path directory) throws IOException {
         List<String> sources = new ArrayList<>();
-        for (Path directory : directories) {
-            try (Stream<Path> files = Files.list(directory)) {
-                for (Path file : files.toList()) {
-                    sources.add(Files.readString(file));
-                }
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                sources.add(Files.readString(file));
             }
         }
         return sources;
