@@ -149,7 +149,7 @@ class ArchitectureTest {
                 onlyIn("org.springframework..", "boot..", "auth.."),
                 onlyIn("io.grpc..", "grpc..", "health..", "cluster.peer..", "net.."),
                 onlyIn("jakarta.servlet..", "http..", "cluster.peer.http..", "boot.."),
-                onlyIn("tools.jackson..", "http..", "cli..", "syntax"),
+                onlyIn("tools.jackson..", "http..", "cli..", "nacos", "syntax"),
                 onlyIn("io.micrometer..", "metrics..", "boot.."),
                 onlyIn("org.apache.ratis..", "raft.."),
                 onlyIn(SERVER + "raft..", "raft..", "boot..", "cli.."),
