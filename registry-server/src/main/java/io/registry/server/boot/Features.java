@@ -1,6 +1,7 @@
 package io.registry.server.boot;
 
 import io.registry.server.core.event.RegistryEvent;
+import io.registry.server.diagnostics.ProblemWatch;
 import io.registry.server.feature.Feature;
 import io.registry.server.http.Routes;
 import io.registry.server.metrics.Meters;
@@ -25,12 +26,13 @@ final class Features {
         running = new ArrayDeque<>(all);
     }
 
-    /** Collects their routes and metrics, and returns their subscribers of events. */
-    List<Consumer<RegistryEvent>> wire(Routes routes, Meters meters) {
+    /** Collects their routes, metrics and problems, and returns their subscribers of events. */
+    List<Consumer<RegistryEvent>> wire(Routes routes, Meters meters, ProblemWatch problems) {
         List<Consumer<RegistryEvent>> subscribers = new ArrayList<>();
         for (Feature feature : all) {
             feature.routes(routes);
             feature.meters(meters);
+            problems.add(feature::problems);
             subscribers.add(feature::onEvent);
         }
         return subscribers;

@@ -331,7 +331,7 @@ final class RegistryNode {
         InstanceJournal journal = new InstanceJournal(loop, threads.disk()::execute);
         List<Consumer<RegistryEvent>> listeners =
                 new ArrayList<>(List.of(journal, state.snapshot(), overrideExpiry, audit, unhealthy));
-        listeners.addAll(features.wire(routes, meters));
+        listeners.addAll(features.wire(routes, meters, problems));
         listeners.add(recent);
         core.connect(listeners);
         members.checkHandlers();

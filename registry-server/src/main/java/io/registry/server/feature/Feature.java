@@ -1,15 +1,17 @@
 package io.registry.server.feature;
 
+import io.registry.server.cluster.Problem;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.http.Routes;
 import io.registry.server.metrics.Meters;
 import java.io.IOException;
+import java.util.function.Consumer;
 
 /**
  * The entry class of a package that adds a protocol or an API. Its constructor builds the package's objects from a
  * {@link NodeContext}, and registers their calls with {@code Members}. The node lists its features by hand.
  *
- * <p><b>Threading</b>: {@link #onEvent} on the loop; the others one at a time.
+ * <p><b>Threading</b>: {@link #onEvent} and {@link #problems} on the loop; the others one at a time.
  */
 public interface Feature {
 
@@ -17,6 +19,9 @@ public interface Feature {
     default void routes(Routes routes) {}
 
     default void meters(Meters meters) {}
+
+    /** Reports what needs an operator's attention now. Called every few seconds; must not block. */
+    default void problems(Consumer<Problem> found) {}
 
     /** Called at the end of the turn that caused the event, after the pushes. Must not block. */
     default void onEvent(RegistryEvent event) {}
