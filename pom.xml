@@ -72,6 +72,7 @@
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <pcollections.version>5.0.0</pcollections.version>
+    <dnsjava.version>3.7.0</dnsjava.version>
     <jspecify.version>1.0.0</jspecify.version>
     <archunit.version>1.5.1</archunit.version>
     <picocli.version>4.7.7</picocli.version>
@@ -189,6 +190,11 @@
         <groupId>org.pcollections</groupId>
         <artifactId>pcollections</artifactId>
         <version>${pcollections.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dnsjava</groupId>
+        <artifactId>dnsjava</artifactId>
+        <version>${dnsjava.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.ratis</groupId>

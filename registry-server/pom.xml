@@ -72,6 +72,11 @@
       <artifactId>pcollections</artifactId>
     </dependency>
     <dependency>
+      <!-- Reads and writes DNS messages. Its resolver provider hands the JVM's own resolver back. -->
+      <groupId>dnsjava</groupId>
+      <artifactId>dnsjava</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
     </dependency>
