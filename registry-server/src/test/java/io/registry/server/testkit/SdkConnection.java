@@ -49,12 +49,14 @@ public final class SdkConnection implements AutoCloseable {
 
     private static final String EMPTY = "{\"headers\":{},\"module\":\"internal\"}";
     private static final Duration ANSWER_MAX = Duration.ofSeconds(20);
-    private static final MethodDescriptor<byte[], byte[]> UNARY =
+    /** The method of requests. */
+    public static final MethodDescriptor<byte[], byte[]> UNARY =
             method(MethodDescriptor.MethodType.UNARY, "Request/request");
     // The same to the server. As a unary call gRPC would hold the message back until its end.
     private static final MethodDescriptor<byte[], byte[]> UNENDED =
             method(MethodDescriptor.MethodType.CLIENT_STREAMING, "Request/request");
-    private static final MethodDescriptor<byte[], byte[]> STREAM =
+    /** The method of the stream. */
+    public static final MethodDescriptor<byte[], byte[]> STREAM =
             method(MethodDescriptor.MethodType.BIDI_STREAMING, "BiRequestStream/requestBiStream");
 
     private final ManagedChannel channel;

@@ -1,0 +1,36 @@
+package io.registry.server.testkit.nacos;
+
+import io.grpc.ServerCall;
+import io.registry.server.testkit.Envelope;
+import java.util.HashMap;
+import java.util.Map;
+import tools.jackson.databind.node.ObjectNode;
+
+/** A connection that has sent its setup. */
+final class Client {
+
+    /** The clusters that it asked for, by service. */
+    final Map<Service, String> subscriptions = new HashMap<>();
+
+    private final ServerCall<byte[], byte[]> stream;
+    private int pushes;
+    private boolean orphan;
+
+    Client(ServerCall<byte[], byte[]> stream) {
+        this.stream = stream;
+    }
+
+    void push(String type, ObjectNode body) {
+        body.put("requestId", String.valueOf(++pushes)).putObject("headers");
+        stream.sendMessage(Envelope.of(type, Map.of(), "", body.toString()).encoded());
+    }
+
+    /** Marks that its node was killed. */
+    void orphan() {
+        orphan = true;
+    }
+
+    boolean isOrphan() {
+        return orphan;
+    }
+}

@@ -1,0 +1,137 @@
+package io.registry.server.testkit.nacos;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The HTTP port of a node: its version, the lists of namespaces, services and instances, and the threshold. Lists have one page. */
+final class HttpCalls implements HttpHandler {
+
+    private final StandIn.Version version;
+    private final Node node;
+    private final Publications publications;
+
+    HttpCalls(StandIn.Version version, Node node, Publications publications) {
+        this.version = version;
+        this.node = node;
+        this.publications = publications;
+    }
+
+    @Override
+    public void handle(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            String path = exchange.getRequestURI().getPath().replaceFirst("^/nacos", "");
+            String call = exchange.getRequestMethod() + " " + path;
+            Map<String, String> query = query(exchange);
+            Object answer = version == StandIn.Version.V2 ? answerV2(call, query) : answerV3(call, query);
+            int unserved = version == StandIn.Version.V3 && path.matches("/v[12]/.*") ? 410 : 404;
+            byte[] body =
+                    Node.JSON.writeValueAsBytes(answer == null ? Map.of("status", unserved, "path", path) : answer);
+            exchange.getResponseHeaders().set("Content-Type", "application/json");
+            exchange.sendResponseHeaders(answer == null ? unserved : 200, body.length);
+            exchange.getResponseBody().write(body);
+        }
+    }
+
+    private @Nullable Object answerV2(String call, Map<String, String> query) {
+        Service service = service(query);
+        return switch (call) {
+            case "GET /v1/console/server/state" -> Map.of("version", "2.5.1", "auth_enabled", "false");
+            case "GET /v1/console/namespaces" -> Map.of("code", 200, "data", namespaces(""));
+            case "GET /v1/ns/service/names" ->
+                Map.of(
+                        "count",
+                        node.services().size(),
+                        "META-INF/services",
+                        node.services().stream()
+                                .collect(Collectors.groupingBy(
+                                        Service::namespace,
+                                        Collectors.mapping(Service::grouped, Collectors.toList()))));
+            case "GET /v1/ns/catalog/services" -> {
+                List<?> services = services(service.namespace());
+                yield Map.of("count", services.size(), "serviceList", services);
+            }
+            case "GET /v2/ns/catalog/instances" -> {
+                List<?> instances = node.instances(service);
+                yield result(Map.of("count", instances.size(), "instances", instances));
+            }
+            case "PUT /v1/ns/service" -> threshold(service, query);
+            default -> null;
+        };
+    }
+
+    private @Nullable Object answerV3(String call, Map<String, String> query) {
+        Service service = service(query);
+        return switch (call) {
+            case "GET /v3/admin/core/state" -> result(Map.of("version", "3.0.3", "auth_enabled", "false"));
+            case "GET /v3/admin/core/namespace/list" -> result(namespaces("public"));
+            case "GET /v3/admin/ns/service/list" -> {
+                List<?> services = services(service.namespace());
+                yield result(Map.of(
+                        "totalCount", services.size(), "pageNumber", 1, "pagesAvailable", 1, "pageItems", services));
+            }
+            case "PUT /v3/admin/ns/service" -> result(threshold(service, query));
+            default -> null;
+        };
+    }
+
+    /** Every namespace that is in use counts as created. */
+    private List<Map<String, String>> namespaces(String idOfPublic) {
+        return Stream.concat(Stream.of("public"), node.services().stream().map(Service::namespace))
+                .distinct()
+                .map(name -> Map.of("namespace", name.equals("public") ? idOfPublic : name, "namespaceShowName", name))
+                .toList();
+    }
+
+    private List<ObjectNode> services(String namespace) {
+        return node.services().stream()
+                .filter(service -> service.namespace().equals(namespace))
+                .map(service -> Node.JSON
+                        .createObjectNode()
+                        .put("name", service.name())
+                        .put("groupName", service.group())
+                        .put("ipCount", node.instances(service).size())
+                        .put(
+                                "healthyInstanceCount",
+                                node.instances(service).stream()
+                                        .filter(Node::isHealthy)
+                                        .count()))
+                .toList();
+    }
+
+    private String threshold(Service service, Map<String, String> query) {
+        publications.threshold(service, Double.parseDouble(query.getOrDefault("protectThreshold", "0")));
+        return "ok";
+    }
+
+    private static Map<String, Object> result(Object data) {
+        return Map.of("code", 0, "message", "success", "data", data);
+    }
+
+    private static Service service(Map<String, String> query) {
+        String[] name = query.getOrDefault("serviceName", "").split("@@", 2);
+        String group = name.length == 2 ? name[0] : query.getOrDefault("groupName", "");
+        return new Service(query.getOrDefault("namespaceId", ""), group, name[name.length - 1]);
+    }
+
+    private static Map<String, String> query(HttpExchange exchange) {
+        Map<String, String> query = new HashMap<>();
+        for (String pair :
+                Objects.toString(exchange.getRequestURI().getRawQuery(), "").split("&", -1)) {
+            String[] parts = pair.split("=", 2);
+            query.put(parts[0], parts.length == 2 ? URLDecoder.decode(parts[1], UTF_8) : "");
+        }
+        return query;
+    }
+}
