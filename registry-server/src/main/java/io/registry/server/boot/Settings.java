@@ -9,12 +9,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -46,6 +48,7 @@ final class Settings {
     private static final String PREFIX = "registry.";
 
     private static final int SHOWN_MAX = 100;
+    private static final int PORT_MAX = 65_535;
 
     /** The byte-order mark that editors put before a value that is read from a file. */
     private static final String MARK = "\ufeff";
@@ -82,6 +85,7 @@ final class Settings {
     private final Map<String, Given> others = new TreeMap<>();
     private final Set<String> arguments = new HashSet<>();
     private final Map<String, String> read = new LinkedHashMap<>();
+    private final Map<String, Integer> ports = new LinkedHashMap<>();
     private final NacosSettings nacos = new NacosSettings();
     private final Set<String> doubts = new LinkedHashSet<>();
 
@@ -168,7 +172,31 @@ final class Settings {
 
     /** Returns a port; 0 means any free one. */
     int port(String name, int fallback) {
-        return integer(name, fallback, 0, 65_535);
+        int port = integer(name, fallback, 0, PORT_MAX);
+        ports.put(name, port);
+        return port;
+    }
+
+    /** Returns a port that is opened only if it is set and not blank. */
+    Optional<Integer> optionalPort(String name) {
+        if (text(name, "").isEmpty()) {
+            return Optional.empty();
+        }
+        int port = integer(name, 0, 1, PORT_MAX);
+        read.put(name, "");
+        ports.put(name, port);
+        return Optional.of(port);
+    }
+
+    /** Rejects two equal ports among all that were read. */
+    void refuseEqualPorts() {
+        Map<Integer, String> names = new HashMap<>();
+        ports.forEach((name, port) -> {
+            String first = names.putIfAbsent(port, name);
+            if (first != null && port != 0) {
+                throw refusal(name, port, "another port than " + first);
+            }
+        });
     }
 
     int integer(String name, int fallback, int min, int max) {

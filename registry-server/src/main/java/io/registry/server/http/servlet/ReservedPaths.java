@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /** The paths of probes, diagnosis and members, which may use capacity that other requests cannot. Immutable. */
 public final class ReservedPaths {
@@ -22,6 +23,13 @@ public final class ReservedPaths {
     public ReservedPaths(Collection<String> uris, Collection<String> slowUris) {
         this.uris = Set.copyOf(uris);
         this.slowUris = Set.copyOf(slowUris);
+    }
+
+    /** Returns the same paths under another context path. */
+    ReservedPaths moved(String from, String to) {
+        UnaryOperator<String> move = uri -> to + uri.substring(from.length());
+        return new ReservedPaths(
+                uris.stream().map(move).toList(), slowUris.stream().map(move).toList());
     }
 
     boolean contains(String uri) {

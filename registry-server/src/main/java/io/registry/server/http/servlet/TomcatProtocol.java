@@ -4,6 +4,7 @@ import io.registry.server.http.servlet.HttpConnections.Phase;
 import jakarta.servlet.ServletConnection;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
+import org.apache.coyote.Adapter;
 import org.apache.coyote.Processor;
 import org.apache.coyote.RequestInfo;
 import org.apache.coyote.http11.Http11NioProtocol;
@@ -24,6 +25,7 @@ public final class TomcatProtocol extends Http11NioProtocol {
 
     private final TomcatEndpoint endpoint;
     private @Nullable HttpParser parser;
+    private @Nullable Adapter ownAdapter;
 
     public TomcatProtocol() {
         this(new TomcatEndpoint());
@@ -39,6 +41,11 @@ public final class TomcatProtocol extends Http11NioProtocol {
         endpoint.limit(capacity);
     }
 
+    /** Replaces the adapter that the connector will set. */
+    void adaptBy(Adapter adapter) {
+        ownAdapter = adapter;
+    }
+
     /** Exempts a request's connection from the limits for clients. Call once the caller has proved to be a member. */
     public static void markMember(HttpServletRequest request) {
         if (request.getServletConnection() instanceof PortConnection connection) {
@@ -49,6 +56,9 @@ public final class TomcatProtocol extends Http11NioProtocol {
     @Override
     public void init() throws Exception {
         parser = new NonAsciiParser(getRelaxedPathChars(), getRelaxedQueryChars());
+        if (ownAdapter != null) {
+            setAdapter(ownAdapter);
+        }
         super.init();
     }
 
