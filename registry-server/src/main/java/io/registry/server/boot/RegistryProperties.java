@@ -19,6 +19,7 @@ import io.registry.server.health.CheckHeaders;
 import io.registry.server.health.CheckResolver;
 import io.registry.server.health.NetworkProbe;
 import io.registry.server.http.admin.NodeInfo;
+import io.registry.server.http.servlet.ExtraPort;
 import io.registry.server.net.PeerSecret;
 import io.registry.server.net.SocketTls;
 import io.registry.server.raft.RaftConfig;
@@ -32,6 +33,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.unit.DataSize;
@@ -69,6 +72,7 @@ record RegistryProperties(
         boolean prometheusDiscovery,
         boolean refuseMalformed,
         AccessSettings access,
+        Optional<ExtraPort> probes,
         boolean rehearsal) {
 
     static final int PORT = 8848;
@@ -119,9 +123,10 @@ record RegistryProperties(
                 settings.bool("registry.prometheus-sd.enabled", true),
                 settings.bool("registry.config.refuse-malformed", false),
                 AccessSettings.read(settings, address),
+                ProbeSettings.read(settings),
                 settings.bool("registry.rehearsal", false));
         settings.refuseUnknown();
-        properties.checkPortsDiffer(settings);
+        settings.refuseEqualPorts();
         properties.limits().checkUnfinished(settings);
         HeapShares.ofThisJvm().checkText(properties.limits().configBytes(), settings);
         properties.checkTransport(settings);
@@ -454,6 +459,10 @@ record RegistryProperties(
                 PeerConfig.Limits.DEFAULTS);
     }
 
+    List<ExtraPort> extraPorts() {
+        return Stream.of(probes).flatMap(Optional::stream).toList();
+    }
+
     boolean peersOverHttp() {
         return distro.overHttp() && !cluster.alone();
     }
@@ -506,18 +515,6 @@ record RegistryProperties(
                     TlsSettings.CLUSTER,
                     tls.cluster().name().toLowerCase(Locale.ROOT),
                     "off, with registry.distro.transport=http, which has no cluster port");
-        }
-    }
-
-    private void checkPortsDiffer(Settings settings) {
-        List<Integer> ports = List.of(port, grpc.sdkPort(), grpc.clusterPort(), raft.port());
-        List<String> names =
-                List.of("server.port", "registry.grpc.sdk-port", "registry.grpc.cluster-port", "registry.raft.port");
-        for (int i = 1; i < ports.size(); i++) {
-            int first = ports.indexOf(ports.get(i));
-            if (first < i && ports.get(i) != 0) {
-                throw settings.refusal(names.get(i), ports.get(i), "another port than " + names.get(first));
-            }
         }
     }
 

@@ -6,6 +6,7 @@ import io.registry.server.core.command.Readiness;
 import io.registry.server.http.Routes;
 import io.registry.server.http.servlet.ActuatorGuard;
 import io.registry.server.http.servlet.ApiServlet;
+import io.registry.server.http.servlet.ExtraConnector;
 import io.registry.server.http.servlet.ForwardedFor;
 import io.registry.server.http.servlet.MalformedRequests;
 import io.registry.server.http.servlet.ResponseHeaders;
@@ -115,6 +116,11 @@ class WebEdge {
     }
 
     @Bean
+    TomcatServletWebServerFactory httpPorts(RegistryNode node) {
+        return new HttpPorts(node.properties().extraPorts(), node.web().capacity());
+    }
+
+    @Bean
     WebServerFactoryCustomizer<TomcatServletWebServerFactory> tomcat(RegistryNode node) {
         return factory -> {
             factory.setProtocol(TomcatProtocol.class.getName());
@@ -130,6 +136,7 @@ class WebEdge {
                     new ResponseHeaders(node.web().run()),
                     new UnreadBodies(),
                     new MalformedRequests(),
+                    new ExtraConnector.Guard(),
                     new RootRedirect(RegistryNode.CONTEXT_PATH + "/"));
             IpNetworks proxies = IpNetworks.of(node.properties().access().trustedProxies());
             if (!proxies.isEmpty()) {

@@ -141,6 +141,8 @@ class RegistryPropertiesTest {
         expected.put("registry.access.metrics", "not set");
         expected.put("registry.access.hosts", "");
         expected.put("registry.access.trusted-proxies", "");
+        expected.put("registry.probes.port", "");
+        expected.put("registry.probes.context-path", "");
         expected.put("registry.rehearsal", "false");
         assertThat(settings.standards()).containsExactlyEntriesOf(expected);
     }
