@@ -1,0 +1,69 @@
+package io.registry.server.mirror;
+
+import io.registry.client.server.ServerAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Settings of the mirror.
+ *
+ * @param servers at least one; either all use TLS or none
+ * @param username empty for no login
+ * @param namespaces empty for all
+ * @param hold how long imports stay without a connection
+ * @param settle how long the lists of a new connection may be incomplete
+ * @param contextPath with its leading slash, or empty
+ * @param trustCertificate null for the JVM's trust store
+ */
+public record MirrorConfig(
+        List<ServerAddress> servers,
+        String username,
+        String password,
+        List<String> namespaces,
+        Direction direction,
+        Duration hold,
+        Duration settle,
+        String contextPath,
+        int grpcPortOffset,
+        @Nullable Path trustCertificate) {
+
+    /** The application name of the mirror's connections. */
+    public static final String APPLICATION = "registry-mirror";
+
+    /** Which way instances are copied, seen from this cluster. */
+    public enum Direction {
+        BOTH,
+        IMPORT,
+        EXPORT
+    }
+
+    public MirrorConfig {
+        servers = List.copyOf(servers);
+        namespaces = List.copyOf(namespaces);
+    }
+
+    public boolean covers(String namespace) {
+        return namespaces.isEmpty() || namespaces.contains(namespace);
+    }
+
+    public boolean imports() {
+        return direction != Direction.EXPORT;
+    }
+
+    public boolean exports() {
+        return direction != Direction.IMPORT;
+    }
+
+    public boolean usesTls() {
+        return servers.get(0).scheme().equals("https");
+    }
+
+    /** Leaves out the password. */
+    @Override
+    public String toString() {
+        return "servers=" + servers + " user=" + username + " namespaces=" + (namespaces.isEmpty() ? "all" : namespaces)
+                + " direction=" + direction;
+    }
+}
