@@ -18,7 +18,7 @@ import org.springframework.security.crypto.password.PasswordEncoder;
 public final class BcryptPasswords implements Passwords {
 
     /** The base-2 logarithm of the rounds: about 50 ms on one processor. */
-    private static final int STRENGTH = 10;
+    public static final int COST = 10;
 
     private static final int WAITING_MAX = 32;
     private static final Duration WAIT_MAX = Duration.ofSeconds(3);
@@ -31,8 +31,8 @@ public final class BcryptPasswords implements Passwords {
     private final Semaphore admitted;
 
     /** Uses at most half of the processors. */
-    public BcryptPasswords(int processors) {
-        this(processors, new BCryptPasswordEncoder(STRENGTH));
+    public BcryptPasswords(int processors, int cost) {
+        this(processors, new BCryptPasswordEncoder(cost));
     }
 
     BcryptPasswords(int processors, PasswordEncoder encoder) {

@@ -2,6 +2,7 @@ package io.registry.server.boot;
 
 import io.registry.server.auth.AccessConfig;
 import io.registry.server.auth.AccountOperator;
+import io.registry.server.auth.BcryptPasswords;
 import io.registry.server.codec.Sha256;
 import io.registry.server.core.persistent.SigningKey;
 import io.registry.server.net.IpNetworks;
@@ -21,6 +22,7 @@ import java.util.Locale;
  * @param adminPassword the administrator's first password; empty to generate one
  * @param resetAdmin whether this start replaces the administrator's password
  * @param keys signing keys that replace the generated ones; the first signs, all verify
+ * @param bcryptCost of the hashes that this node makes
  * @param chosen whether the operator has set who must log in
  * @param hosts names by which browsers may reach the node without a login
  * @param trustedProxies networks whose forwarding headers are trusted
@@ -30,6 +32,7 @@ record AccessSettings(
         boolean resetAdmin,
         List<SigningKey> keys,
         Duration tokenLife,
+        int bcryptCost,
         AccessConfig config,
         boolean chosen,
         List<String> hosts,
@@ -71,10 +74,11 @@ record AccessSettings(
         }
         Duration life = settings.duration(
                 "registry.access.session-life", Duration.ofHours(5), Duration.ofSeconds(10), Duration.ofDays(30));
+        int cost = settings.integer("registry.access.bcrypt-cost", BcryptPasswords.COST, 4, BcryptPasswords.COST);
         AccessConfig config = config(settings, address);
         boolean chosen = settings.isSet(MODE) || settings.isSet(CLIENTS);
         return new AccessSettings(
-                password, reset, keys, life, config, chosen, hosts(settings, address), trustedProxies(settings));
+                password, reset, keys, life, cost, config, chosen, hosts(settings, address), trustedProxies(settings));
     }
 
     private static List<String> hosts(Settings settings, InetAddress address) {

@@ -41,7 +41,7 @@ record NodeAuth(
         AccessSettings settings = properties.access();
         PersistentStore store = local.store();
         Secrets secrets = new Secrets();
-        Passwords passwords = new BcryptPasswords(Runtime.getRuntime().availableProcessors());
+        Passwords passwords = new BcryptPasswords(Runtime.getRuntime().availableProcessors(), settings.bcryptCost());
         Tokens tokens = new Tokens(store, settings.keys(), settings.tokenLife(), clock::wallMillis);
         Logins logins = new Logins(store, passwords, tokens, secrets, clock::nanos);
         DenialReport denials = new DenialReport(clock::wallMillis);

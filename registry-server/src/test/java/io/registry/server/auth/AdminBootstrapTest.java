@@ -24,7 +24,7 @@ class AdminBootstrapTest {
 
     private final PersistentStore store = new PersistentStore();
     private final LateLog log = new LateLog(store);
-    private final Passwords passwords = new BcryptPasswords(1);
+    private final Passwords passwords = new BcryptPasswords(1, 4);
     private final List<String> shown = new ArrayList<>();
 
     @Test

@@ -10,6 +10,7 @@ import io.registry.server.boot.AccessTable.Services;
 import io.registry.server.http.Route;
 import io.registry.server.http.Routes;
 import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.TestServer;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -46,6 +47,7 @@ final class AccessServer implements AutoCloseable {
                 "--server.port=0",
                 "--registry.data-dir=" + data,
                 mode.setting(),
+                TestServer.CHEAP_HASHES,
                 "--registry.access.token-keys=" + SignedToken.KEY,
                 "--registry.access.admin-password=" + Administrator.PASSWORD));
         server.addCallers();

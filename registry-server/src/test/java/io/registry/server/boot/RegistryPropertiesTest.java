@@ -136,6 +136,7 @@ class RegistryPropertiesTest {
         expected.put("registry.access.reset-admin", "false");
         expected.put("registry.access.token-keys", "");
         expected.put("registry.access.session-life", "5h");
+        expected.put("registry.access.bcrypt-cost", "10");
         expected.put("registry.access.mode", "not set");
         expected.put("registry.access.clients", "not set");
         expected.put("registry.access.metrics", "not set");

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TestServer implements AutoCloseable {
 
+    /** The usual cost would take half of the processor time of the tests that log in. */
+    public static final String CHEAP_HASHES = "--registry.access.bcrypt-cost=4";
+
     /** The first start of a build makes an archive of classes, which a busy machine takes long for. */
     private static final Duration START_MAX = Duration.ofMinutes(3);
 
@@ -227,6 +230,10 @@ public final class TestServer implements AutoCloseable {
         }
         if (options.stream().noneMatch(option -> option.startsWith(Administrator.OPTION))) {
             command.add(Administrator.OPTION + Administrator.PASSWORD);
+        }
+        // A released build does not know the setting.
+        if (starter == null || starter.command().equals(script())) {
+            command.add(CHEAP_HASHES);
         }
         command.addAll(options);
         return command;
