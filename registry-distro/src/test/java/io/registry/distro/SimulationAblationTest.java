@@ -11,6 +11,7 @@ import io.registry.distro.sim.Simulation;
 import io.registry.distro.sim.Totals;
 import java.util.Arrays;
 import java.util.EnumSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A check that cannot object is worth nothing: each rule is taken from the protocol in turn, and something must notice.
  * Where one rule stands behind another, both are taken.
  */
+@Tag("long")
 class SimulationAblationTest {
 
     @ParameterizedTest

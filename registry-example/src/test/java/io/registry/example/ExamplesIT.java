@@ -2,6 +2,7 @@ package io.registry.example;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each demonstration, by the command of the manual and with another port. */
@@ -36,6 +37,7 @@ class ExamplesIT extends WithServer {
     }
 
     @Test
+    @Tag("long")
     void failover() {
         try (Child program = start("FailoverDemo")) {
             program.awaitOutput("NOW STOP THE SERVER");

@@ -2,12 +2,14 @@ package io.registry.example;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The load generator, by the command of the manual and with another port. */
 class LoadGeneratorIT extends WithServer {
 
     @Test
+    @Tag("long")
     void loadGenerator() {
         try (Child program = start("LoadGenerator")) {
             assertThat(program.awaitEnd()).as(program.output()).isZero();

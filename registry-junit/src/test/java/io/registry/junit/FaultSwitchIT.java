@@ -83,6 +83,7 @@ class FaultSwitchIT {
     }
 
     @Test
+    @Tag("long")
     void aCallerOfTheSilentRegistryDoesNotNoticeItsEnd() throws Exception {
         registry.silence();
         CompletableFuture<HttpResponse<String>> answer = ask();
@@ -98,6 +99,7 @@ class FaultSwitchIT {
     }
 
     @Test
+    @Tag("long")
     void aRestartHeals() {
         long before = registry.pid();
         String address = registry.serverAddr();

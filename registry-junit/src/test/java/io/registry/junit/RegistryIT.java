@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a registry takes and gives back. */
 class RegistryIT {
 
     @Test
+    @Tag("long")
     void manyStartAtOnce() {
         List<CompletableFuture<Registry>> starts = Stream.generate(
                         () -> CompletableFuture.supplyAsync(() -> Registry.started(), each -> new Thread(each).start()))

@@ -8,11 +8,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The simulation objects to clients that lack one of their rules. */
+@Tag("long")
 class ClientSimulationAblationTest {
 
     private static final long SEEDS = 1_000;

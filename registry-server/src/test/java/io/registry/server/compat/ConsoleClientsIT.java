@@ -9,11 +9,13 @@ import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What the console shows while Nacos clients come and go. */
 @ExtendWith(SharedServer.class)
+@Tag("long")
 class ConsoleClientsIT {
     private static final String GROUP = "DEFAULT_GROUP";
 

@@ -155,6 +155,7 @@ class SdkOutageIT {
     }
 
     @Test
+    @Tag("long")
     void serverThatOnlyHearsIsGivenUpAndItsOtherNodeTakenOver() {
         String service = newService();
         try (CutProxy deaf = CutProxy.to(server.port());

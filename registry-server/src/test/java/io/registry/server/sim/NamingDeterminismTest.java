@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A seed that fails must fail again: the same seed gives the same run, also in another process. */
@@ -18,6 +19,7 @@ class NamingDeterminismTest {
 
     /** Hash salts and identity hashes are the same within one process, so only another one can tell. */
     @Test
+    @Tag("long")
     void aSeedGivesTheSameRunInAnotherProcess() throws IOException, InterruptedException {
 
         List<String> arguments = new ArrayList<>(List.of(Kind.WILD.name(), "hashes"));

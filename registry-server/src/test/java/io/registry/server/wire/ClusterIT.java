@@ -130,6 +130,7 @@ class ClusterIT {
     }
 
     @Test
+    @Tag("long")
     void whoLeadsChecksTheInstancesAndAnotherOneWhenItIsGone() throws IOException {
         int port;
         try (ServerSocket open = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {

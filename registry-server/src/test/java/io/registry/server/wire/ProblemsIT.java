@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One call and one command say what is wrong in a cluster, whichever member is asked. */
@@ -75,6 +76,7 @@ class ProblemsIT {
     }
 
     @Test
+    @Tag("long")
     void membersThatAreDownAreNamedByTheCommandTheWorstFirst() throws IOException, InterruptedException {
         Ended before = status(cluster.node(0).address());
         assertThat(before.output()).doesNotContain("CRITICAL", "WARNING  member");

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -59,6 +60,7 @@ class SlowReaderIT {
     }
 
     @Test
+    @Tag("long")
     void manyClientsThatDoNotReadEndAndTheOthersGetPushesMeanwhile() {
         // What clients have not taken may take a quarter of the heap.
         try (TestServer server = TestServer.forkWithHeap(200);

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class StateCodecTest {
@@ -45,6 +46,7 @@ class StateCodecTest {
 
     /** Twice, so that what differs between any two processes would be seen. */
     @Test
+    @Tag("long")
     void theSameCommandsGiveTheSameBytesInAFreshProcess() throws IOException, InterruptedException {
         String here = HexFormat.of().formatHex(bytes(applied(7, COMMANDS).state()));
 
