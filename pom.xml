@@ -397,7 +397,7 @@
 
   <profiles>
     <profile>
-      <!-- Formatting and static checks come with the tests, so a build without tests stays quick. -->
+      <!-- Static checks come with the tests, so a build without tests stays quick. -->
       <id>checks</id>
       <activation>
         <property>
@@ -406,19 +406,6 @@
       </activation>
       <build>
         <plugins>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>formatting</id>
-                <phase>process-test-classes</phase>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
@@ -451,7 +438,6 @@
       <id>processes</id>
       <properties>
         <error-prone.checks>-XepDisableAllChecks</error-prone.checks>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
       <build>
         <plugins>
@@ -472,7 +458,6 @@
         <groups>long</groups>
         <excludedGroups/>
         <error-prone.checks>-XepDisableAllChecks</error-prone.checks>
-        <spotless.check.skip>true</spotless.check.skip>
         <test.jit/>
         <test.bounds>-Dtests.seeds.seconds=90 -Dtests.fault.minutes=4 -Dtests.fault.client-minutes=3 -Dtests.kill.minutes=3 -Dtests.persistent.minutes=3 -Dtests.estate.minutes=3 -Dtests.token.minutes=4</test.bounds>
       </properties>

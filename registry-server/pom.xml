@@ -355,7 +355,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Many of these tests wait, for a socket or a disk. -->
-          <forkCount>4</forkCount>
+          <forkCount>5</forkCount>
           <!-- Ends with short classes, so that the forks end together. -->
           <runOrder>alphabetical</runOrder>
           <!-- For the compiler only: each client runs in a process of its own. -->
