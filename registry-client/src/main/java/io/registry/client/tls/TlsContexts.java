@@ -62,6 +62,15 @@ public final class TlsContexts {
     }
 
     /**
+     * Returns the context for the JDK's HTTP client.
+     *
+     * @throws IOException if a file is unreadable or invalid
+     */
+    public SSLContext jdk() throws IOException {
+        return current().http();
+    }
+
+    /**
      * Returns the context for gRPC.
      *
      * @throws IOException if a file is unreadable or invalid
