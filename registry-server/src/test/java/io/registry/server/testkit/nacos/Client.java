@@ -12,11 +12,19 @@ final class Client {
     /** The clusters that it asked for, by service. */
     final Map<Service, String> subscriptions = new HashMap<>();
 
+    /** Nacos takes the name of the application from the header {@code app} of a subscription, not from the setup. */
+    String app = "unknown";
+
+    final String ip;
+    final String agent;
+
     private final ServerCall<byte[], byte[]> stream;
     private int pushes;
     private boolean orphan;
 
-    Client(ServerCall<byte[], byte[]> stream) {
+    Client(ServerCall<byte[], byte[]> stream, String ip, String agent) {
+        this.ip = ip;
+        this.agent = agent;
         this.stream = stream;
     }
 

@@ -42,9 +42,10 @@ final class GrpcCalls extends HandlerRegistry {
             public void onMessage(byte[] bytes) {
                 Envelope message = Envelope.decoded(bytes);
                 if (message.type().equals("ConnectionSetupRequest")) {
-                    Client client = new Client(call);
+                    JsonNode setup = Node.JSON.readTree(message.body());
+                    Client client = new Client(call, message.clientIp(), text(setup, "clientVersion"));
                     node.connected(address(call), client);
-                    if (Node.JSON.readTree(message.body()).hasNonNull("abilityTable")) {
+                    if (setup.hasNonNull("abilityTable")) {
                         ObjectNode ack = Node.JSON.createObjectNode().put("module", "internal");
                         ack.putObject("abilityTable").put("supportPersistentInstanceByGrpc", true);
                         client.push("SetupAckRequest", ack);
@@ -72,14 +73,15 @@ final class GrpcCalls extends HandlerRegistry {
             public void onMessage(byte[] bytes) {
                 Envelope request = Envelope.decoded(bytes);
                 call.sendHeaders(new Metadata());
-                call.sendMessage(answer(address(call), request.type(), Node.JSON.readTree(request.body()))
-                        .encoded());
+                call.sendMessage(answer(address(call), request).encoded());
                 call.close(Status.OK, new Metadata());
             }
         };
     }
 
-    private Envelope answer(SocketAddress address, String type, JsonNode request) {
+    private Envelope answer(SocketAddress address, Envelope message) {
+        String type = message.type();
+        JsonNode request = Node.JSON.readTree(message.body());
         ObjectNode body =
                 result(200, 0).put("requestId", request.path("requestId").asString(""));
         String response = type.replace("Request", "Response");
@@ -111,6 +113,7 @@ final class GrpcCalls extends HandlerRegistry {
             }
             case "SubscribeServiceRequest" -> {
                 if (request.required("subscribe").asBoolean()) {
+                    client.app = message.headers().getOrDefault("app", "unknown");
                     node.subscribe(client, service, text(request, "clusters"));
                 } else {
                     client.subscriptions.remove(service);

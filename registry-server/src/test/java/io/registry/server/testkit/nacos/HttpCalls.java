@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The HTTP port of a node: its version, the lists of namespaces, services and instances, and the threshold. Lists have one page. */
+/** The HTTP port of a node: its version, the lists of namespaces, services, instances and subscribers, and the threshold. Lists have one page. */
 final class HttpCalls implements HttpHandler {
 
     private final StandIn.Version version;
@@ -62,9 +62,21 @@ final class HttpCalls implements HttpHandler {
                 List<?> services = services(service.namespace());
                 yield Map.of("count", services.size(), "serviceList", services);
             }
-            case "GET /v2/ns/catalog/instances" -> {
-                List<?> instances = node.instances(service);
-                yield result(Map.of("count", instances.size(), "instances", instances));
+            case "GET /v1/ns/catalog/service" ->
+                Map.of(
+                        "service",
+                        Map.of("name", service.name(), "groupName", service.group()),
+                        "clusters",
+                        clusters(service).keySet().stream()
+                                .map(name -> Map.of("name", name))
+                                .toList());
+            case "GET /v1/ns/catalog/instances" -> {
+                List<?> instances = clusters(service).getOrDefault(query.get("clusterName"), List.of());
+                yield Map.of("count", instances.size(), "list", instances);
+            }
+            case "GET /v1/ns/service/subscribers" -> {
+                List<?> subscribers = subscribers(service, "app");
+                yield Map.of("count", subscribers.size(), "subscribers", subscribers);
             }
             case "PUT /v1/ns/service" -> threshold(service, query);
             default -> null;
@@ -76,11 +88,21 @@ final class HttpCalls implements HttpHandler {
         return switch (call) {
             case "GET /v3/admin/core/state" -> result(Map.of("version", "3.0.3", "auth_enabled", "false"));
             case "GET /v3/admin/core/namespace/list" -> result(namespaces("public"));
-            case "GET /v3/admin/ns/service/list" -> {
-                List<?> services = services(service.namespace());
-                yield result(Map.of(
-                        "totalCount", services.size(), "pageNumber", 1, "pagesAvailable", 1, "pageItems", services));
-            }
+            case "GET /v3/admin/ns/service/list" -> page(services(service.namespace()));
+            case "GET /v3/admin/ns/service" ->
+                result(Map.of(
+                        "serviceName",
+                        service.name(),
+                        "groupName",
+                        service.group(),
+                        "ephemeral",
+                        true,
+                        "clusterMap",
+                        clusters(service).keySet().stream()
+                                .collect(Collectors.toMap(name -> name, name -> Map.of("clusterName", name)))));
+            case "GET /v3/admin/ns/instance/list" ->
+                result(clusters(service).getOrDefault(query.get("clusterName"), List.of()));
+            case "GET /v3/admin/ns/service/subscribers" -> page(subscribers(service, "appName"));
             case "PUT /v3/admin/ns/service" -> result(threshold(service, query));
             default -> null;
         };
@@ -108,6 +130,23 @@ final class HttpCalls implements HttpHandler {
                                         .filter(Node::isHealthy)
                                         .count()))
                 .toList();
+    }
+
+    private Map<String, List<ObjectNode>> clusters(Service service) {
+        return node.instances(service).stream()
+                .collect(Collectors.groupingBy(
+                        instance -> instance.get("clusterName").asString()));
+    }
+
+    /** Unlike Nacos, it does not ask the other nodes. */
+    private List<Map<String, String>> subscribers(Service service, String appField) {
+        return node.subscribers(service).stream()
+                .map(client -> Map.of("ip", client.ip, "agent", client.agent, appField, client.app))
+                .toList();
+    }
+
+    private static Map<String, Object> page(List<?> items) {
+        return result(Map.of("totalCount", items.size(), "pageNumber", 1, "pagesAvailable", 1, "pageItems", items));
     }
 
     private String threshold(Service service, Map<String, String> query) {

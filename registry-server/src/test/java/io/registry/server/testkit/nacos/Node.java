@@ -109,10 +109,10 @@ final class Node {
         return clients.get(address);
     }
 
-    int subscriptions() {
+    List<Client> subscribers(Service service) {
         return clients.values().stream()
-                .mapToInt(client -> client.subscriptions.size())
-                .sum();
+                .filter(client -> client.subscriptions.containsKey(service))
+                .toList();
     }
 
     List<Service> services() {

@@ -16,6 +16,7 @@ final class Publications {
 
     private final Map<Service, Map<Client, List<ObjectNode>>> services = new LinkedHashMap<>();
     private final Map<Service, Double> thresholds = new HashMap<>();
+    private final Map<Map.Entry<Service, String>, ObjectNode> updates = new HashMap<>();
     private final Consumer<Service> changed;
     private long writes;
 
@@ -74,7 +75,21 @@ final class Publications {
         services.getOrDefault(service, Map.of())
                 .values()
                 .forEach(instances -> instances.forEach(instance -> distinct.put(instance.toString(), instance)));
-        return List.copyOf(distinct.values());
+        return distinct.values().stream()
+                .map(instance -> updated(service, instance))
+                .toList();
+    }
+
+    void update(Service service, String ip, double weight, boolean enabled) {
+        updates.put(
+                Map.entry(service, ip),
+                Node.JSON.createObjectNode().put("weight", weight).put("enabled", enabled));
+        changed.accept(service);
+    }
+
+    private ObjectNode updated(Service service, ObjectNode instance) {
+        ObjectNode update = updates.get(Map.entry(service, instance.get("ip").asString()));
+        return update == null ? instance : instance.deepCopy().setAll(update);
     }
 
     /** A new threshold alone is not pushed. */

@@ -63,6 +63,11 @@ public final class StandIn implements AutoCloseable {
         return call(publications::writes);
     }
 
+    /** Sets weight and state of an address in the default namespace and group, as an operator does. This outlasts new batches. */
+    public void update(String service, String ip, double weight, boolean enabled) {
+        run(() -> publications.update(new Service("", "", service), ip, weight, enabled));
+    }
+
     /** Ends a node at once. The others list what its clients registered for some more time, which is 3 minutes in Nacos. */
     public void kill(int node, Duration linger) {
         run(() -> {
@@ -85,11 +90,6 @@ public final class StandIn implements AutoCloseable {
     /** Lets a restarted node list everything. */
     public void catchUp(int node) {
         run(() -> nodes.get(node).catchUp());
-    }
-
-    /** Returns how many subscriptions a node serves. */
-    public int subscriptions(int node) {
-        return call(() -> nodes.get(node).subscriptions());
     }
 
     @Override
