@@ -12,9 +12,7 @@ final class Client {
     /** The clusters that it asked for, by service. */
     final Map<Service, String> subscriptions = new HashMap<>();
 
-    /** Nacos takes the name of the application from the header {@code app} of a subscription, not from the setup. */
-    String app = "unknown";
-
+    final String app;
     final String ip;
     final String agent;
 
@@ -22,7 +20,8 @@ final class Client {
     private int pushes;
     private boolean orphan;
 
-    Client(ServerCall<byte[], byte[]> stream, String ip, String agent) {
+    Client(ServerCall<byte[], byte[]> stream, String app, String ip, String agent) {
+        this.app = app;
         this.ip = ip;
         this.agent = agent;
         this.stream = stream;

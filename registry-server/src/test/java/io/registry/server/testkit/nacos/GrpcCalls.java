@@ -43,7 +43,11 @@ final class GrpcCalls extends HandlerRegistry {
                 Envelope message = Envelope.decoded(bytes);
                 if (message.type().equals("ConnectionSetupRequest")) {
                     JsonNode setup = Node.JSON.readTree(message.body());
-                    Client client = new Client(call, message.clientIp(), text(setup, "clientVersion"));
+                    Client client = new Client(
+                            call,
+                            setup.at("/labels/AppName").asString("-"),
+                            message.clientIp(),
+                            text(setup, "clientVersion"));
                     node.connected(address(call), client);
                     if (setup.hasNonNull("abilityTable")) {
                         ObjectNode ack = Node.JSON.createObjectNode().put("module", "internal");
@@ -113,7 +117,6 @@ final class GrpcCalls extends HandlerRegistry {
             }
             case "SubscribeServiceRequest" -> {
                 if (request.required("subscribe").asBoolean()) {
-                    client.app = message.headers().getOrDefault("app", "unknown");
                     node.subscribe(client, service, text(request, "clusters"));
                 } else {
                     client.subscriptions.remove(service);
