@@ -29,6 +29,7 @@ final class AuditEntries {
     static boolean concerns(RegistryEvent event) {
         return !(event instanceof RegistryEvent.ServiceChanged
                 || event instanceof RegistryEvent.ServicePresence
+                || event instanceof RegistryEvent.ServiceRemoved
                 || event instanceof RegistryEvent.OverridesChanged
                 || event instanceof RegistryEvent.DrainsChanged
                 || event instanceof RegistryEvent.ConfigChanged);

@@ -21,6 +21,9 @@ public sealed interface RegistryEvent {
     /** A service gained its first instance ({@code present}) or lost its last. */
     record ServicePresence(ServiceKey service, boolean present) implements RegistryEvent {}
 
+    /** A service without instances was deleted or has expired. */
+    record ServiceRemoved(ServiceKey service) implements RegistryEvent {}
+
     /** A client published an instance at a new address. */
     record InstanceAdded(ServiceKey service, Instance instance, Source source) implements RegistryEvent {}
 

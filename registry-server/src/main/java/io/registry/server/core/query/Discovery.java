@@ -59,6 +59,11 @@ public final class Discovery {
                 services.services(namespace, group).keySet());
     }
 
+    /** Returns whether a service exists, without building its view. */
+    public boolean exists(ServiceKey key) {
+        return services.revision(key) != 0;
+    }
+
     /** Returns a service, or null if it does not exist. */
     public @Nullable ServiceView service(ServiceKey key) {
         return services.view(key);

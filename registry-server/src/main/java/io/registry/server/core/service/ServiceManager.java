@@ -496,6 +496,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         inOrder.remove(key);
         withoutInstances.remove(entry);
         protection.forget(key);
+        events.publish(new RegistryEvent.ServiceRemoved(key));
     }
 
     /** Returns the services that have had no instance since before the given monotonic time. On the loop. */
