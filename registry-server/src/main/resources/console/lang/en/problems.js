@@ -125,4 +125,6 @@ export default {
   'advice.grpc-buffers': 'Look for clients that begin calls and do not finish them.',
   'text.check-resolver': '{member} checks health late, because DNS takes more than a second. Cases so far: {count}.',
   'advice.check-resolver': 'Look at the name server, or register these instances by IP address.',
+  'text.dns-clash': '{count} services have the DNS name {subject}, which answers with the first of them: {services}.',
+  'advice.dns-clash': 'Rename all but one. DNS names ignore case and punctuation.',
 };

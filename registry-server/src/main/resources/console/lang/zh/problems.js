@@ -115,4 +115,6 @@ export default {
   'advice.grpc-buffers': '请排查发起调用后不传完的客户端。',
   'text.check-resolver': '{member} 因 DNS 解析超过 1 秒而延迟了健康检查，累计 {count} 次。',
   'advice.check-resolver': '请检查域名服务器，或改用 IP 地址注册这些实例。',
+  'text.dns-clash': '{count} 个服务的 DNS 名称都是 {subject}，查询只返回其中第一个：{services}。',
+  'advice.dns-clash': '只保留一个，其余服务请改名。DNS 名称不区分大小写和标点。',
 };

@@ -1,5 +1,6 @@
 package io.registry.server.boot;
 
+import io.registry.server.net.UnavailablePortException;
 import java.net.UnknownHostException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +20,9 @@ final class StartFailures implements SpringBootExceptionReporter {
             if (cause instanceof StartupException) {
                 LOG.error("not started: {}", cause.getMessage());
                 return true;
+            }
+            if (cause instanceof UnavailablePortException port) {
+                return reportException(StartupException.cannotOpen(port.setting(), port.port(), port));
             }
             if (cause instanceof UnknownHostException) {
                 LOG.error(

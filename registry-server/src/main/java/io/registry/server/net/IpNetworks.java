@@ -71,6 +71,11 @@ public final class IpNetworks {
 
     public boolean contains(InetAddress address) {
         byte[] bytes = address.getAddress();
-        return networks.stream().anyMatch(network -> network.contains(bytes));
+        for (Network network : networks) {
+            if (network.contains(bytes)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -1,0 +1,143 @@
+package io.registry.server.dns;
+
+import io.registry.server.net.IpNetworks;
+import io.registry.server.net.RateLimitedLog;
+import java.net.InetAddress;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Flags;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.OPTRecord;
+import org.xbill.DNS.Opcode;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.SRVRecord;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.Type;
+
+/**
+ * Turns the bytes of a query into those of its reply.
+ *
+ * <p><b>Threading</b>: any thread; never blocks.
+ */
+final class Responder {
+
+    enum Transport {
+        UDP,
+        TCP
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(Responder.class);
+
+    /** A pointer to an earlier name; type, class, TTL and the length of the data. */
+    private static final int RECORD_BYTES = 12;
+
+    private final Zone zone;
+    private final IpNetworks networks;
+    private final BooleanSupplier isReady;
+    private final QueryCounts counts;
+    private final RateLimitedLog failures;
+
+    Responder(Zone zone, IpNetworks networks, BooleanSupplier isReady, QueryCounts counts, RateLimitedLog failures) {
+        this.zone = zone;
+        this.networks = networks;
+        this.isReady = isReady;
+        this.counts = counts;
+        this.failures = failures;
+    }
+
+    /** Returns null if there is no reply. */
+    byte @Nullable [] respond(byte[] bytes, InetAddress from, Transport transport) {
+        Query query = Query.parse(bytes);
+        if (query == null) {
+            counts.count(0, Result.DROPPED);
+            return null;
+        }
+        try {
+            return respond(query, from, transport);
+        } catch (RuntimeException e) {
+            if (failures.tryAcquire()) {
+                LOG.error("DNS query failed, answering SERVFAIL", e);
+            }
+            return error(query, Result.SERVFAIL);
+        }
+    }
+
+    private byte[] respond(Query query, InetAddress from, Transport transport) {
+        Record question = query.question();
+        OPTRecord opt = query.opt();
+        if (!networks.contains(from)) {
+            return error(query, Result.REFUSED);
+        }
+        if (query.header().getOpcode() != Opcode.QUERY) {
+            return error(query, Result.NOTIMP);
+        }
+        if (question == null) {
+            return error(query, Result.FORMERR);
+        }
+        if (opt != null && opt.getVersion() > 0) {
+            return error(query, Result.BADVERS);
+        }
+        boolean transfer = question.getType() == Type.AXFR || question.getType() == Type.IXFR;
+        if (transfer || question.getDClass() != DClass.IN || !zone.contains(question.getName())) {
+            return error(query, Result.REFUSED);
+        }
+        // Not NXDOMAIN, which resolvers would cache instead of asking another member.
+        return isReady.getAsBoolean() ? answer(query, question, transport) : error(query, Result.SERVFAIL);
+    }
+
+    private byte[] error(Query query, Result result) {
+        return send(query, result, query.reply(result));
+    }
+
+    private byte[] answer(Query query, Record question, Transport transport) {
+        Zone.Found found = zone.find(question.getName(), question.getType());
+        Result result = found == null ? Result.NXDOMAIN : found.answers().isEmpty() ? Result.NODATA : Result.ANSWER;
+        Message reply = query.reply(result);
+        reply.getHeader().setFlag(Flags.AA);
+        if (found == null || result == Result.NODATA) {
+            // Makes the reply cacheable (RFC 2308).
+            reply.addRecord(zone.soa(), Section.AUTHORITY);
+            return send(query, result, reply);
+        }
+        // Given a limit, dnsjava would drop the whole set instead of the records that do not fit.
+        int room = (transport == Transport.UDP ? query.udpBytes() : Message.MAXLENGTH) - query.emptyReplyBytes();
+        for (Record record : found.answers()) {
+            room -= RECORD_BYTES + dataBytes(record);
+            if (room < 0) {
+                break;
+            }
+            reply.addRecord(record.withName(question.getName()), Section.ANSWER);
+        }
+        if (room < 0 && transport == Transport.UDP) {
+            reply.getHeader().setFlag(Flags.TC);
+            counts.countTruncated();
+        }
+        for (Record address : found.additional()) {
+            room -= zone.bytesBeforeDomain(address.getName()) + RECORD_BYTES + dataBytes(address);
+            if (room < 0) {
+                break;
+            }
+            reply.addRecord(address, Section.ADDITIONAL);
+        }
+        return send(query, result, reply);
+    }
+
+    /** The other types come one at a time, and are short enough for any reply. */
+    private static int dataBytes(Record record) {
+        return switch (record.getType()) {
+            case Type.A -> 4;
+            case Type.AAAA -> 16;
+            case Type.SRV -> 6 + ((SRVRecord) record).getTarget().length();
+            default -> 0;
+        };
+    }
+
+    private byte[] send(Query query, Result result, Message reply) {
+        byte[] bytes = reply.toWire();
+        counts.count(query.type(), result);
+        return bytes;
+    }
+}

@@ -1,0 +1,78 @@
+package io.registry.server.dns;
+
+import io.registry.api.model.Instance;
+import io.registry.server.core.client.InstanceBytes;
+import io.registry.server.core.service.Selection;
+import io.registry.server.core.service.ServiceView;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records of one revision of a service and of its clusters, built on first use.
+ *
+ * <p><b>Threading</b>: any thread.
+ */
+final class ServiceAnswers {
+
+    private final ServiceView view;
+    private final RecordFactory records;
+
+    /** By the name of the cluster; the empty name stands for all. */
+    private final Map<String, InstanceRecords> built = new ConcurrentHashMap<>(2);
+
+    private volatile @Nullable Map<String, String> clustersByLabel;
+
+    ServiceAnswers(ServiceView view, RecordFactory records) {
+        this.view = view;
+        this.records = records;
+    }
+
+    ServiceView view() {
+        return view;
+    }
+
+    InstanceRecords all() {
+        return of("");
+    }
+
+    /** Returns null unless a cluster with this label has instances. */
+    @Nullable
+    InstanceRecords cluster(String label) {
+        Map<String, String> clusters = clustersByLabel;
+        if (clusters == null) {
+            clusters = clusters();
+            clustersByLabel = clusters;
+        }
+        String cluster = clusters.get(label);
+        return cluster == null ? null : of(cluster);
+    }
+
+    /** Clusters that fold alike are not merged either. */
+    private Map<String, String> clusters() {
+        TreeSet<String> names = new TreeSet<>();
+        view.instances().forEach(instance -> names.add(instance.cluster()));
+        Map<String, String> clusters = new HashMap<>();
+        for (String name : names) {
+            clusters.merge(Labels.fold(name), name, (first, later) -> Labels.isLabel(later) ? later : first);
+        }
+        return clusters;
+    }
+
+    private InstanceRecords of(String cluster) {
+        InstanceRecords known = built.get(cluster);
+        return known != null ? known : built.computeIfAbsent(cluster, this::build);
+    }
+
+    /** Filters afterwards, as Nacos's clients do: a list of only the healthy would bypass the protection threshold. */
+    private InstanceRecords build(String cluster) {
+        List<Instance> callable = view.payload(Selection.of(cluster)).snapshot().instances().stream()
+                .map(InstanceBytes::instance)
+                .filter(instance -> instance.healthy() && instance.weight() > 0)
+                .toList();
+        return InstanceRecords.of(callable, records);
+    }
+}

@@ -1,0 +1,245 @@
+package io.registry.server.dns;
+
+import static io.registry.server.dns.DnsFixture.DOMAIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.api.model.Instance;
+import io.registry.api.model.InstanceKey;
+import io.registry.api.model.ServiceKey;
+import io.registry.distro.model.ClientId;
+import io.registry.server.core.CoreFixture;
+import io.registry.server.core.command.DrainOperator;
+import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.persistent.InstanceOverride;
+import io.registry.server.core.persistent.InstancePatch;
+import io.registry.server.core.persistent.OverrideTarget;
+import io.registry.server.core.persistent.Selector;
+import io.registry.server.core.persistent.ServiceMetadata;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.SRVRecord;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.Type;
+
+/** Which records the instances of a service become. */
+class AnswersTest {
+
+    private static final ServiceKey ORDERS = CoreFixture.service("orders");
+    private static final String ONE = "10.0.0.1";
+    private static final String TWO = "10.0.0.2";
+
+    private final DnsFixture dns = new DnsFixture();
+
+    @Test
+    void healthWeightAndTheEnabledFlagApplyAtOnce() {
+        Instance two = Instance.of(TWO, 80);
+        for (Instance out :
+                List.of(two.withHealthy(false), two.with(0, true, Map.of()), two.with(1, false, Map.of()))) {
+            dns.publish(ORDERS, Instance.of(ONE, 80), two);
+            assertThat(dns.addresses("orders")).containsExactlyInAnyOrder(ONE, TWO);
+
+            dns.publish(ORDERS, Instance.of(ONE, 80), out);
+            assertThat(dns.addresses("orders")).containsExactly(ONE);
+            assertThat(dns.answers("orders", Type.SRV)).hasSize(1);
+        }
+    }
+
+    @Test
+    void drainsAndOverridesApplyAtOnce() {
+        dns.publish(ORDERS, Instance.of(ONE, 80), Instance.of(TWO, 80));
+        DrainOperator.Target host = new DrainOperator.OfAddress(new Drain.Address(TWO, Drain.Address.ALL_PORTS));
+        assertThat(dns.addresses("orders")).hasSize(2);
+
+        assertThat(dns.core.operators.drains().start(host, InstanceOverride.NEVER))
+                .isCompleted();
+        assertThat(dns.addresses("orders")).containsExactly(ONE);
+
+        InstancePatch disabled = new InstancePatch(null, false, null);
+        assertThat(dns.core
+                        .operators
+                        .overrides()
+                        .set(ORDERS, OverrideTarget.address(ONE, 80), disabled, InstanceOverride.NEVER))
+                .isCompleted();
+        assertThat(dns.addresses("orders")).isEmpty();
+
+        assertThat(dns.core.operators.drains().remove(host.id())).isCompleted();
+        assertThat(dns.addresses("orders")).containsExactly(TWO);
+    }
+
+    @Test
+    void belowTheProtectionThresholdTheUnhealthyAreListedToo() {
+        dns.publish(ORDERS, Instance.of(ONE, 80), Instance.of(TWO, 80).withHealthy(false));
+        assertThat(dns.addresses("orders")).containsExactly(ONE);
+
+        assertThat(dns.core
+                        .operators
+                        .services()
+                        .update(ORDERS, new ServiceMetadata(true, 0.5f, Map.of(), Selector.NONE)))
+                .isCompleted();
+
+        assertThat(dns.addresses("orders")).containsExactlyInAnyOrder(ONE, TWO);
+    }
+
+    @Test
+    void instancesThatAreRetainedAfterAMassLossStayListed() {
+        List<ClientId> clients = new ArrayList<>();
+        for (int i = 1; i <= 20; i++) {
+            ClientId client = dns.core.connect("c" + i).client;
+            clients.add(client);
+            assertThat(dns.core
+                            .operators
+                            .connections()
+                            .register(CoreFixture.CALLER, client, ORDERS, Instance.of("10.0.0." + i, 80)))
+                    .isCompleted();
+        }
+
+        clients.forEach(dns.core.operators.connections()::timedOut);
+
+        assertThat(dns.addresses("orders")).isNotEmpty().hasSameSizeAs(dns.core.shown(ORDERS));
+    }
+
+    @Test
+    void srvCarriesPortsScaledWeightsAndTargetsThatResolve() {
+        dns.publish(ORDERS, weighted(TWO, 81, 3), weighted(ONE, 8080, 1), weighted("[fd00::1]", 82, 0.0001));
+
+        Message reply = dns.ask("_http._tcp.orders", Type.SRV);
+
+        assertThat(DnsFixture.data(reply, Section.ANSWER))
+                .containsExactly(
+                        "0 853 8080 0a000001.addr" + DOMAIN,
+                        "0 2560 81 0a000002.addr" + DOMAIN,
+                        "0 1 82 fd000000000000000000000000000001.addr" + DOMAIN);
+        assertThat(DnsFixture.data(reply, Section.ADDITIONAL)).containsExactly(ONE, TWO, "fd00:0:0:0:0:0:0:1");
+        for (Record target : reply.getSection(Section.ADDITIONAL)) {
+            assertThat(dns.ask(target.getName().toString(), target.getType()).getSection(Section.ANSWER))
+                    .containsExactly(target);
+        }
+    }
+
+    @Test
+    void theFirstAddressIsDrawnByTheWeightOfAllItsInstances() {
+        dns.publish(ORDERS, weighted(ONE, 80, 1), weighted(TWO, 80, 2), weighted(TWO, 81, 1));
+
+        List<List<String>> lists =
+                Stream.generate(() -> dns.addresses("orders")).limit(400).toList();
+
+        assertThat(lists).containsOnly(List.of(ONE, TWO), List.of(TWO, ONE));
+        assertThat(Collections.frequency(lists, List.of(ONE, TWO))).isBetween(95, 105);
+    }
+
+    @Test
+    void hostNamesAreSrvTargetsAndACnameOnlyIfThereIsNoAddress() {
+        Instance[] useless = Stream.of("fe80::1%eth0", "a..b", "-a.example", "10.0.0.256", "a".repeat(64))
+                .map(ip -> Instance.of(ip, 80))
+                .toArray(Instance[]::new);
+        dns.publish(ORDERS, useless);
+        assertThat(dns.answers("orders", Type.SRV)).isEmpty();
+        assertThat(dns.addresses("orders")).isEmpty();
+
+        dns.publish(ORDERS, Instance.of("DB_1.example", 80), Instance.of("db2.example.", 80));
+        assertThat(dns.ask("orders", Type.AAAA).getSection(Section.ANSWER))
+                .extracting(Record::getType)
+                .containsExactly(Type.CNAME);
+        assertThat(dns.addresses("orders")).containsAnyOf("db_1.example.", "db2.example.");
+
+        dns.publish(ORDERS, Instance.of("db2.example", 80), Instance.of("::1", 80));
+        assertThat(dns.addresses("orders")).isEmpty();
+        assertThat(dns.answers("orders", Type.SRV)).hasSize(2).contains("0 1 80 db2.example.");
+    }
+
+    /** A registered address, the SRV target that it becomes, and the type and data of its address record. */
+    private record Host(String ip, String target, int type, String data) {
+        static Host random(Random random) {
+            int n = 1 + random.nextInt(4);
+            return switch (random.nextInt(6)) {
+                case 0, 1 -> new Host("10.0.0." + n, "0a00000" + n + ".addr" + DOMAIN, Type.A, "10.0.0." + n);
+                case 2 -> new Host("::ffff:10.0.0." + n, "0a00000" + n + ".addr" + DOMAIN, Type.A, "10.0.0." + n);
+                case 3 ->
+                    new Host(
+                            random.nextBoolean() ? "[FD00::" + n + "]" : "fd00::" + n,
+                            "fd" + "0".repeat(29) + n + ".addr" + DOMAIN,
+                            Type.AAAA,
+                            "fd00:0:0:0:0:0:0:" + n);
+                case 4 -> new Host("Host" + n, "host" + n + ".", Type.CNAME, "host" + n + ".");
+                default -> new Host("fe80::" + n + "%eth0", "", 0, "");
+            };
+        }
+    }
+
+    @Test
+    void anyInstancesMapToExactlyThoseThatAClientWouldCall() {
+        for (int seed = 0; seed < 300; seed++) {
+            Random random = new Random(seed);
+            Map<InstanceKey, Instance> instances = new LinkedHashMap<>();
+            List<Host> callable = new ArrayList<>();
+            Map<String, Double> weights = new HashMap<>();
+            for (int i = random.nextInt(12); i >= 0; i--) {
+                Host host = Host.random(random);
+                Instance instance = Instance.builder(host.ip(), 80 + random.nextInt(2))
+                        .weight(List.of(0.0, 0.25, 1.0, 1.0, 10_000.0).get(random.nextInt(5)))
+                        .healthy(random.nextInt(5) > 0)
+                        .enabled(random.nextInt(5) > 0)
+                        .cluster("c" + random.nextInt(2))
+                        .build();
+                boolean isNew = instances.putIfAbsent(instance.key(), instance) == null;
+                if (isNew && instance.healthy() && instance.enabled() && instance.weight() > 0 && host.type() != 0) {
+                    callable.add(host);
+                    weights.merge(instance.port() + " " + host.target(), instance.weight(), Double::sum);
+                }
+            }
+            List<Instance> list = new ArrayList<>(instances.values());
+            dns.publish(ORDERS, list.toArray(Instance[]::new));
+            Collections.shuffle(list, random);
+            dns.publish("shuffled", list.toArray(Instance[]::new));
+
+            assertAddresses(seed, callable);
+            assertSrv(seed, weights);
+            assertThat(dns.answers("shuffled", Type.SRV))
+                    .as("seed %d", seed)
+                    .isEqualTo(dns.answers("orders", Type.SRV));
+        }
+    }
+
+    private void assertAddresses(int seed, List<Host> callable) {
+        boolean onlyNames = !callable.isEmpty() && callable.stream().allMatch(host -> host.type() == Type.CNAME);
+        for (int type : List.of(Type.A, Type.AAAA)) {
+            List<String> expected = callable.stream()
+                    .filter(host -> onlyNames || host.type() == type)
+                    .map(Host::data)
+                    .distinct()
+                    .toList();
+            assertThat(dns.answers("orders", type))
+                    .as("seed %d", seed)
+                    .doesNotHaveDuplicates()
+                    .hasSize(onlyNames ? 1 : expected.size())
+                    .isSubsetOf(expected);
+        }
+    }
+
+    private void assertSrv(int seed, Map<String, Double> weights) {
+        Map<String, Integer> expected = new HashMap<>();
+        weights.forEach((endpoint, weight) -> {
+            long scaled = Math.round(weight / Collections.max(weights.values()) * 2_560);
+            expected.put(endpoint, Set.copyOf(weights.values()).size() == 1 ? 1 : (int) Math.max(1, scaled));
+        });
+        Map<String, Integer> sent = dns.ask("orders", Type.SRV).getSection(Section.ANSWER).stream()
+                .map(SRVRecord.class::cast)
+                .collect(Collectors.toMap(srv -> srv.getPort() + " " + srv.getTarget(), SRVRecord::getWeight));
+        assertThat(sent).as("seed %d", seed).isEqualTo(expected);
+    }
+
+    private static Instance weighted(String ip, int port, double weight) {
+        return Instance.builder(ip, port).weight(weight).build();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.registry.server.dns;
+
+import org.jspecify.annotations.NullMarked;
