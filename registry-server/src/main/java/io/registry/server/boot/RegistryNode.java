@@ -27,6 +27,7 @@ import io.registry.server.diagnostics.DeniedCalls;
 import io.registry.server.diagnostics.HealthWatch;
 import io.registry.server.diagnostics.ProblemWatch;
 import io.registry.server.diagnostics.RecentChanges;
+import io.registry.server.dns.DnsFeature;
 import io.registry.server.feature.NodeContext;
 import io.registry.server.grpc.GrpcCounters;
 import io.registry.server.grpc.GrpcFeature;
@@ -257,6 +258,7 @@ final class RegistryNode {
         grpc = sdk.server();
         UdpFeature udp =
                 new UdpFeature(context, properties.address(), properties.push().settle());
+        DnsFeature dns = new DnsFeature(context, properties.dns(), info.ip());
         ConfigFeature config = new ConfigFeature(context, limits.longPollBytes(), capacity.httpLimits.pollBytes());
         MemberLoads loads = loads(core, members);
         rebalancer = new Rebalancer(
@@ -284,6 +286,7 @@ final class RegistryNode {
         features = new Features(
                 sdk,
                 udp,
+                dns,
                 config,
                 health,
                 new NamingFeature(context, udp.subscriptions(), subscribers),

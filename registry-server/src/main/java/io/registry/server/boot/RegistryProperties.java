@@ -13,6 +13,7 @@ import io.registry.server.core.command.NodeLimits;
 import io.registry.server.core.config.HistoryOperator;
 import io.registry.server.core.push.PushConfig;
 import io.registry.server.core.service.MassLossConfig;
+import io.registry.server.dns.DnsConfig;
 import io.registry.server.grpc.GrpcConfig;
 import io.registry.server.health.AllowedNetworks;
 import io.registry.server.health.CheckHeaders;
@@ -46,6 +47,7 @@ import org.springframework.util.unit.DataSize;
  * @param port the HTTP port; 0 for any free one
  * @param backups null unless backups are scheduled
  * @param incarnationGap how long an instance may be absent before its overrides are dropped
+ * @param dns null unless its port is set
  * @param rehearsal whether the process serves a few requests of its own and exits, to train a class archive
  */
 record RegistryProperties(
@@ -72,6 +74,7 @@ record RegistryProperties(
         boolean prometheusDiscovery,
         boolean refuseMalformed,
         AccessSettings access,
+        @Nullable DnsConfig dns,
         Optional<ExtraPort> probes,
         boolean rehearsal) {
 
@@ -123,6 +126,7 @@ record RegistryProperties(
                 settings.bool("registry.prometheus-sd.enabled", true),
                 settings.bool("registry.config.refuse-malformed", false),
                 AccessSettings.read(settings, address),
+                DnsSettings.read(settings, address),
                 ProbeSettings.read(settings),
                 settings.bool("registry.rehearsal", false));
         settings.refuseUnknown();
@@ -130,6 +134,8 @@ record RegistryProperties(
         properties.limits().checkUnfinished(settings);
         HeapShares.ofThisJvm().checkText(properties.limits().configBytes(), settings);
         properties.checkTransport(settings);
+        DnsSettings.checkPublished(
+                settings, properties.dns(), properties.access().config());
         return properties;
     }
 

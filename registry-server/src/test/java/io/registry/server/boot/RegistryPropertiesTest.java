@@ -142,6 +142,11 @@ class RegistryPropertiesTest {
         expected.put("registry.access.metrics", "not set");
         expected.put("registry.access.hosts", "");
         expected.put("registry.access.trusted-proxies", "");
+        expected.put("registry.dns.port", "");
+        expected.put("registry.dns.domain", "registry.internal");
+        expected.put("registry.dns.ttl", "5s");
+        expected.put("registry.dns.namespaces", "*");
+        expected.put("registry.dns.networks", "127.0.0.0/8,10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,::1,fc00::/7");
         expected.put("registry.probes.port", "");
         expected.put("registry.probes.context-path", "");
         expected.put("registry.rehearsal", "false");
