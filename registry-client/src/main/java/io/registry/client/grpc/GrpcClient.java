@@ -77,6 +77,10 @@ public final class GrpcClient {
             ServerPush.ListWithheld.ABILITY,
             true);
 
+    /** The backoff after an attempt. */
+    private record Wait(
+            int attempt, long sinceMillis, @Nullable ServerAddress preferred) {}
+
     private final ClientLoop loop;
     private final GrpcConfig config;
     private final ServerList servers;
@@ -110,6 +114,7 @@ public final class GrpcClient {
     private int failedSetups;
 
     private long connectedMillis;
+    private @Nullable Wait backoff;
     private int healthMisses;
     private boolean checking;
 
@@ -195,7 +200,20 @@ public final class GrpcClient {
 
     /** Replaces a connection that the server no longer recognizes. */
     public void unregistered(GrpcConnection connection) {
-        lost(connection, "the server does not know the connection");
+        replace(connection, "the server does not know the connection");
+    }
+
+    /** Closes a connection and makes a new one. {@code cause} is for the log. */
+    public void replace(GrpcConnection connection, String cause) {
+        lost(connection, cause);
+    }
+
+    /** Ends the backoff before the next connection attempt, if it has lasted this long. */
+    public void retryAfter(Duration waited) {
+        Wait now = backoff;
+        if (now != null && now.attempt == attempt && loop.nowMillis() - now.sinceMillis >= waited.toMillis()) {
+            connect(now.preferred);
+        }
     }
 
     public void close() {
@@ -355,6 +373,7 @@ public final class GrpcClient {
 
     private void connectLater(@Nullable ServerAddress preferred) {
         int number = attempt;
+        backoff = new Wait(number, loop.nowMillis(), preferred);
         Duration delay = Backoff.delay(failures, servers.all().size(), loop.random());
         loop.after(delay, () -> {
             if (number == attempt) {
