@@ -14,6 +14,7 @@ import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.client.HeartbeatMonitor;
 import io.registry.server.core.client.InstanceBytes;
+import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.client.Publication;
 import io.registry.server.core.service.ServiceManager;
 import java.time.Duration;
@@ -39,6 +40,14 @@ public final class OrphanPolicy implements DistroListener<ServiceKey, ClientData
      * again only in its next redo cycle, every 3 s in nacos-client. This allows three cycles and a second.
      */
     private static final Duration RECONNECT_GRACE = Duration.ofSeconds(10);
+
+    /** An instance and a mirror's copy at its address have different providers, and neither succeeds the other. */
+    private record Registration(InstanceKey key, boolean copy) {
+
+        static Registration of(InstanceBytes instance) {
+            return new Registration(instance.instance().key(), MirrorIds.isCopy(instance.instance()));
+        }
+    }
 
     private final NodeId self;
     private final DistroProtocol<ServiceKey, ClientData> distro;
@@ -71,7 +80,7 @@ public final class OrphanPolicy implements DistroListener<ServiceKey, ClientData
         boolean explicit = cause == Cause.PUBLISHED || cause == Cause.WITHDRAWN;
         if ((explicit || cause == Cause.DISCONNECTED) && before.data() != null && distro.orphanCount() > 0) {
             for (ServiceKey service : change.keys()) {
-                Set<InstanceKey> gone = keys(before.data().about(service));
+                Set<Registration> gone = keys(before.data().about(service));
                 gone.removeAll(keys(about(after, service)));
                 Map<ClientId, Publication> orphans = orphansOf(service, change.client(), gone);
                 if (explicit) {
@@ -121,10 +130,12 @@ public final class OrphanPolicy implements DistroListener<ServiceKey, ClientData
         if (record == null || record.kind() != ClientKind.CONNECTION) {
             return;
         }
-        Set<InstanceKey> deregistered = keys(published);
-        deregistered.removeIf(key -> {
+        Set<Registration> deregistered = keys(published);
+        deregistered.removeIf(each -> {
+            InstanceKey key = each.key();
             DistroRecord<ClientData> known = distro.known(HeartbeatIds.of(service, key.ip(), key.port()));
-            return known == null
+            return each.copy()
+                    || known == null
                     || known.cause() != Cause.WITHDRAWN
                     || known.version().contentTime() <= record.version().contentTime();
         });
@@ -144,15 +155,14 @@ public final class OrphanPolicy implements DistroListener<ServiceKey, ClientData
     }
 
     /** Returns the orphans that still publish one of the instances in {@code gone}. */
-    private Map<ClientId, Publication> orphansOf(ServiceKey service, ClientId successor, Set<InstanceKey> gone) {
+    private Map<ClientId, Publication> orphansOf(ServiceKey service, ClientId successor, Set<Registration> gone) {
         Map<ClientId, Publication> orphans = new LinkedHashMap<>();
         if (!gone.isEmpty()) {
             services.publishers(service).forEach((client, publication) -> {
                 if (!client.equals(successor)
                         && distro.isOrphan(client)
                         && publication.instances().stream()
-                                .anyMatch(instance ->
-                                        gone.contains(instance.instance().key()))) {
+                                .anyMatch(instance -> gone.contains(Registration.of(instance)))) {
                     orphans.put(client, publication);
                 }
             });
@@ -161,25 +171,23 @@ public final class OrphanPolicy implements DistroListener<ServiceKey, ClientData
     }
 
     private void removeInstances(
-            ClientId orphan, ServiceKey service, Publication published, Set<InstanceKey> withdrawn) {
+            ClientId orphan, ServiceKey service, Publication published, Set<Registration> withdrawn) {
         DistroRecord<ClientData> record = distro.record(orphan);
         ClientData all = record == null ? null : record.data();
         if (all == null) {
             return;
         }
         List<InstanceBytes> left = published.instances().stream()
-                .filter(instance -> !withdrawn.contains(instance.instance().key()))
+                .filter(instance -> !withdrawn.contains(Registration.of(instance)))
                 .toList();
         ClientData after = left.isEmpty() ? all.without(service) : all.with(service, Publication.of(left));
         distro.removeOrphanedInstance(orphan, after.publications().isEmpty() ? null : after, List.of(service));
     }
 
-    private static Set<InstanceKey> keys(@Nullable Publication publication) {
-        Set<InstanceKey> keys = new LinkedHashSet<>();
+    private static Set<Registration> keys(@Nullable Publication publication) {
+        Set<Registration> keys = new LinkedHashSet<>();
         if (publication != null) {
-            publication
-                    .instances()
-                    .forEach(instance -> keys.add(instance.instance().key()));
+            publication.instances().forEach(instance -> keys.add(Registration.of(instance)));
         }
         return keys;
     }

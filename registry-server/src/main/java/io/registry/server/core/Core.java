@@ -14,6 +14,7 @@ import io.registry.server.core.command.ConnectionOperator;
 import io.registry.server.core.command.DrainOperator;
 import io.registry.server.core.command.EphemeralOperator;
 import io.registry.server.core.command.HeartbeatOperator;
+import io.registry.server.core.command.ImportOperator;
 import io.registry.server.core.command.InstanceAcceptance;
 import io.registry.server.core.command.InstanceOperator;
 import io.registry.server.core.command.MassLossOperator;
@@ -132,7 +133,8 @@ public record Core(
                 new DrainOperator(services, catalog, log, local.clock()),
                 new MassLossOperator(loop, local.protection()),
                 new NamespaceOperator(log, local.store(), services),
-                new SwitchOperator(log, local.switches()));
+                new SwitchOperator(log, local.switches()),
+                new ImportOperator(loop, distro, ephemeral, acceptance));
         local.readiness().follow(local.loop(), local.clock(), distro::isBehind, () -> {
             pushes.resume();
             watches.resume();
@@ -149,6 +151,7 @@ public record Core(
                                 local.services(),
                                 new OrphanPolicy(self, distro, local.services(), local.heartbeats()),
                                 operators.router(),
+                                operators.imports(),
                                 subscriberWait,
                                 replication,
                                 local.readiness()));

@@ -7,6 +7,7 @@ import io.registry.server.core.client.ClientManager;
 import io.registry.server.core.client.ConnectionDetails;
 import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.client.InstanceBytes;
+import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.service.ServiceManager;
@@ -59,11 +60,12 @@ public final class ClientCatalog {
         this.store = store;
     }
 
-    /** Returns the public ids of all clients, in order. */
+    /** Returns the public ids of all clients, in order. The imports of a mirror are no client. */
     public Collection<String> ids() {
         Set<String> ids = new TreeSet<>();
         clients.connections().keySet().forEach(client -> ids.add(client.value()));
         services.services().forEach(service -> publications(service, (id, instance) -> ids.add(id)));
+        ids.removeIf(id -> isConnection(id) && MirrorIds.isImports(new ClientId(id)));
         return ids;
     }
 

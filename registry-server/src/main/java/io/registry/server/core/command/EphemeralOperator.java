@@ -60,8 +60,8 @@ public final class EphemeralOperator {
         });
     }
 
-    /** Returns whether the record changed. */
-    private boolean publish(ClientId client, ServiceKey service, List<InstanceBytes> instances) {
+    /** Publishes without a caller; returns whether the record changed. */
+    boolean publish(ClientId client, ServiceKey service, List<InstanceBytes> instances) {
         ClientData before = data(client);
         Publication old = before.about(service);
         if (instances.isEmpty()) {

@@ -6,6 +6,7 @@ package io.registry.server.core.command;
  * @param connections for gRPC clients
  * @param instances for HTTP callers and persistent instances
  * @param router sends a command about a heartbeat instance to its owner
+ * @param imports for a mirror
  */
 public record Operators(
         ConnectionOperator connections,
@@ -16,4 +17,5 @@ public record Operators(
         DrainOperator drains,
         MassLossOperator losses,
         NamespaceOperator namespaces,
-        SwitchOperator switches) {}
+        SwitchOperator switches,
+        ImportOperator imports) {}

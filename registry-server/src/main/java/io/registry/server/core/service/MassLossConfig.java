@@ -20,6 +20,11 @@ public record MassLossConfig(
         return new MassLossConfig(true, 50, 10, 3, Duration.ofSeconds(15), Duration.ofSeconds(60), 1_000_000);
     }
 
+    /** Returns whether a loss counts as a mass loss by its size alone, where its addresses are not known. */
+    public boolean isSharpDrop(int lost, int of) {
+        return enabled && of >= instances && exceedsThreshold(lost, of);
+    }
+
     /** Returns whether the lost share exceeds the threshold. */
     boolean exceedsThreshold(int lost, int of) {
         return 100L * lost > (long) percent * of;

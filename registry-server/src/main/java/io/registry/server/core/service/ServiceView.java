@@ -6,6 +6,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.Version;
 import io.registry.server.core.client.InstanceBytes;
+import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.client.Published;
 import io.registry.server.core.persistent.ClusterConfig;
 import io.registry.server.core.persistent.PersistentState;
@@ -19,6 +20,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -124,6 +127,17 @@ public final class ServiceView {
     public Instance withOverrides(Instance registered) {
         Instance shown = state.stored().withOverrides(registered);
         return state.drains().covers(shown) ? shown.with(shown.weight(), false, shown.metadata()) : shown;
+    }
+
+    /** Returns the ephemeral instances that some clients publish, without the copies of a mirror. */
+    public Set<InstanceKey> originalsOf(Predicate<ClientId> clients) {
+        return state.publications().entrySet().stream()
+                .filter(each -> clients.test(each.getKey()))
+                .flatMap(each -> each.getValue().publication().instances().stream())
+                .map(InstanceBytes::instance)
+                .filter(instance -> !MirrorIds.isCopy(instance))
+                .map(Instance::key)
+                .collect(Collectors.toSet());
     }
 
     /** Returns the number of instances, including disabled ones. */
@@ -300,20 +314,32 @@ public final class ServiceView {
         return all;
     }
 
-    /** An old connection and its successor may publish the same instance. The newer version wins. */
+    /**
+     * An old connection and its successor may publish the same instance. The newer version wins. A mirror's copy yields
+     * to an instance that is registered here, unless only the copy is healthy: its provider has moved away then.
+     */
     private List<InstanceBytes> newest() {
         record Candidate(Version version, InstanceBytes instance) {}
         Map<InstanceKey, Candidate> newest = new LinkedHashMap<>();
+        Map<InstanceKey, Candidate> copies = new LinkedHashMap<>();
         // Retained instances keep their position, so equal lists have equal bytes.
         TreePMap<ClientId, Published> shown = state.held().plusAll(state.publications());
         for (Published published : shown.values()) {
             for (InstanceBytes instance : published.publication().instances()) {
-                newest.merge(
-                        instance.instance().key(),
-                        new Candidate(published.version(), instance),
-                        (a, b) -> a.version().compareTo(b.version()) >= 0 ? a : b);
+                (MirrorIds.isCopy(instance.instance()) ? copies : newest)
+                        .merge(
+                                instance.instance().key(),
+                                new Candidate(published.version(), instance),
+                                (a, b) -> a.version().compareTo(b.version()) >= 0 ? a : b);
             }
         }
+        copies.forEach((address, candidate) -> newest.merge(
+                address,
+                candidate,
+                (here, copy) -> copy.instance().instance().healthy()
+                                && !here.instance().instance().healthy()
+                        ? copy
+                        : here));
         List<InstanceBytes> all = new ArrayList<>(newest.size());
         newest.values().forEach(candidate -> all.add(candidate.instance()));
         return all;
