@@ -42,6 +42,11 @@ final class MirrorSettings {
                         "registry.mirror.hold", Duration.ofMinutes(5), Duration.ofSeconds(1), Duration.ofDays(7)),
                 settings.duration(
                         "registry.mirror.settle", Duration.ofSeconds(20), Duration.ZERO, Duration.ofMinutes(10)),
+                settings.duration(
+                        "registry.mirror.compare-interval",
+                        Duration.ofSeconds(5),
+                        Duration.ofMillis(100),
+                        Duration.ofHours(1)),
                 settings.text(CONTEXT_PATH, "/nacos").replaceFirst("/$", ""),
                 settings.integer(PORT_OFFSET, 1000, -PORT_MAX, PORT_MAX),
                 settings.optionalPath(TRUST, "a PEM file"));

@@ -1,6 +1,7 @@
 package io.registry.server.mirror;
 
 import io.registry.client.server.ServerAddress;
+import io.registry.distro.model.Checksum;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param namespaces empty for all
  * @param hold how long imports stay without a connection
  * @param settle how long the lists of a new connection may be incomplete
+ * @param compareInterval the pause between two comparisons of both sides, for the report
  * @param contextPath with its leading slash, or empty
  * @param trustCertificate null for the JVM's trust store
  */
@@ -25,6 +27,7 @@ public record MirrorConfig(
         Direction direction,
         Duration hold,
         Duration settle,
+        Duration compareInterval,
         String contextPath,
         int grpcPortOffset,
         @Nullable Path trustCertificate) {
@@ -58,6 +61,16 @@ public record MirrorConfig(
 
     public boolean usesTls() {
         return servers.get(0).scheme().equals("https");
+    }
+
+    /**
+     * Returns a name for a namespace of the other side. Members with the same servers and user see the same there, and
+     * get the same name.
+     */
+    String source(String namespace) {
+        List<String> sorted =
+                servers.stream().map(ServerAddress::toString).sorted().toList();
+        return Long.toHexString(Checksum.of(sorted + " " + username + " " + namespace));
     }
 
     /** Leaves out the password. */

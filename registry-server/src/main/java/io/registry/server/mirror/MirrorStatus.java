@@ -1,6 +1,5 @@
 package io.registry.server.mirror;
 
-import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
 import java.util.List;
@@ -88,18 +87,4 @@ record MirrorStatus(List<Link> links, @Nullable Failure listing, List<Refusal> r
      * @param lists lists of instances received, as push or response
      */
     record Counters(long writes, long refusedWrites, long lists, long connections) {}
-
-    /**
-     * One service in detail.
-     *
-     * @param exported the copies that the other side has accepted on the present connection
-     * @param imported the copies that this member has made here
-     * @param retained those of them that the other side does not confirm
-     */
-    record Service(
-            ServiceKey service,
-            List<Instance> exported,
-            List<Instance> imported,
-            List<InstanceKey> retained,
-            List<Refusal> refusals) {}
 }

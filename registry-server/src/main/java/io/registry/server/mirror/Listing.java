@@ -1,0 +1,163 @@
+package io.registry.server.mirror;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.api.model.ServiceKey;
+import io.registry.client.runtime.Network;
+import io.registry.client.runtime.Outcome;
+import io.registry.server.nacos.Reasons;
+import io.registry.server.nacos.RemoteException;
+import io.registry.server.nacos.ServiceLists;
+import java.net.HttpURLConnection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads which services the other side has, since no push tells of a new one. Nacos 2 and this project name them in one
+ * call. Nacos 3 has dropped that call, and lists each namespace for administrators.
+ *
+ * <p><b>Threading</b>: on the client loop.
+ */
+final class Listing {
+
+    /** Each namespace takes a connection. */
+    static final int NAMESPACES_MAX = 200;
+
+    /** Also the page size: Nacos changes the order of its services between pages. */
+    static final int SERVICES_MAX = 100_000;
+
+    private static final String NAMES = "/v1/ns/service/names";
+    private static final String NAMESPACES = "/v3/admin/core/namespace/list";
+    private static final String SERVICES = "/v3/admin/ns/service/list";
+
+    /** What one round has found. */
+    static final class Result {
+
+        /** Only the namespaces whose list is complete. */
+        final Map<String, Set<ServiceKey>> services = new TreeMap<>();
+
+        /** Why some are missing, or null. */
+        @Nullable
+        RegistryException failure;
+
+        private int count;
+
+        private void add(String namespace, Set<ServiceKey> keys) {
+            if (services.size() >= NAMESPACES_MAX || count + keys.size() >= SERVICES_MAX) {
+                failure = new RegistryException(
+                        ErrorCode.OVER_LIMIT,
+                        "too many namespaces or services (expected: at most " + NAMESPACES_MAX + " and fewer than "
+                                + SERVICES_MAX + "; choose some with registry.mirror.namespaces)");
+            } else {
+                services.put(namespace, keys);
+                count += keys.size();
+            }
+        }
+    }
+
+    @FunctionalInterface
+    private interface Reader {
+        void read(byte[] body) throws RemoteException;
+    }
+
+    private final Login login;
+    private final List<String> configured;
+    private boolean v3;
+
+    Listing(Login login, List<String> configured) {
+        this.login = login;
+        this.configured = configured;
+    }
+
+    /**
+     * Reads the lists, one call at a time; never fails.
+     *
+     * @param inUse the namespaces that are mirrored now; Nacos 3 does not list one that was never created
+     */
+    CompletableFuture<Result> read(Set<String> inUse) {
+        boolean before = v3;
+        return round(inUse)
+                .thenCompose(result -> v3 == before ? CompletableFuture.completedFuture(result) : round(inUse));
+    }
+
+    private CompletableFuture<Result> round(Set<String> inUse) {
+        Result result = new Result();
+        Set<String> namespaces = new TreeSet<>(configured.isEmpty() ? inUse : configured);
+        CompletableFuture<Boolean> done;
+        if (!configured.isEmpty()) {
+            done = each(namespaces, result);
+        } else if (v3) {
+            done = get(NAMESPACES, Map.of(), result, body -> namespaces.addAll(ServiceLists.ofNamespaces(body)))
+                    .thenCompose(more -> more ? each(namespaces, result) : CompletableFuture.completedFuture(false));
+        } else {
+            done = get(NAMES, Map.of(), result, body -> {
+                Map<String, Set<ServiceKey>> all = new TreeMap<>(ServiceLists.ofNames(body));
+                namespaces.forEach(namespace -> result.add(namespace, all.getOrDefault(namespace, Set.of())));
+                all.keySet().removeAll(namespaces);
+                all.forEach(result::add);
+            });
+        }
+        return done.thenApply(more -> result);
+    }
+
+    private CompletableFuture<Boolean> each(Set<String> namespaces, Result result) {
+        CompletableFuture<Boolean> done = CompletableFuture.completedFuture(true);
+        // One beyond the limit, which reports it.
+        for (String namespace : namespaces.stream().limit(NAMESPACES_MAX + 1).toList()) {
+            done = done.thenCompose(more -> more ? one(namespace, result) : CompletableFuture.completedFuture(false));
+        }
+        return done;
+    }
+
+    private CompletableFuture<Boolean> one(String namespace, Result result) {
+        return v3
+                ? get(
+                        SERVICES,
+                        Map.of("namespaceId", namespace, "pageNo", "1", "pageSize", Integer.toString(SERVICES_MAX)),
+                        result,
+                        body -> result.add(namespace, ServiceLists.ofPage(namespace, body)))
+                : get(
+                        NAMES,
+                        Map.of("namespaceId", namespace),
+                        result,
+                        body -> result.add(namespace, ServiceLists.ofNames(body).getOrDefault(namespace, Set.of())));
+    }
+
+    /** Makes one call; returns whether the round should go on. */
+    private CompletableFuture<Boolean> get(String path, Map<String, String> query, Result result, Reader reader) {
+        return login.get(path, query).handle((answer, failure) -> {
+            if (failure != null) {
+                Throwable cause = Objects.requireNonNull(Outcome.unwrap(failure));
+                result.failure = new RegistryException(ErrorCode.UNREACHABLE, login.shown(cause.getMessage()));
+                return false;
+            }
+            if (!answer.succeeded()) {
+                result.failure = refusal(path, answer);
+                boolean otherVersion = answer.status() == HttpURLConnection.HTTP_GONE
+                        || answer.status() == HttpURLConnection.HTTP_NOT_FOUND;
+                v3 ^= otherVersion;
+                return !otherVersion;
+            }
+            try {
+                reader.read(answer.body());
+            } catch (RemoteException e) {
+                result.failure = new RegistryException(ErrorCode.INTERNAL, "GET " + path + ": " + e.getMessage());
+            }
+            return true;
+        });
+    }
+
+    private RegistryException refusal(String path, Network.HttpAnswer answer) {
+        boolean denied = answer.status() == HttpURLConnection.HTTP_FORBIDDEN
+                || answer.status() == HttpURLConnection.HTTP_UNAUTHORIZED;
+        return new RegistryException(
+                denied ? ErrorCode.FORBIDDEN : ErrorCode.INTERNAL,
+                login.shown("GET " + path + ": status " + answer.status() + " " + Reasons.ofRefusal(answer.body())));
+    }
+}

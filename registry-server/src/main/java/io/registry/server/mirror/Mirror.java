@@ -1,0 +1,367 @@
+package io.registry.server.mirror;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.api.model.ServiceKey;
+import io.registry.client.grpc.GrpcConfig;
+import io.registry.client.runtime.ClientLoop;
+import io.registry.client.runtime.ClientRuntime;
+import io.registry.client.runtime.ClientThreads;
+import io.registry.client.runtime.Outcome;
+import io.registry.client.server.ServerList;
+import io.registry.client.tls.TlsContexts;
+import io.registry.client.tls.TlsFiles;
+import io.registry.server.cluster.ClusterMember;
+import io.registry.server.cluster.MemberResult;
+import io.registry.server.cluster.Members;
+import io.registry.server.cluster.Membership;
+import io.registry.server.cluster.PeerCall;
+import io.registry.server.core.command.ImportOperator;
+import io.registry.server.core.command.Readiness;
+import io.registry.server.core.query.Discovery;
+import io.registry.server.core.service.MassLossConfig;
+import io.registry.server.mirror.MirrorStatus.Refusal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The mirror of one member. It keeps a {@link NamespaceMirror} for each namespace in use, and feeds them the changes
+ * here, the other side's lists of services, and the time.
+ *
+ * <p>Members cooperate in one point only. Once any of them is current, its imports are the truth: the others drop what
+ * they retain, and all drop what absent members left behind.
+ *
+ * <p><b>Threading</b>: the methods that are not private on any thread; all state on the client loop.
+ */
+final class Mirror {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Mirror.class);
+
+    private static final Duration TICK = Duration.ofMillis(500);
+    private static final Duration WAIT_FOR_START = Duration.ofMillis(50);
+    private static final Duration LISTING_INTERVAL = Duration.ofSeconds(1);
+
+    /** Changes here are gathered, since each of them sends a whole batch. */
+    private static final Duration GATHER = Duration.ofMillis(50);
+
+    private static final Duration CLOSE_MAX = Duration.ofSeconds(1);
+
+    /** The share of the heap for the JSON of the other side's lists. */
+    private static final int LIST_SHARE = 8;
+
+    record Query() {}
+
+    /** The sources for which a member is current. */
+    record Current(List<String> sources) {}
+
+    static final PeerCall<Query, Current> CURRENT = PeerCall.json("mirror.current", Query.class, Current.class);
+
+    private record Link(NamespaceMirror mirror, GrpcRemote remote) {}
+
+    private final MirrorConfig config;
+    private final Members members;
+    private final LongSupplier wallMillis;
+    private final ClientRuntime runtime = new ClientThreads();
+    private final ClientLoop loop = runtime.loop();
+    private final LocalMember local;
+    private final Totals totals = new Totals(Runtime.getRuntime().maxMemory() / LIST_SHARE);
+    private final NamespaceMirror.Shared shared;
+    private final GrpcConfig grpc;
+    private final Login login;
+    private final Listing listing;
+
+    private final Map<String, Link> links = new TreeMap<>();
+
+    /** The namespaces that are left out because there are too many. */
+    private final Set<String> beyondLimit = new HashSet<>();
+
+    /** The services that have changed here since the last {@link #takeChanges}. */
+    private final Set<ServiceKey> changes = ConcurrentHashMap.newKeySet();
+
+    private final AtomicBoolean gathering = new AtomicBoolean();
+    private volatile boolean running;
+    private volatile MirrorStatus status = MirrorStatus.NONE;
+    private volatile List<String> current = List.of();
+
+    private MirrorStatus.@Nullable Failure listingFailure;
+    private boolean askingMembers;
+    private boolean closed;
+
+    /** Starts no thread and opens no connection. */
+    Mirror(
+            MirrorConfig config,
+            MassLossConfig guard,
+            Discovery discovery,
+            ImportOperator imports,
+            Readiness readiness,
+            Members members,
+            LongSupplier wallMillis) {
+        this.config = config;
+        this.members = members;
+        this.wallMillis = wallMillis;
+        this.local = new LocalMember(loop, discovery, imports, readiness);
+        this.shared = new NamespaceMirror.Shared(
+                config, guard, local, totals, loop::nowMillis, wallMillis, task -> loop.after(Duration.ZERO, task));
+        TlsContexts tls =
+                config.usesTls() ? new TlsContexts(new TlsFiles(config.trustCertificate(), null, null)) : null;
+        this.grpc = GrpcRemote.config(config.grpcPortOffset(), tls);
+        this.login = new Login(runtime, config, new ServerList(config.servers(), loop.random()), tls);
+        this.listing = new Listing(login, config.namespaces());
+    }
+
+    MirrorConfig config() {
+        return config;
+    }
+
+    /** Returns the status of the last tick. */
+    MirrorStatus status() {
+        return status;
+    }
+
+    /** A member that is leaving vouches for nothing: its imports are about to become orphans. */
+    Current current() {
+        return new Current(local.isServing() ? current : List.of());
+    }
+
+    /** Begins as soon as the member serves clients. */
+    void start() {
+        loop.execute(this::begin);
+    }
+
+    /** Takes note of a change here. */
+    void changed(ServiceKey service) {
+        if (running && config.covers(service.namespace())) {
+            changes.add(service);
+            if (gathering.compareAndSet(false, true)) {
+                loop.after(GATHER, this::takeChanges);
+            }
+        }
+    }
+
+    /** Closes the connections, which withdraws the exports. The imports stay, and become orphans. */
+    void stop() {
+        running = false;
+        CompletableFuture<Boolean> done = loop.call(() -> {
+            closed = true;
+            links.values().forEach(link -> link.remote().close());
+            login.tokens().close();
+            return CompletableFuture.completedFuture(true);
+        });
+        try {
+            loop.await(done, CLOSE_MAX);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn("the mirror did not close its connections, ending its threads", e);
+        }
+        runtime.close();
+    }
+
+    private void begin() {
+        if (closed) {
+            return;
+        }
+        if (!local.isServing()) {
+            loop.after(WAIT_FOR_START, this::begin);
+            return;
+        }
+        LOG.info("mirror started: {}", config);
+        running = true;
+        login.tokens().onLogin(this::resume, this::resume);
+        Outcome.ignore(login.tokens().start());
+        permanent().forEach(this::link);
+        changedAll();
+        tick();
+        if (config.imports()) {
+            list();
+        }
+    }
+
+    private void resume() {
+        links.values().forEach(link -> link.remote().resume());
+    }
+
+    /** Returns the namespaces that are connected even if they are empty, so that a fault shows at once. */
+    private List<String> permanent() {
+        return config.namespaces().isEmpty() ? List.of(ServiceKey.DEFAULT_NAMESPACE) : config.namespaces();
+    }
+
+    /** Returns a namespace's link, and opens it if need be; null beyond the limit. */
+    private @Nullable Link link(String namespace) {
+        Link link = links.get(namespace);
+        if (link != null || closed) {
+            return link;
+        }
+        if (links.size() >= Listing.NAMESPACES_MAX) {
+            if (beyondLimit.size() < Listing.NAMESPACES_MAX) {
+                beyondLimit.add(namespace);
+            }
+            return null;
+        }
+        GrpcRemote remote = new GrpcRemote(runtime, grpc, servers(), login, namespace);
+        link = new Link(new NamespaceMirror(namespace, shared, remote), remote);
+        links.put(namespace, link);
+        remote.start(link.mirror());
+        return link;
+    }
+
+    /** Members start with different servers, so that the loss of one server interrupts only some. */
+    private ServerList servers() {
+        Membership membership = members.membership();
+        int index =
+                membership.members().stream().map(ClusterMember::id).toList().indexOf(membership.self());
+        int size = config.servers().size();
+        return new ServerList(config.servers(), (Math.floorMod(index, size) + 0.5) / size);
+    }
+
+    private void changedAll() {
+        local.services().forEach(this::changed);
+    }
+
+    private void takeChanges() {
+        gathering.set(false);
+        for (ServiceKey service : List.copyOf(changes)) {
+            changes.remove(service);
+            Link link = local.hasInstances(service) ? link(service.namespace()) : links.get(service.namespace());
+            if (link != null) {
+                link.mirror().changedHere(service);
+            }
+        }
+    }
+
+    private void list() {
+        if (closed) {
+            return;
+        }
+        long begunMillis = loop.nowMillis();
+        Outcome.of(listing.read(Set.copyOf(links.keySet())), (result, bug) -> {
+            // A slow server gets as much time off as it has worked, within reason.
+            long tookMillis = loop.nowMillis() - begunMillis;
+            long interval = LISTING_INTERVAL.toMillis();
+            loop.after(Duration.ofMillis(Math.max(interval - tookMillis, Math.min(interval, tookMillis))), this::list);
+            if (bug != null) {
+                throw new IllegalStateException("reading the list of services", bug);
+            }
+            result.services.forEach((namespace, services) -> {
+                Link link = services.isEmpty() ? links.get(namespace) : link(namespace);
+                if (link != null) {
+                    link.mirror().listed(services);
+                }
+            });
+            noteListing(result.failure);
+        });
+    }
+
+    private void noteListing(@Nullable RegistryException failure) {
+        if (failure == null) {
+            if (listingFailure != null) {
+                LOG.info("the mirror reads the list of services again");
+            }
+            listingFailure = null;
+            return;
+        }
+        String message = String.valueOf(failure.getMessage());
+        if (listingFailure == null && !closed) {
+            LOG.warn("the mirror cannot read the list of services and misses new ones, retrying: cause={}", message);
+        }
+        listingFailure = new MirrorStatus.Failure(
+                failure.code() == ErrorCode.FORBIDDEN,
+                message,
+                listingFailure == null ? wallMillis.getAsLong() : listingFailure.sinceMillis());
+    }
+
+    private void tick() {
+        if (closed) {
+            return;
+        }
+        // Reschedule first, so that a failure below does not stop the timer.
+        loop.after(TICK, this::tick);
+        local.check(this::changedAll);
+        for (String namespace : List.copyOf(links.keySet())) {
+            Link link = Objects.requireNonNull(links.get(namespace));
+            link.remote().tick();
+            link.mirror().tick();
+            if (link.mirror().isUnused() && !permanent().contains(namespace)) {
+                links.remove(namespace);
+                link.remote().close();
+            }
+        }
+        if (!beyondLimit.isEmpty() && links.size() < Listing.NAMESPACES_MAX) {
+            beyondLimit.clear();
+            changedAll();
+        }
+        if (config.imports()) {
+            deferToCurrent();
+        }
+        status = snapshot();
+    }
+
+    private void deferToCurrent() {
+        current = links.values().stream()
+                .map(Link::mirror)
+                .filter(NamespaceMirror::isCurrent)
+                .map(NamespaceMirror::source)
+                .toList();
+        local.dropOrphans(Set.copyOf(current));
+        if (current.size() == links.size() || askingMembers) {
+            return;
+        }
+        askingMembers = true;
+        Outcome.of(
+                members.askOthers(CURRENT, new Query()),
+                (answers, never) -> loop.after(Duration.ZERO, () -> deferTo(answers)));
+    }
+
+    private void deferTo(List<MemberResult<Current>> answers) {
+        askingMembers = false;
+        Set<String> sources = new HashSet<>();
+        for (MemberResult<Current> answer : answers) {
+            Current other = answer.value();
+            if (other != null) {
+                sources.addAll(other.sources());
+            }
+        }
+        local.dropOrphans(sources);
+        for (Link link : links.values()) {
+            if (!link.mirror().isCurrent() && sources.contains(link.mirror().source())) {
+                link.mirror().release();
+            }
+        }
+    }
+
+    private MirrorStatus snapshot() {
+        List<Refusal> refusals = new ArrayList<>();
+        Consumer<Refusal> collect = refusal -> {
+            if (refusals.size() < MirrorStatus.REFUSALS_MAX) {
+                refusals.add(refusal);
+            }
+        };
+        beyondLimit.forEach(namespace -> collect.accept(new Refusal(
+                new ServiceKey(namespace, "*", "*"),
+                null,
+                config.exports(),
+                MirrorStatus.Reason.LIMIT,
+                "more than " + Listing.NAMESPACES_MAX + " namespaces; choose some with registry.mirror.namespaces")));
+        List<MirrorStatus.Link> all = links.values().stream()
+                .map(link -> link.mirror()
+                        .status(link.remote().server(), link.remote().trouble(), collect))
+                .toList();
+        return new MirrorStatus(all, listingFailure, List.copyOf(refusals), totals.counters());
+    }
+}

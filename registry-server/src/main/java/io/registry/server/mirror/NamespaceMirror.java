@@ -1,0 +1,272 @@
+package io.registry.server.mirror;
+
+import io.registry.api.error.RegistryException;
+import io.registry.api.model.ServiceKey;
+import io.registry.proto.payload.WireService;
+import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.core.service.MassLossConfig;
+import io.registry.server.mirror.MirrorStatus.Refusal;
+import io.registry.server.mirror.MirrorStatus.State;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Mirrors the services of one namespace over one connection. It gives them their turns, as far as the connection has
+ * room, and knows whether its imports are complete.
+ *
+ * <p><b>Threading</b>: on the client loop.
+ */
+final class NamespaceMirror implements Remote.Listener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NamespaceMirror.class);
+
+    /** With an older list of services, a new service may be missing. */
+    private static final long LISTING_AGE_MAX_MILLIS = 15_000;
+
+    private static final long NEVER = Long.MIN_VALUE;
+
+    /**
+     * What all namespaces share.
+     *
+     * @param nowMillis monotonic
+     * @param soon runs a task after the present one
+     */
+    record Shared(
+            MirrorConfig config,
+            MassLossConfig guard,
+            Local local,
+            Totals totals,
+            LongSupplier nowMillis,
+            LongSupplier wallMillis,
+            Executor soon) {}
+
+    private final String namespace;
+    private final Shared shared;
+    private final Remote remote;
+    private final ServiceMirror.Shared forServices;
+    private final Map<ServiceKey, ServiceMirror> services = new HashMap<>();
+
+    /** The services that await a turn, and those that have had its part here and await room in the connection. */
+    private final Set<ServiceMirror> woken = new LinkedHashSet<>();
+
+    private final Set<ServiceMirror> sending = new LinkedHashSet<>();
+    private boolean scheduled;
+
+    private State state = State.CONNECTING;
+    private long sinceWallMillis;
+    private long listedMillis = NEVER;
+
+    /** When every service first had a list on this connection. */
+    private long completeMillis = NEVER;
+
+    private boolean refusing;
+
+    NamespaceMirror(String namespace, Shared shared, Remote remote) {
+        this.namespace = namespace;
+        this.shared = shared;
+        this.remote = remote;
+        this.sinceWallMillis = shared.wallMillis().getAsLong();
+        this.forServices = new ServiceMirror.Shared(
+                shared.config(),
+                shared.guard(),
+                shared.config().source(namespace),
+                shared.local(),
+                remote,
+                shared.totals(),
+                shared.nowMillis(),
+                this::wake);
+    }
+
+    String source() {
+        return forServices.source();
+    }
+
+    /** Takes the other side's list of services. */
+    void listed(Set<ServiceKey> there) {
+        there.forEach(this::service);
+        services.forEach((key, service) -> service.listedThere(there.contains(key)));
+        listedMillis = shared.nowMillis().getAsLong();
+    }
+
+    void changedHere(ServiceKey key) {
+        if (services.containsKey(key) || shared.local().hasInstances(key)) {
+            service(key).changedHere();
+        }
+    }
+
+    private ServiceMirror service(ServiceKey key) {
+        return services.computeIfAbsent(key, any -> new ServiceMirror(key, forServices));
+    }
+
+    @Override
+    public void connected() {
+        shared.totals().connections++;
+        enter(State.SETTLING);
+        listedMillis = NEVER;
+        services.values().forEach(ServiceMirror::changedHere);
+    }
+
+    @Override
+    public void lost() {
+        enter(State.CUT);
+        services.values().forEach(ServiceMirror::lost);
+    }
+
+    private void enter(State next) {
+        state = next;
+        sinceWallMillis = shared.wallMillis().getAsLong();
+        completeMillis = NEVER;
+    }
+
+    @Override
+    public boolean pushed(ServiceKey key, WireService list) {
+        ServiceMirror service = services.get(key);
+        return service != null && service.pushed(list);
+    }
+
+    @Override
+    public void withheld(ServiceKey key, RegistryException cause) {
+        ServiceMirror service = services.get(key);
+        if (service != null) {
+            service.withheld(cause);
+        }
+    }
+
+    private void wake(ServiceMirror service) {
+        woken.add(service);
+        if (!scheduled) {
+            scheduled = true;
+            shared.soon().execute(this::advance);
+        }
+    }
+
+    private void advance() {
+        scheduled = false;
+        List<ServiceMirror> turns = List.copyOf(woken);
+        woken.clear();
+        for (ServiceMirror service : turns) {
+            service.advanceImport();
+            sending.add(service);
+        }
+        while (!sending.isEmpty() && remote.hasRoom()) {
+            ServiceMirror service = sending.iterator().next();
+            sending.remove(service);
+            service.advanceRemote();
+        }
+    }
+
+    /** Acts on the times that are over, and forgets the unused services. */
+    void tick() {
+        long nowMillis = shared.nowMillis().getAsLong();
+        boolean complete = true;
+        boolean stuck = false;
+        for (Iterator<ServiceMirror> all = services.values().iterator(); all.hasNext(); ) {
+            ServiceMirror service = all.next();
+            if (service.isUnused()) {
+                all.remove();
+                woken.remove(service);
+                sending.remove(service);
+                continue;
+            }
+            complete &= service.isComplete();
+            stuck |= service.exports().isStuck(nowMillis);
+            service.tick(nowMillis);
+        }
+        if (stuck) {
+            remote.reconnect("a withdrawal keeps failing");
+        } else if (isConnected()) {
+            settle(complete, nowMillis);
+        }
+    }
+
+    private boolean isConnected() {
+        return state == State.SETTLING || state == State.CURRENT;
+    }
+
+    private void settle(boolean complete, long nowMillis) {
+        if (shared.config().imports() && (listedMillis == NEVER || nowMillis - listedMillis > LISTING_AGE_MAX_MILLIS)) {
+            completeMillis = NEVER;
+        } else if (complete && completeMillis == NEVER) {
+            completeMillis = nowMillis;
+        }
+        boolean settled = completeMillis != NEVER
+                && nowMillis - completeMillis >= shared.config().settle().toMillis();
+        state = settled ? State.CURRENT : State.SETTLING;
+    }
+
+    /** Returns whether this member's imports are all that the other side has. */
+    boolean isCurrent() {
+        return state == State.CURRENT;
+    }
+
+    /** Drops the retained imports, because another member is current. */
+    void release() {
+        services.values().forEach(ServiceMirror::release);
+    }
+
+    boolean isUnused() {
+        return services.isEmpty();
+    }
+
+    /** Returns the status, and passes each refusal to {@code refusals}. */
+    MirrorStatus.Link status(String server, String error, Consumer<Refusal> refusals) {
+        int importedServices = 0;
+        int imported = 0;
+        int retained = 0;
+        long untilMillis = NEVER;
+        int exportedServices = 0;
+        int exported = 0;
+        int pending = 0;
+        List<Refusal> refused = new ArrayList<>();
+        Consumer<Refusal> add = refused::add;
+        for (ServiceMirror service : services.values()) {
+            importedServices += service.imported() > 0 ? 1 : 0;
+            imported += service.imported();
+            retained += service.imports().retained();
+            untilMillis = Math.max(untilMillis, service.imports().retainedUntilMillis());
+            exportedServices += service.exports().size() > 0 ? 1 : 0;
+            exported += service.exports().size();
+            pending += !service.isComplete() || service.exports().isWriting() || sending.contains(service) ? 1 : 0;
+            service.refusals(add);
+        }
+        refused.forEach(refusals);
+        log(refused);
+        long wallAhead = shared.wallMillis().getAsLong() - shared.nowMillis().getAsLong();
+        return new MirrorStatus.Link(
+                namespace,
+                state,
+                sinceWallMillis,
+                server,
+                error,
+                importedServices,
+                imported,
+                retained,
+                retained == 0 ? 0 : untilMillis + wallAhead,
+                exportedServices,
+                exported,
+                pending,
+                refused.size());
+    }
+
+    private void log(List<Refusal> refused) {
+        if (!refused.isEmpty() && !refusing) {
+            Refusal first = refused.get(0);
+            LOG.warn(
+                    "not everything is mirrored, retrying; the mirror's report lists it: service={} direction={} cause={}",
+                    LogSanitizer.sanitize(first.service().fullName()),
+                    first.export() ? "export" : "import",
+                    first.message());
+        }
+        refusing = !refused.isEmpty();
+    }
+}

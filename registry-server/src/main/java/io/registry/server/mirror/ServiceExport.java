@@ -1,0 +1,268 @@
+package io.registry.server.mirror;
+
+import io.registry.api.check.Names;
+import io.registry.api.model.Instance;
+import io.registry.api.model.InstanceKey;
+import io.registry.api.model.ServiceKey;
+import io.registry.server.mirror.MirrorStatus.Reason;
+import io.registry.server.mirror.MirrorStatus.Refusal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what to send for one service on one connection. It compares with what the other side has accepted, never with
+ * what that side lists: an operator's change there would be repaired for ever.
+ *
+ * <p>A batch replaces the one before it, and is rejected as a whole. After a rejection, the next batch has all accepted
+ * copies but only half of the untried ones, until a single one is to blame. So the search takes no other copy away.
+ *
+ * <p>Times are monotonic. <b>Threading</b>: one thread.
+ */
+final class ServiceExport {
+
+    /** How long a rejected copy is left out, unless it changes. */
+    static final Duration REJECTED_FOR = Duration.ofMinutes(5);
+
+    /** How long a withdrawal may fail before {@link #isStuck}. */
+    static final Duration STUCK_AFTER = Duration.ofSeconds(30);
+
+    /** After so many copies in a row, smallest first, the cause is taken to apply to all further additions. */
+    static final int REJECTIONS_IN_A_ROW = 32;
+
+    /** Nacos's clients take pushes of 10 MiB, which also carry the service's other instances. */
+    static final long BATCH_BYTES_MAX = 8 << 20;
+
+    private static final long RETRY_FIRST_MILLIS = 1_000;
+    private static final long RETRY_LAST_MILLIS = 15_000;
+
+    /** About the JSON of an instance without its id and metadata. */
+    private static final int INSTANCE_BYTES = 300;
+
+    /**
+     * A request.
+     *
+     * @param batch empty to deregister
+     * @param named what a deregistration names, although it removes the whole batch
+     */
+    record Write(List<Instance> batch, Instance named) {}
+
+    private record Rejection(Instance copy, Refusal refusal, long untilMillis) {}
+
+    private record Failure(Refusal refusal, long sinceMillis, long atMillis, long delayMillis) {}
+
+    /** A write that awaits its answer. {@code tried} are the first of the {@code untried} copies. */
+    private record Attempt(Map<InstanceKey, Instance> batch, List<Instance> tried, List<Instance> untried) {}
+
+    private final ServiceKey service;
+    private final Map<InstanceKey, Rejection> rejected = new HashMap<>();
+    private Map<InstanceKey, Instance> wanted = Map.of();
+    private Map<InstanceKey, Instance> accepted = Map.of();
+    private @Nullable Attempt attempt;
+    private @Nullable Failure failure;
+
+    /** A copy that was sent; null if the other side certainly has none. */
+    private @Nullable Instance named;
+
+    /** Whether a failed write may have been applied. */
+    private boolean uncertain;
+
+    /** How many untried copies the next batch may have. */
+    private int step = Integer.MAX_VALUE;
+
+    private int inARow;
+    private long dueMillis = Long.MAX_VALUE;
+
+    ServiceExport(ServiceKey service) {
+        this.service = service;
+    }
+
+    void want(List<Instance> copies) {
+        Map<InstanceKey, Instance> now = new HashMap<>();
+        copies.forEach(copy -> now.put(copy.key(), copy));
+        if (failure != null && !now.equals(wanted)) {
+            failure = new Failure(failure.refusal(), failure.sinceMillis(), failure.atMillis(), RETRY_FIRST_MILLIS);
+        }
+        wanted = now;
+    }
+
+    /** Returns the next write, or null if there is none now. Its answer must be reported before another one follows. */
+    @Nullable
+    Write next(long nowMillis) {
+        if (attempt != null) {
+            return null;
+        }
+        if (failure != null && nowMillis < failure.atMillis() + failure.delayMillis()) {
+            dueMillis = failure.atMillis() + failure.delayMillis();
+            return null;
+        }
+        rejected.values()
+                .removeIf(each -> each.untilMillis() <= nowMillis
+                        || !each.copy().equals(wanted.get(each.copy().key())));
+        Attempt planned = plan(nowMillis);
+        dueMillis = rejected.values().stream()
+                .mapToLong(Rejection::untilMillis)
+                .min()
+                .orElse(Long.MAX_VALUE);
+        List<Instance> batch = List.copyOf(planned.batch().values());
+        Instance any = batch.isEmpty() ? named : batch.get(0);
+        if (any == null || (!uncertain && planned.batch().equals(accepted))) {
+            failure = null;
+            step = Integer.MAX_VALUE;
+            inARow = 0;
+            return null;
+        }
+        named = any;
+        attempt = planned;
+        return new Write(batch, any);
+    }
+
+    private Attempt plan(long nowMillis) {
+        Map<InstanceKey, Instance> batch = new TreeMap<>();
+        List<Instance> untried = new ArrayList<>();
+        wanted.forEach((key, copy) -> {
+            if (!rejected.containsKey(key)) {
+                Instance before = accepted.get(key);
+                if (before != null) {
+                    batch.put(key, before);
+                }
+                if (!copy.equals(before)) {
+                    untried.add(copy);
+                }
+            }
+        });
+        untried.sort(Comparator.comparingLong(ServiceExport::bytes).thenComparing(Instance::key));
+        if (failure != null && hasStaleCopy()) {
+            // The cause may be a limit, which must not hold up the changes and withdrawals.
+            untried.removeIf(copy -> !accepted.containsKey(copy.key()));
+        }
+        long bytes = batch.values().stream().mapToLong(ServiceExport::bytes).sum();
+        List<Instance> tried = new ArrayList<>();
+        for (Instance copy : untried) {
+            if (tried.size() == step) {
+                break;
+            }
+            Instance before = batch.remove(copy.key());
+            bytes -= before == null ? 0 : bytes(before);
+            if (bytes + bytes(copy) > BATCH_BYTES_MAX) {
+                reject(copy, Reason.LIMIT, "the service's copies exceed " + BATCH_BYTES_MAX + " bytes", nowMillis);
+            } else {
+                bytes += bytes(copy);
+                batch.put(copy.key(), copy);
+                tried.add(copy);
+            }
+        }
+        return new Attempt(batch, tried, untried);
+    }
+
+    private static long bytes(Instance copy) {
+        return INSTANCE_BYTES + 2L * copy.id().length() + Names.metadataLength(copy.metadata());
+    }
+
+    private boolean hasStaleCopy() {
+        return accepted.values().stream()
+                .anyMatch(copy -> rejected.containsKey(copy.key()) || !copy.equals(wanted.get(copy.key())));
+    }
+
+    /** Reports that the write was applied. */
+    void accepted() {
+        Attempt done = end();
+        accepted = done.batch();
+        named = accepted.isEmpty() ? null : named;
+        uncertain = false;
+        failure = null;
+        if (!done.tried().isEmpty()) {
+            inARow = 0;
+            step = (int) Math.min(Integer.MAX_VALUE, 2L * step);
+        }
+    }
+
+    /** Reports that the write was not applied because of its content. */
+    void rejected(Reason reason, String message, long nowMillis) {
+        Attempt done = end();
+        if (done.tried().isEmpty()) {
+            fail(reason, message, nowMillis);
+            return;
+        }
+        failure = null;
+        if (done.tried().size() > 1 && reason != Reason.PERSISTENT) {
+            step = done.tried().size() / 2;
+            return;
+        }
+        done.tried().forEach(copy -> reject(copy, reason, message, nowMillis));
+        if (++inARow >= REJECTIONS_IN_A_ROW) {
+            done.untried().stream()
+                    .filter(copy -> !accepted.containsKey(copy.key()))
+                    .forEach(copy -> reject(copy, reason, message, nowMillis));
+        }
+    }
+
+    private void reject(Instance copy, Reason reason, String message, long nowMillis) {
+        Refusal refusal = new Refusal(service, copy.key(), true, reason, message);
+        rejected.put(copy.key(), new Rejection(copy, refusal, nowMillis + REJECTED_FOR.toMillis()));
+    }
+
+    /** Reports any other answer. After {@link Reason#FAILED} the write may have been applied. */
+    void failed(Reason reason, String message, long nowMillis) {
+        var unused = end();
+        uncertain |= reason == Reason.FAILED;
+        fail(reason, message, nowMillis);
+    }
+
+    private void fail(Reason reason, String message, long nowMillis) {
+        Refusal refusal = new Refusal(service, null, true, reason, message);
+        failure = failure == null
+                ? new Failure(refusal, nowMillis, nowMillis, RETRY_FIRST_MILLIS)
+                : new Failure(
+                        refusal,
+                        failure.sinceMillis(),
+                        nowMillis,
+                        Math.min(RETRY_LAST_MILLIS, 2 * failure.delayMillis()));
+    }
+
+    private Attempt end() {
+        Attempt done = Objects.requireNonNull(attempt, "an answer without a write");
+        attempt = null;
+        return done;
+    }
+
+    /** Returns whether time alone may have given {@link #next} something to do. */
+    boolean isDue(long nowMillis) {
+        return dueMillis <= nowMillis;
+    }
+
+    /** Returns whether the other side keeps refusing to drop a copy. Only the end of the connection removes it then. */
+    boolean isStuck(long nowMillis) {
+        return failure != null
+                && nowMillis - failure.sinceMillis() >= STUCK_AFTER.toMillis()
+                && !wanted.keySet().containsAll(accepted.keySet());
+    }
+
+    boolean isWriting() {
+        return attempt != null;
+    }
+
+    /** Returns whether nothing is exported, and nothing is to be. */
+    boolean isEmpty() {
+        return wanted.isEmpty() && accepted.isEmpty() && attempt == null && !uncertain;
+    }
+
+    /** Returns how many copies the other side has accepted. */
+    int size() {
+        return accepted.size();
+    }
+
+    void refusals(Consumer<Refusal> each) {
+        if (failure != null) {
+            each.accept(failure.refusal());
+        }
+        rejected.values().forEach(rejection -> each.accept(rejection.refusal()));
+    }
+}
