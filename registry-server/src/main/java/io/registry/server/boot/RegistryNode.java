@@ -52,6 +52,7 @@ import io.registry.server.http.servlet.HttpCapacity;
 import io.registry.server.metrics.CoreMeters;
 import io.registry.server.metrics.Meters;
 import io.registry.server.metrics.PushMetrics;
+import io.registry.server.mirror.MirrorFeature;
 import io.registry.server.raft.RaftLog;
 import io.registry.server.storage.BackupSchedule;
 import io.registry.server.storage.BackupSource;
@@ -301,6 +302,7 @@ final class RegistryNode {
                         progress::problem,
                         subscribers,
                         pushMetrics),
+                new MirrorFeature(context, properties.mirror(), properties.massLoss()),
                 new ClusterFeature(context, info, raft.changes(), state.sampler(), loads, rebalancer),
                 new AccountFeature(
                         context, auth.accounts(), auth.logins(), auth.tokens(), auth.secrets(), auth.denials()),

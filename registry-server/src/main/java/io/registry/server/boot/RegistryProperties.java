@@ -21,6 +21,7 @@ import io.registry.server.health.CheckResolver;
 import io.registry.server.health.NetworkProbe;
 import io.registry.server.http.admin.NodeInfo;
 import io.registry.server.http.servlet.ExtraPort;
+import io.registry.server.mirror.MirrorConfig;
 import io.registry.server.net.PeerSecret;
 import io.registry.server.net.SocketTls;
 import io.registry.server.raft.RaftConfig;
@@ -46,6 +47,7 @@ import org.springframework.util.unit.DataSize;
  *
  * @param port the HTTP port; 0 for any free one
  * @param backups null unless backups are scheduled
+ * @param mirror null unless this member mirrors another registry
  * @param incarnationGap how long an instance may be absent before its overrides are dropped
  * @param dns null unless its port is set
  * @param rehearsal whether the process serves a few requests of its own and exits, to train a class archive
@@ -67,6 +69,7 @@ record RegistryProperties(
         MassLossConfig massLoss,
         AuditConfig audit,
         @Nullable BackupSchedule backups,
+        @Nullable MirrorConfig mirror,
         TlsSettings tls,
         HealthCheck healthCheck,
         Duration emptyServiceExpireAfter,
@@ -119,6 +122,7 @@ record RegistryProperties(
                 readMassLoss(settings, limits),
                 AuditSettings.read(settings, dataDir, raft.diskReserve()),
                 BackupSettings.read(settings, raft.diskReserve()),
+                MirrorSettings.read(settings),
                 TlsSettings.read(settings),
                 HealthCheck.read(settings),
                 settings.duration("registry.empty-service.expire-after", MINUTE, SECOND, HOUR.multipliedBy(24)),

@@ -117,6 +117,17 @@ class RegistryPropertiesTest {
         expected.put("registry.backup.directory", "");
         expected.put("registry.backup.interval", "1h");
         expected.put("registry.backup.keep", "24");
+        expected.put("registry.mirror.servers", "");
+        expected.put("registry.mirror.direction", "both");
+        expected.put("registry.mirror.username", "");
+        expected.put("registry.mirror.password", "");
+        expected.put("registry.mirror.namespaces", "");
+        expected.put("registry.mirror.hold", "300s");
+        expected.put("registry.mirror.settle", "20s");
+        expected.put("registry.mirror.compare-interval", "5s");
+        expected.put("registry.mirror.context-path", "/nacos");
+        expected.put("registry.mirror.grpc-port-offset", "1000");
+        expected.put("registry.mirror.trust-certificate", "");
         expected.put("registry.tls.http", "off");
         expected.put("registry.tls.grpc", "off");
         expected.put("registry.tls.cluster", "off");
