@@ -19,13 +19,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Resolves member addresses through DNS. A name that starts with an underscore, such as {@code
- * _registry._tcp.example.org}, is resolved through SRV records. If resolution fails, the previous addresses stay in
- * effect.
+ * _registry._tcp.example.org}, is resolved through SRV records. {@code *.name} takes only the hosts from the SRV records
+ * of {@code name}, which for a headless service of Kubernetes are its pods. If resolution fails, the previous addresses
+ * stay in effect.
  */
 public final class MemberNames implements MemberLookup {
 
     /** The name servers that the machine uses. */
     public static final String SYSTEM = "dns:";
+
+    private static final String PODS = "*.";
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberNames.class);
 
@@ -58,7 +61,7 @@ public final class MemberNames implements MemberLookup {
     @Override
     public List<String> addresses() {
         try {
-            List<String> found = isService(name) ? services() : hosts();
+            List<String> found = isService(name) || name.startsWith(PODS) ? services() : hosts();
             if (!found.equals(lastGood)) {
                 lastGood = found;
                 LOG.info("discovered member addresses {}: name={}", found, name);
@@ -97,7 +100,8 @@ public final class MemberNames implements MemberLookup {
         environment.put("com.sun.jndi.dns.timeout.retries", "2");
         InitialDirContext context = new InitialDirContext(environment);
         try {
-            Attributes attributes = context.getAttributes(name, new String[] {"SRV"});
+            Attributes attributes =
+                    context.getAttributes(isService(name) ? name : name.substring(PODS.length()), new String[] {"SRV"});
             Attribute records = attributes.get("SRV");
             TreeSet<String> found = new TreeSet<>();
             for (String record : texts(records)) {
@@ -106,7 +110,8 @@ public final class MemberNames implements MemberLookup {
                 if (parts.length != 4) {
                     throw new IllegalArgumentException("service record: " + record + " (expected: four parts)");
                 }
-                found.add(MemberAddress.read(parts[3].replaceFirst("\\.$", "") + ":" + parts[2]));
+                found.add(MemberAddress.read(
+                        parts[3].replaceFirst("\\.$", "") + ":" + (isService(name) ? parts[2] : port)));
             }
             if (found.isEmpty()) {
                 throw new IllegalArgumentException(name + ": no service records (expected: one for each member)");

@@ -54,6 +54,15 @@ class MemberNamesTest {
     }
 
     @Test
+    void thePodsOfAHeadlessServiceAreListedOnceWithTheGivenPort() {
+        records = List.of("9848 n1.example.test", "7848 n1.example.test", "9848 n2.example.test");
+
+        MemberNames lookup = new MemberNames("*.example.test", 8848, 2, "dns://127.0.0.1:" + server.getLocalPort());
+
+        assertThat(lookup.addresses()).containsExactly("n1.example.test:8848", "n2.example.test:8848");
+    }
+
+    @Test
     void serviceRecordsHaveHostsAndPorts() {
         records = List.of("8848 n1.example.test", "8850 n2.example.test");
 
