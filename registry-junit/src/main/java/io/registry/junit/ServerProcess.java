@@ -38,6 +38,7 @@ final class ServerProcess {
 
     /** Environment variables for the application under test, which the server must not inherit. */
     private static final List<String> FOREIGN_VARIABLES = List.of(
+            "NACOS_",
             "SPRING_",
             "SERVER_",
             "MANAGEMENT_",

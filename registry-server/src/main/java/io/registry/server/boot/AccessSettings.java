@@ -41,19 +41,20 @@ record AccessSettings(
     private static final int ADMIN_PASSWORD_MIN = 8;
     private static final int KEY_BYTES_MIN = 32;
     private static final String ADMIN_PASSWORD = "registry.access.admin-password";
-    private static final String MODE = "registry.access.mode";
+    static final String MODE = "registry.access.mode";
 
     /** Like the mode, but for clients only: operators always log in. */
-    private static final String CLIENTS = "registry.access.clients";
+    static final String CLIENTS = "registry.access.clients";
 
     private static final List<String> LOGINS = List.of("open", "required", "report");
     private static final String HOSTS = "registry.access.hosts";
     private static final String PROXIES = "registry.access.trusted-proxies";
     private static final String UNSET = "not set";
-    private static final String KEYS = "registry.access.token-keys";
+    static final String KEYS = "registry.access.token-keys";
+    static final String SESSION_LIFE = "registry.access.session-life";
 
     /** The prefix of publicly known sample keys. */
-    private static final String SAMPLE = "SecretKey0123456789";
+    static final String SAMPLE = "SecretKey0123456789";
 
     static AccessSettings read(Settings settings, InetAddress address) {
         String password = settings.password(ADMIN_PASSWORD);
@@ -72,8 +73,8 @@ record AccessSettings(
         for (String text : settings.list(KEYS, List.of())) {
             keys.add(key(settings, text));
         }
-        Duration life = settings.duration(
-                "registry.access.session-life", Duration.ofHours(5), Duration.ofSeconds(10), Duration.ofDays(30));
+        Duration life =
+                settings.duration(SESSION_LIFE, Duration.ofHours(5), Duration.ofSeconds(10), Duration.ofDays(30));
         int cost = settings.integer("registry.access.bcrypt-cost", BcryptPasswords.COST, 4, BcryptPasswords.COST);
         AccessConfig config = config(settings, address);
         boolean chosen = settings.isSet(MODE) || settings.isSet(CLIENTS);

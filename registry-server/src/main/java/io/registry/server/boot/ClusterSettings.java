@@ -30,13 +30,14 @@ import org.jspecify.annotations.Nullable;
  */
 record ClusterSettings(String name, @Nullable MemberLookup lookup, String advertise, String secret) {
 
-    private static final int SECRET_LENGTH_MIN = 16;
+    static final int SECRET_LENGTH_MIN = 16;
     private static final int MEMBERS_MAX = 9;
-    private static final String MEMBERS = "registry.cluster.members";
-    private static final String FILE = "registry.cluster.file";
-    private static final String DNS = "registry.cluster.dns";
-    private static final String EXPECT = "registry.cluster.expect";
-    private static final String ADVERTISE = "registry.cluster.advertise";
+    static final String MEMBERS = "registry.cluster.members";
+    static final String FILE = "registry.cluster.file";
+    static final String DNS = "registry.cluster.dns";
+    static final String EXPECT = "registry.cluster.expect";
+    static final String ADVERTISE = "registry.cluster.advertise";
+    static final String SECRET = "registry.cluster.secret";
 
     static ClusterSettings read(Settings settings, InetAddress address, int port, Path dataDir) {
         String name = settings.shared("registry.cluster.name", "registry");
@@ -45,7 +46,7 @@ record ClusterSettings(String name, @Nullable MemberLookup lookup, String advert
         String dns = settings.text(DNS, "");
         int expect = settings.integer(EXPECT, 0, 0, MEMBERS_MAX);
         String advertise = settings.text(ADVERTISE, "");
-        String secret = settings.shared("registry.cluster.secret", "");
+        String secret = settings.shared(SECRET, "");
         if (name.isBlank()) {
             throw settings.refusal("registry.cluster.name", name, "a name");
         }
@@ -61,13 +62,13 @@ record ClusterSettings(String name, @Nullable MemberLookup lookup, String advert
         } else if (!dns.isEmpty()) {
             lookup = names(settings, dns, expect, own, address.isAnyLocalAddress() && advertise.isEmpty());
         } else if (!file.isEmpty() || Files.exists(standard)) {
-            lookup = filed(settings, file.isEmpty() ? standard.toString() : file, own);
+            lookup = filed(settings, file.isEmpty() ? standard.toString() : file, own, port);
         } else {
             return new ClusterSettings(name, null, own, secret);
         }
         if (secret.length() < SECRET_LENGTH_MIN) {
             throw settings.refusal(
-                    "registry.cluster.secret",
+                    SECRET,
                     secret.isEmpty() ? "not set" : "***",
                     "at least " + SECRET_LENGTH_MIN + " characters, the same on every member");
         }
@@ -113,9 +114,11 @@ record ClusterSettings(String name, @Nullable MemberLookup lookup, String advert
         return new ListedMembers(members);
     }
 
-    private static MemberLookup filed(Settings settings, String file, String own) {
+    private static MemberLookup filed(Settings settings, String file, String own, int port) {
         try {
-            MemberFile lookup = new MemberFile(Path.of(file), RegistryProperties.PORT);
+            // In a file of Nacos, a host without a port has that of the server.
+            MemberFile lookup = new MemberFile(
+                    Path.of(file), settings.translated().containsKey(FILE) ? port : RegistryProperties.PORT);
             checkOwn(settings, own, lookup.read(), file);
             return lookup;
         } catch (IllegalArgumentException e) {

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Warns about the environment variables and properties of Nacos, which this server does not read, and names its own
- * setting. No value is shown: many are secrets, and their names do not say so.
+ * Warns about the environment variables and properties of Nacos, that have no effect, and names the setting of this
+ * server. No value is shown: many are secrets, and their names do not say so.
  */
 final class NacosSettings {
 
@@ -40,21 +40,22 @@ final class NacosSettings {
             new Row("SERVICE_NAME|DOMAIN_NAME", "registry.cluster.dns"),
             new Row("NACOS_REPLICAS", "registry.cluster.expect"),
             new Row("NACOS_(APPLICATION|SERVER|SERVER_MAIN)_PORT", "server.port"),
-            new Row("NACOS_CONSOLE_(PORT|CONTEXTPATH)", "server.port; the console is there, at /nacos/"),
+            new Row("NACOS_CONSOLE_(PORT|CONTEXTPATH)", "registry.probes.port; the console is on the HTTP port"),
             new Row("NACOS_NAMING_PUSH_PUSHTASKDELAY", "registry.push.gather"),
             new Row("NACOS_NAMING_CLEAN_EMPTY_SERVICE_EXPIRED_TIME", "registry.empty-service.expire-after"),
             new Row("NACOS_NAMING_CLEAN_EXPIRED_METADATA_EXPIRED_TIME", "registry.override.incarnation-gap"),
             new Row("NACOS_REMOTE_SERVER_GRPC_SDK_MAX_INBOUND_MESSAGE_SIZE", "registry.limits.grpc-message"),
             new Row("NACOS_REMOTE_SERVER_RPC_TLS_.*", "registry.tls.grpc and its certificate"),
             new Row("NACOS_PROMETHEUS_METRICS_ENABLED", "registry.prometheus-sd.enabled"),
-            new Row("JVM_(XMS|XMX|XMN|MS|MMS)|JAVA_OPT|JAVA_OPT_EXT", "JAVA_OPTS for the start script"),
+            new Row("JVM_XM[SXN]", "the start script, and no heap size in JAVA_OPTS"),
+            new Row("JAVA_OPT|JAVA_OPT_EXT", "JAVA_OPTS for the start script, without flags of Java 8"),
             new Row(
                     "MYSQL_(SERVICE|DATABASE)_.*|DB_(POOL_.*|NUM|(URL|USER|PASSWORD)_\\d+)|EMBEDDED_STORAGE"
                             + "|SPRING_(DATASOURCE|SQL_INIT)_PLATFORM",
-                    "registry.data-dir; no database is read, so import its configuration"),
+                    "registry.data-dir; no database is needed, and its content comes only by the command import"),
             new Row(
                     "NACOS_(AUTH|AI|CORE|CONSOLE|NAMING|CONFIG|REMOTE|SECURITY)_.*|FUNCTION_MODE|TOMCAT_ACCESSLOG_ENABLED"
-                            + "|NACOS_(DEBUG|DEPLOYMENT_TYPE|EXT_PLUGIN_DIRS)",
+                            + "|NACOS_(DEBUG|DEPLOYMENT_TYPE|EXT_PLUGIN_DIRS)|JVM_MM?S",
                     "none, or a setting from docs/settings.md"));
 
     /** Other products use these variables too, so they count only beside one that is certainly meant for Nacos. */
@@ -80,6 +81,12 @@ final class NacosSettings {
                 || !AMBIGUOUS.matcher(key).matches()
                 || (key.equals("MODE") && value.strip().matches("(?i)standalone|cluster"));
         return true;
+    }
+
+    /** Notes that the variables are meant for Nacos, and which of them have an effect. */
+    void allBut(Set<String> used) {
+        origins.keySet().removeAll(used);
+        certain = true;
     }
 
     /** One line for all names from one source that have the same replacement. */

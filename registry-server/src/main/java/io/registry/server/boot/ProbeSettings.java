@@ -20,6 +20,7 @@ final class ProbeSettings {
         if (port.isEmpty() && !path.isEmpty()) {
             throw settings.refusal(CONTEXT_PATH, path, "not set without " + PORT);
         }
-        return port.map(number -> new ExtraPort(PORT, number, path.replaceFirst("/$", ""), "/v3/console/health"));
+        return port.map(number ->
+                new ExtraPort(settings.label(PORT), number, path.replaceFirst("/$", ""), "/v3/console/health"));
     }
 }

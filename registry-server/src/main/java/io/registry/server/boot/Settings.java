@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.convert.DurationStyle;
@@ -48,7 +49,7 @@ final class Settings {
     private static final String PREFIX = "registry.";
 
     private static final int SHOWN_MAX = 100;
-    private static final int PORT_MAX = 65_535;
+    static final int PORT_MAX = 65_535;
 
     /** The byte-order mark that editors put before a value that is read from a file. */
     private static final String MARK = "\ufeff";
@@ -75,8 +76,7 @@ final class Settings {
             if (name.toLowerCase(Locale.ROOT).matches(".*(secret|password|token).*")) {
                 return "***";
             }
-            String line = value.replaceAll("\\p{Cntrl}", " ");
-            return line.length() <= SHOWN_MAX ? line : line.substring(0, SHOWN_MAX) + "...";
+            return shown(value);
         }
     }
 
@@ -86,6 +86,8 @@ final class Settings {
     private final Set<String> arguments = new HashSet<>();
     private final Map<String, String> read = new LinkedHashMap<>();
     private final Map<String, Integer> ports = new LinkedHashMap<>();
+    private final Map<String, String> variables = new HashMap<>();
+    private final Map<String, String> translated = new LinkedHashMap<>();
     private final NacosSettings nacos = new NacosSettings();
     private final Set<String> doubts = new LinkedHashSet<>();
 
@@ -95,10 +97,13 @@ final class Settings {
         int precedence = 0;
         for (PropertySource<?> source : environment.getPropertySources()) {
             precedence++;
+            if (source.getSource() instanceof Translation translation) {
+                settings.adopt(translation);
+            }
             if (!(source instanceof EnumerablePropertySource<?> listed)) {
                 continue;
             }
-            boolean variables = listed instanceof SystemEnvironmentPropertySource;
+            boolean isVariables = listed instanceof SystemEnvironmentPropertySource;
             for (String name : listed.getPropertyNames()) {
                 Object value = listed.getProperty(name);
                 if (listed instanceof CommandLinePropertySource<?>) {
@@ -114,9 +119,9 @@ final class Settings {
                                     name,
                                     unmarked(text),
                                     unmarked(latin1),
-                                    variables ? "environment variable " + name : listed.getName(),
+                                    isVariables ? "environment variable " + name : listed.getName(),
                                     precedence),
-                            variables);
+                            isVariables);
                 }
             }
         }
@@ -130,6 +135,51 @@ final class Settings {
         return settings;
     }
 
+    /** Adds what the variables of Nacos mean, and keeps it in the environment for the next reader. */
+    static Settings withNacosVariables(ConfigurableEnvironment environment, Supplier<Machine> machine) {
+        Settings ours = of(environment);
+        Translation translation = NacosVariables.translate(ours.variables, ours::given, machine);
+        environment.getPropertySources().addLast(new PropertySource<>("variables of Nacos", translation) {
+            @Override
+            public @Nullable Object getProperty(String name) {
+                return null;
+            }
+        });
+        return of(environment);
+    }
+
+    private void adopt(Translation translation) {
+        translation.settings().forEach((name, value) -> {
+            byDots.put(dots(name), new Given(name, value.text(), value.text(), value.origin(), 0));
+            translated.put(name, value.origin());
+        });
+        if (!translation.used().isEmpty()) {
+            nacos.allBut(translation.used());
+        }
+        doubts.addAll(translation.warnings());
+    }
+
+    private @Nullable String given(String name) {
+        Given given = find(name);
+        return given == null ? null : given.stripped();
+    }
+
+    /** The settings that come from Nacos's variables or files, with the names of those. */
+    Map<String, String> translated() {
+        return Collections.unmodifiableMap(translated);
+    }
+
+    /** Returns a setting's name for an error, with the variable of Nacos that it comes from. */
+    String label(String name) {
+        return translated.containsKey(name) ? name + " (from " + translated.get(name) + ")" : name;
+    }
+
+    /** Returns a value for a log line: shortened, and without control characters. */
+    static String shown(String value) {
+        String line = value.replaceAll("\\p{Cntrl}", " ");
+        return line.length() <= SHOWN_MAX ? line : line.substring(0, SHOWN_MAX) + "...";
+    }
+
     private static String unmarked(String value) {
         return value.startsWith(MARK) ? value.substring(MARK.length()) : value;
     }
@@ -140,6 +190,9 @@ final class Settings {
 
     private void add(Given given, boolean variable) {
         String lower = given.name().toLowerCase(Locale.ROOT);
+        if (variable) {
+            variables.putIfAbsent(given.name(), given.value());
+        }
         // Nacos's own MYSQL_SERVICE_HOST has the form of a service link.
         if (variable && isServiceLink(lower, given.value()) && !lower.startsWith("mysql_service_")) {
             return;
@@ -164,7 +217,8 @@ final class Settings {
      * Kubernetes gives every container variables that describe the services of its namespace, also one that is called
      * "registry". They are not meant for us.
      */
-    private static boolean isServiceLink(String lower, String value) {
+    static boolean isServiceLink(String name, String value) {
+        String lower = name.toLowerCase(Locale.ROOT);
         return lower.matches(".*_service_(host|port)(_.*)?")
                 || lower.matches(".*_port_\\d+_(tcp|udp|sctp)(_.*)?")
                 || (lower.endsWith("_port") && value.matches("(tcp|udp|sctp)://.*"));
@@ -194,7 +248,7 @@ final class Settings {
         ports.forEach((name, port) -> {
             String first = names.putIfAbsent(port, name);
             if (first != null && port != 0) {
-                throw refusal(name, port, "another port than " + first);
+                throw refusal(name, port, "another port than " + label(first));
             }
         });
     }
@@ -203,7 +257,9 @@ final class Settings {
         Given given = take(name, String.valueOf(fallback));
         if (given == null) {
             if (!inside(fallback, min, max)) {
-                throw refusal(name, fallback + " by default", range(min, max), null);
+                // Only the ports that follow the HTTP port have such defaults.
+                String cause = translated.containsKey("server.port") ? ", after " + label("server.port") : "";
+                throw refusal(name, fallback + " by default" + cause, range(min, max), null);
             }
             return fallback;
         }

@@ -31,11 +31,12 @@ final class StartCheck implements ApplicationListener<ApplicationEnvironmentPrep
     public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
         checkArguments();
         ConfigurableEnvironment environment = event.getEnvironment();
-        Settings settings = Settings.of(environment);
+        Settings settings = Settings.withNacosVariables(environment, Machine::local);
         RegistryProperties properties = RegistryProperties.read(settings);
         checkBindable(settings, properties.address());
         if (!RegistryServer.isGeneratingBeans()) {
             StartLines.starting();
+            settings.translated().forEach((name, origin) -> LOG.info("as in Nacos: {} from {}", name, origin));
             settings.warnings().forEach(LOG::warn);
             checkContextPath(environment.getProperty(CONTEXT_PATH, ""));
         }

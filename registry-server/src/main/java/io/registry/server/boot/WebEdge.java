@@ -61,9 +61,13 @@ class WebEdge {
             LifecycleProperties lifecycle,
             LoggingSystem logging)
             throws IOException {
-        RegistryProperties properties = RegistryProperties.of(environment);
+        Settings settings = Settings.of(environment);
+        RegistryProperties properties = RegistryProperties.read(settings);
         TomcatPort port = new TomcatPort(
-                (WebServerApplicationContext) context, properties.port(), lifecycle.getTimeoutPerShutdownPhase());
+                (WebServerApplicationContext) context,
+                settings.label("server.port"),
+                properties.port(),
+                lifecycle.getTimeoutPerShutdownPhase());
         return RegistryNode.create(
                 properties,
                 meters,
@@ -239,7 +243,7 @@ class WebEdge {
         }
     }
 
-    private record TomcatPort(WebServerApplicationContext context, int port, Duration drainTimeout)
+    private record TomcatPort(WebServerApplicationContext context, String setting, int port, Duration drainTimeout)
             implements RegistryNode.HttpPort {
 
         @Override
@@ -250,7 +254,7 @@ class WebEdge {
                 Objects.requireNonNull(context.getWebServer()).start();
             } catch (WebServerException e) {
                 throw NestedExceptionUtils.getRootCause(e) instanceof SocketException
-                        ? StartupException.cannotOpen("server.port", port, e)
+                        ? StartupException.cannotOpen(setting, port, e)
                         : e;
             }
         }

@@ -109,6 +109,23 @@ class StartScriptTest {
     }
 
     @Test
+    void theHeapOfNacosCountsOnlyBesideAVariableOfItsServerAndOursWins() throws Exception {
+        variables.putAll(Map.of("JVM_XMS", "1g", "JVM_XMX", "2g", "JVM_XMN", "512m"));
+        variables.put("NACOS_CONSOLE_PORT", "tcp://10.0.0.9:8080");
+        assertThat(run().arguments()).doesNotContain("-Xm");
+        assertThat(directory.resolve("jdk/training")).content().doesNotContain("NACOS_");
+
+        variables.put("NACOS_AUTH_ENABLE", "true");
+        assertThat(run().arguments()).contains("-Xms1g -Xmx2g -Xmn512m ");
+
+        variables.put("JVM_XMX", "2 GB");
+        assertThat(run().err()).containsExactly("registry: JVM_XMX: 2 GB (expected: a size such as 512m or 2g)");
+
+        variables.put("JAVA_OPTS", "-Xmx300m");
+        assertThat(run().arguments()).containsOnlyOnce("-Xm");
+    }
+
+    @Test
     void aFailedTrainingIsReportedAndTheServerStartsWithout() throws Exception {
         variables.put("TRAINING_FAILS", "no space left");
 
