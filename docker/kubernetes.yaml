@@ -1,51 +1,70 @@
+# Made from the chart by docker/render.
 # Three nodes. Push the image to a repository of your own, create the secret, and put the image's name in:
 #   kubectl create secret generic registry --from-literal=cluster-secret="$(head -c 32 /dev/urandom | base64)" \
 #     --from-literal=admin-password="$(head -c 18 /dev/urandom | base64)"
 #   sed "s|registry.invalid/registry-server|$IMAGE|" docker/kubernetes.yaml | kubectl apply -f -
+---
+# Source: registry/templates/cluster.yaml
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: registry
+spec:
+  # The others are a majority.
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: "registry"}
+
+---
+# Source: registry/templates/cluster.yaml
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: registry-members
+  labels: {app: "registry"}
+data:
+  # How many pods form a new cluster. It is not in the pods' template, so that scaling restarts none of them.
+  expect: "3"
+---
+# Source: registry/templates/services.yaml
 apiVersion: v1
 kind: Service
 metadata:
   name: registry-peers
-  labels: {app: registry}
+  labels: {app: "registry", component: peers}
 spec:
   # Headless: a name for each node, and service records that lead to all of them.
   clusterIP: None
   # The nodes look for each other before any of them is ready.
   publishNotReadyAddresses: true
-  selector: {app: registry}
+  selector: {app: "registry"}
   ports:
     - {name: http, port: 8848, targetPort: http}
     - {name: grpc, port: 9848, targetPort: grpc}
     - {name: raft, port: 7848, targetPort: raft}
     - {name: cluster, port: 9849, targetPort: cluster}
 ---
+# Source: registry/templates/services.yaml
 apiVersion: v1
 kind: Service
 metadata:
   name: registry
-  labels: {app: registry}
+  labels: {app: "registry"}
 spec:
+  type: ClusterIP
   # For clients: the nodes that are ready.
-  selector: {app: registry}
+  selector: {app: "registry"}
   ports:
     - {name: http, port: 8848, targetPort: http}
     - {name: grpc, port: 9848, targetPort: grpc}
+
 ---
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: registry
-spec:
-  # Two of three are a majority.
-  maxUnavailable: 1
-  selector:
-    matchLabels: {app: registry}
----
+# Source: registry/templates/statefulset.yaml
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: registry
-  labels: {app: registry}
+  labels: {app: "registry"}
 spec:
   serviceName: registry-peers
   replicas: 3
@@ -55,10 +74,10 @@ spec:
     # One after another, each when the one before is ready.
     type: RollingUpdate
   selector:
-    matchLabels: {app: registry}
+    matchLabels: {app: "registry"}
   template:
     metadata:
-      labels: {app: registry}
+      labels: {app: "registry"}
     spec:
       enableServiceLinks: false
       terminationGracePeriodSeconds: 40
@@ -75,11 +94,10 @@ spec:
               podAffinityTerm:
                 topologyKey: kubernetes.io/hostname
                 labelSelector:
-                  matchLabels: {app: registry}
+                  matchLabels: {app: "registry"}
       containers:
         - name: registry
-          # A placeholder that cannot be pulled.
-          image: registry.invalid/registry-server
+          image: "registry.invalid/registry-server"
           imagePullPolicy: IfNotPresent
           env:
             - name: POD_NAME
@@ -88,17 +106,20 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: REGISTRY_CLUSTER_DNS
               value: _http._tcp.registry-peers.$(POD_NAMESPACE).svc.cluster.local
+            # Under a name of its own: an update cannot always turn a value into a valueFrom.
+            - name: MEMBERS_EXPECTED
+              valueFrom: {configMapKeyRef: {name: registry-members, key: expect}}
             - name: REGISTRY_CLUSTER_EXPECT
-              value: "3"
+              value: $(MEMBERS_EXPECTED)
             # As the service records have it, and the same after a restart.
             - name: REGISTRY_CLUSTER_ADVERTISE
               value: $(POD_NAME).registry-peers.$(POD_NAMESPACE).svc.cluster.local:8848
             - name: REGISTRY_CLUSTER_SECRET
-              valueFrom: {secretKeyRef: {name: registry, key: cluster-secret}}
+              valueFrom: {secretKeyRef: {name: "registry", key: cluster-secret}}
             - name: REGISTRY_ACCESS_MODE
               value: open
             - name: REGISTRY_ACCESS_ADMIN_PASSWORD
-              valueFrom: {secretKeyRef: {name: registry, key: admin-password, optional: true}}
+              valueFrom: {secretKeyRef: {name: "registry", key: admin-password, optional: true}}
           ports:
             - {name: http, containerPort: 8848}
             - {name: grpc, containerPort: 9848}
@@ -119,8 +140,11 @@ spec:
             timeoutSeconds: 2
             failureThreshold: 2
           resources:
-            requests: {cpu: 500m, memory: 768Mi}
-            limits: {memory: 1Gi}
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 500m
+              memory: 768Mi
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}

@@ -151,8 +151,10 @@ class DeploymentTest {
         Map<String, Object> spec = map(set, "spec");
         Map<String, Object> service = kubernetes("Service", String.valueOf(spec.get("serviceName")));
 
-        Map<String, String> variables =
-                strings(environment(container(set)), Map.of("POD_NAME", "registry-0", "POD_NAMESPACE", "shop"));
+        String expected = String.valueOf(value(map(kubernetes("ConfigMap", "registry-members"), "data"), "expect"));
+        Map<String, String> variables = strings(
+                environment(container(set)),
+                Map.of("POD_NAME", "registry-0", "POD_NAMESPACE", "shop", "MEMBERS_EXPECTED", expected));
         RegistryProperties node = properties(variables);
 
         String domain = spec.get("serviceName") + ".shop.svc.cluster.local";
@@ -166,6 +168,26 @@ class DeploymentTest {
         assertThat(spec)
                 .as("none of them is ready until all are there")
                 .containsEntry("podManagementPolicy", "Parallel");
+    }
+
+    /** Kubernetes refuses to change these fields of a StatefulSet that an earlier manifest has made. */
+    @Test
+    void theImmutableFieldsStay() {
+        Map<String, Object> spec = map(kubernetes("StatefulSet", "registry"), "spec");
+
+        assertThat(spec).containsAllEntriesOf(map(documents("""
+                serviceName: registry-peers
+                podManagementPolicy: Parallel
+                selector: {matchLabels: {app: registry}}
+                volumeClaimTemplates:
+                  - {metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 2Gi}}}}
+                """).get(0)));
+    }
+
+    @Test
+    void theImageHasWhatTheOperatorOfNacosRuns() {
+        assertThat(imageVariables()).containsEntry("BASE_DIR", NacosVariables.HOME);
+        assertThat(read("Dockerfile")).contains("iputils-ping", instruction("WORKDIR") + "/bin/docker-startup.sh");
     }
 
     @Test
@@ -233,7 +255,8 @@ class DeploymentTest {
                 .containsExactlyInAnyOrder(
                         "registry-server/target/registry-server.jar",
                         "registry-server/target/bin/registry",
-                        "docker/ready");
+                        "docker/ready",
+                        "docker/resize");
         assertThat(read("Dockerfile.dockerignore").lines())
                 .containsExactlyInAnyOrderElementsOf(
                         Stream.concat(Stream.of("**"), copied.stream().map(path -> "!" + path))
@@ -249,7 +272,7 @@ class DeploymentTest {
         environment.getPropertySources().remove(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME);
         environment.getPropertySources().remove(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
         environment.getPropertySources().addFirst(new SystemEnvironmentPropertySource("container", all));
-        return RegistryProperties.of(environment);
+        return RegistryProperties.read(Settings.withNacosVariables(environment, Machine::local));
     }
 
     private static Map<String, Object> imageVariables() {

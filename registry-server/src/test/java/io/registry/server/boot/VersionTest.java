@@ -51,6 +51,12 @@ class VersionTest {
         assertThat(spelled).isNotEmpty().allMatch(each -> each.endsWith(": " + VERSION), VERSION);
     }
 
+    @Test
+    void theChartHasIt() {
+        assertThat(read(ROOT.resolve("docker/chart/Chart.yaml")).lines())
+                .contains("version: " + VERSION, "appVersion: " + VERSION);
+    }
+
     private static String read(Path file) {
         try {
             return Files.readString(file);

@@ -1,0 +1,14 @@
+{{- if not .Values.existingSecret }}
+{{- $before := (lookup "v1" "Secret" .Release.Namespace .Release.Name).data | default dict }}
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ .Release.Name }}
+  labels: {app: {{ quote .Release.Name }}}
+  annotations:
+    # The volumes outlive the release, and with them the administrator's password.
+    helm.sh/resource-policy: keep
+data:
+  cluster-secret: {{ get $before "cluster-secret" | default (randAlphaNum 43 | b64enc) | quote }}
+  admin-password: {{ get $before "admin-password" | default (randAlphaNum 24 | b64enc) | quote }}
+{{- end }}

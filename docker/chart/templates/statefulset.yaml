@@ -1,0 +1,155 @@
+{{- include "registry.check" . }}
+{{- $name := .Release.Name }}
+{{- $clustered := include "registry.clustered" . }}
+{{- $domain := printf "%s-peers.$(POD_NAMESPACE).svc.%s" $name .Values.clusterDomain }}
+{{- $secret := .Values.existingSecret | default $name }}
+{{- $tls := .Values.tls -}}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}
+  labels: {app: {{ quote $name }}}
+spec:
+  serviceName: {{ $name }}-peers
+  replicas: {{ .Values.replicas }}
+  # None is ready until all are there for the first time, so none may wait for another one.
+  podManagementPolicy: Parallel
+  updateStrategy:
+    # One after another, each when the one before is ready.
+    type: RollingUpdate
+  selector:
+    matchLabels: {app: {{ quote $name }}}
+  template:
+    metadata:
+      labels: {app: {{ quote $name }}}
+      {{- with .Values.podAnnotations }}
+      annotations: {{- toYaml . | nindent 8 }}
+      {{- end }}
+    spec:
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 40
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        seccompProfile: {type: RuntimeDefault}
+      {{- range $field := list "imagePullSecrets" "priorityClassName" "nodeSelector" "tolerations" "topologySpreadConstraints" "affinity" }}
+      {{- with get $.Values $field }}{{ dict $field . | toYaml | nindent 6 }}{{ end }}
+      {{- end }}
+      {{- if not .Values.affinity }}
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels: {app: {{ quote $name }}}
+      {{- end }}
+      containers:
+        - name: registry
+          image: {{ quote .Values.image }}
+          imagePullPolicy: {{ .Values.imagePullPolicy }}
+          {{- with .Values.settings }}
+          args:
+            {{- range $setting, $value := . }}
+            {{- /* JSON keeps a million from becoming 1e+06. */}}
+            - {{ printf "--%s=%s" $setting (ternary $value (toJson $value) (kindIs "string" $value)) | quote }}
+            {{- end }}
+          {{- end }}
+          env:
+            - name: POD_NAME
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: POD_NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            {{- if $clustered }}
+            - name: REGISTRY_CLUSTER_DNS
+              value: _http._tcp.{{ $domain }}
+            # Under a name of its own: an update cannot always turn a value into a valueFrom.
+            - name: MEMBERS_EXPECTED
+              valueFrom: {configMapKeyRef: {name: {{ $name }}-members, key: expect}}
+            - name: REGISTRY_CLUSTER_EXPECT
+              value: $(MEMBERS_EXPECTED)
+            # As the service records have it, and the same after a restart.
+            - name: REGISTRY_CLUSTER_ADVERTISE
+              value: $(POD_NAME).{{ $domain }}:8848
+            - name: REGISTRY_CLUSTER_SECRET
+              valueFrom: {secretKeyRef: {name: {{ quote $secret }}, key: cluster-secret}}
+            {{- end }}
+            {{- if not (hasKey .Values.settings "registry.access.clients") }}
+            - name: REGISTRY_ACCESS_MODE
+              value: {{ .Values.accessMode }}
+            {{- end }}
+            - name: REGISTRY_ACCESS_ADMIN_PASSWORD
+              valueFrom: {secretKeyRef: {name: {{ quote $secret }}, key: admin-password, optional: true}}
+            {{- if $tls.secret }}
+            {{- $betweenMembers := and $clustered (ne $tls.cluster "off") }}
+            - {name: REGISTRY_TLS_HTTP, value: {{ quote $tls.http }}}
+            - {name: REGISTRY_TLS_GRPC, value: {{ quote $tls.grpc }}}
+            - {name: REGISTRY_TLS_CERTIFICATE, value: /tls/tls.crt}
+            - {name: REGISTRY_TLS_PRIVATE_KEY, value: /tls/tls.key}
+            {{- if $betweenMembers }}
+            - {name: REGISTRY_TLS_CLUSTER, value: {{ $tls.cluster }}}
+            {{- end }}
+            {{- if $tls.clientAuth }}
+            - {name: REGISTRY_TLS_CLIENT_AUTH, value: need}
+            {{- end }}
+            {{- if or $betweenMembers $tls.clientAuth }}
+            - {name: REGISTRY_TLS_TRUST_CERTIFICATE, value: /tls/ca.crt}
+            {{- end }}
+            {{- end }}
+            {{- range $variable, $value := dict "REGISTRY_DNS_PORT" .Values.dns.port "REGISTRY_EUREKA_PORT" .Values.eureka.port "JAVA_OPTS" .Values.javaOptions }}
+            {{- if $value }}
+            - {name: {{ $variable }}, value: {{ quote $value }}}
+            {{- end }}
+            {{- end }}
+            {{- with .Values.env }}{{ toYaml . | nindent 12 }}{{ end }}
+          ports:
+            - {name: http, containerPort: 8848}
+            - {name: grpc, containerPort: 9848}
+            - {name: raft, containerPort: 7848}
+            - {name: cluster, containerPort: 9849}
+            {{- with include "registry.optionalPorts" (dict "root" . "field" "containerPort") }}{{ trim . | nindent 12 }}{{ end }}
+          startupProbe:
+            {{ include "registry.probe" (dict "root" . "probe" "liveness") }}
+            periodSeconds: 2
+            failureThreshold: 60
+          livenessProbe:
+            {{ include "registry.probe" (dict "root" . "probe" "liveness") }}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            {{ include "registry.probe" (dict "root" . "probe" "readiness") }}
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 2
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: data, mountPath: /data}
+            {{- if $tls.secret }}
+            - {name: tls, mountPath: /tls, readOnly: true}
+            {{- end }}
+            {{- with .Values.volumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
+      {{- if or $tls.secret .Values.volumes }}
+      volumes:
+        {{- if $tls.secret }}
+        - name: tls
+          secret: {secretName: {{ quote $tls.secret }}}
+        {{- end }}
+        {{- with .Values.volumes }}{{ toYaml . | nindent 8 }}{{ end }}
+      {{- end }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests: {storage: {{ .Values.storage.size }}}

@@ -1,0 +1,81 @@
+# All objects are named after the release.
+
+# With its tag. The default is a placeholder that cannot be pulled.
+image: registry.invalid/registry-server
+imagePullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# 1 for a standalone server, or 3 to 9 for a cluster. A change needs bin/resize; see docs/install.md.
+replicas: 3
+clusterDomain: cluster.local
+
+# Who must log in: open, report or required. registry.access.clients in settings replaces it.
+accessMode: required
+
+# A Secret with the keys cluster-secret and, optionally, admin-password. Without one, the chart generates a Secret and keeps it.
+# Name one where the chart is rendered without access to the cluster, as by Argo CD: each rendering would make new values.
+existingSecret: ""
+
+# Each member's volume. Kubernetes allows no change of these later.
+storage:
+  size: 2Gi
+  className: ""
+
+resources:
+  requests: {cpu: 500m, memory: 768Mi}
+  limits: {memory: 1Gi}
+# Replaces the image's options, which give the heap 60% of the memory limit.
+javaOptions: ""
+
+tls:
+  # A Secret with tls.crt and tls.key, and with ca.crt for cluster and clientAuth. Without one, there is no TLS.
+  secret: ""
+  # "off" or required
+  http: required
+  # "off", optional or required
+  grpc: required
+  # "off", optional, preferred or required; a running cluster takes these steps one by one.
+  cluster: required
+  # Whether clients need a certificate. Probes have none, so http must be "off".
+  clientAuth: false
+
+# Further ports; 0 for none. DNS uses UDP and TCP.
+dns:
+  port: 0
+eureka:
+  port: 0
+
+# For clients.
+service:
+  type: ClusterIP
+  annotations: {}
+
+# Lets Kubernetes evict only one member at a time.
+disruptionBudget:
+  enabled: true
+
+# These two need the Prometheus operator. The labels are those by which your Prometheus selects them.
+serviceMonitor:
+  enabled: false
+  labels: {}
+  # Further fields of the endpoint, such as interval, basicAuth or tlsConfig.
+  endpoint: {}
+# The rules cover all servers that a Prometheus scrapes, so enable them in one release.
+alerts:
+  enabled: false
+  labels: {}
+
+# Any other setting of docs/settings.md, such as registry.limits.connections: 20000
+settings: {}
+# Variables in the form of Kubernetes, for settings that are secret.
+env: []
+
+volumes: []
+volumeMounts: []
+podAnnotations: {}
+priorityClassName: ""
+nodeSelector: {}
+tolerations: []
+topologySpreadConstraints: []
+# Replaces the default, which prefers one member per host.
+affinity: {}

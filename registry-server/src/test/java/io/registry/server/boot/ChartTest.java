@@ -1,0 +1,175 @@
+package io.registry.server.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
+
+/** Renders the Helm chart. {@link DeploymentTest} holds the plain manifest against the server. */
+class ChartTest {
+
+    private static final String CHART = "../docker/chart";
+
+    @TempDir
+    private Path directory;
+
+    private record Run(int status, String out, String err) {
+
+        List<Object> documents() {
+            assertThat(status).as(err).isZero();
+            return parse(out);
+        }
+
+        Object the(String kind) {
+            return documents().stream()
+                    .filter(each -> at(each, "kind").equals(kind))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    @BeforeAll
+    static void needsHelm() {
+        assumeTrue(
+                Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                        .anyMatch(each -> Files.isExecutable(Path.of(each, "helm"))),
+                "helm is not on the path");
+    }
+
+    @Test
+    void passesTheLinter() throws Exception {
+        Run lint = run("helm", "lint", "--strict", CHART);
+
+        assertThat(lint.status()).as(lint.out()).isZero();
+    }
+
+    @Test
+    void thePlainManifestIsCurrent() throws Exception {
+        assertThat(run("sh", "../docker/render").documents())
+                .as("run docker/render >docker/kubernetes.yaml")
+                .containsExactlyInAnyOrderElementsOf(parse(Files.readString(Path.of("../docker/kubernetes.yaml"))));
+    }
+
+    @Test
+    void scalingRestartsNoPod() throws Exception {
+        assertThat(at(template("replicas: 5").the("StatefulSet"), "spec", "template"))
+                .isEqualTo(at(template("replicas: 3").the("StatefulSet"), "spec", "template"));
+    }
+
+    @Test
+    void oneReplicaIsAStandaloneServerWithAGeneratedPassword() throws Exception {
+        Run run = template("{replicas: 1, tls: {secret: pem}}");
+
+        assertThat(run.documents())
+                .map(each -> at(each, "kind"))
+                .containsExactlyInAnyOrder("Secret", "Service", "Service", "StatefulSet");
+        assertThat(run.out())
+                .contains("admin-password: ")
+                .doesNotContain("REGISTRY_CLUSTER_", "REGISTRY_TLS_CLUSTER", "ca.crt");
+    }
+
+    @Test
+    void rendersEveryOption() throws Exception {
+        Run run = template("""
+                existingSecret: mine
+                storage: {className: fast}
+                tls: {secret: pem}
+                dns: {port: 8600}
+                eureka: {port: 8761}
+                serviceMonitor: {enabled: true, endpoint: {interval: 15s, relabelings: [{action: keep}]}}
+                alerts: {enabled: true, labels: {team: shop}}
+                settings: {registry.limits.instances: 2000000, registry.access.metrics: open}
+                env: [{name: TZ, value: UTC}]
+                volumes: [{name: backups, emptyDir: {}}]
+                volumeMounts: [{name: backups, mountPath: /backups}]
+                nodeSelector: {disk: ssd}
+                """);
+
+        Object pod = at(run.the("StatefulSet"), "spec", "template", "spec");
+        Object container = at(pod, "containers", 0);
+        Object rules = parse(Files.readString(Path.of("../docs/alerts.yml"))).get(0);
+        assertThat(at(run.the("PrometheusRule"), "spec")).isEqualTo(rules);
+        assertThat(at(run.the("ServiceMonitor"), "spec", "endpoints", 0).toString())
+                .contains("scheme=https", "interval=15s", "replacement=registry}, {action=keep}");
+        assertThat(at(container, "args"))
+                .isEqualTo(List.of("--registry.access.metrics=open", "--registry.limits.instances=2000000"));
+        assertThat(at(container, "env").toString())
+                .contains(
+                        "{name=REGISTRY_DNS_PORT, value=8600}",
+                        "{name=REGISTRY_EUREKA_PORT, value=8761}",
+                        "{name=REGISTRY_TLS_CLUSTER, value=required}",
+                        "{name=mine, key=cluster-secret}",
+                        "{name=TZ, value=UTC}");
+        assertThat(at(container, "ports").toString()).contains("8600, protocol=UDP", "8600, protocol=TCP", "8761");
+        assertThat(at(container, "readinessProbe", "httpGet", "scheme")).isEqualTo("HTTPS");
+        assertThat(at(pod, "volumes", 1, "name")).isEqualTo(at(container, "volumeMounts", 2, "name"));
+        assertThat(at(pod, "nodeSelector")).isEqualTo(Map.of("disk", "ssd"));
+        assertThat(run.documents()).map(each -> at(each, "kind")).doesNotContain("Secret");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            replicas: 2                                | replicas
+            replicaCount: 3                            | replicaCount
+            tls: {secret: pem, clientAuth: true}       | tls.clientAuth: true (expected:
+            settings: {registry.cluster.secret: hush}  | settings: registry.cluster.secret (expected: in env
+            settings: {server.port: 80}                | settings: server.port (expected: not set
+            serviceMonitor: {enabled: true}            | metrics need a login
+            """)
+    void refusesValuesThatCannotWork(String values, String message) throws Exception {
+        Run run = template(values);
+
+        assertThat(run.status()).isNotZero();
+        assertThat(run.err()).contains(message);
+    }
+
+    private Run template(String values) throws IOException, InterruptedException {
+        Path file = Files.writeString(directory.resolve("values.yaml"), values);
+        return run("helm", "template", "shop", CHART, "--values", file.toString());
+    }
+
+    private Run run(String... command) throws IOException, InterruptedException {
+        Path out = directory.resolve("out");
+        Path err = directory.resolve("err");
+        int status = new ProcessBuilder(command)
+                .redirectOutput(out.toFile())
+                .redirectError(err.toFile())
+                .start()
+                .waitFor();
+        return new Run(status, Files.readString(out), Files.readString(err));
+    }
+
+    private static List<Object> parse(String yaml) {
+        List<Object> documents = new ArrayList<>();
+        new Yaml(new SafeConstructor(new LoaderOptions())).loadAll(yaml).forEach(documents::add);
+        documents.removeIf(Objects::isNull);
+        return documents;
+    }
+
+    /** Follows names of fields and indexes of lists. */
+    private static Object at(Object document, Object... path) {
+        Object value = document;
+        for (Object step : path) {
+            value = Objects.requireNonNull(
+                    step instanceof Integer index ? ((List<?>) value).get(index) : ((Map<?, ?>) value).get(step),
+                    step.toString());
+        }
+        return value;
+    }
+}
