@@ -13,6 +13,7 @@ import io.registry.server.core.persistent.SigningKey;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,9 @@ public final class AccountOperator {
 
     /** Retries of a reset that lost a race. Few suffice, because each competing change must compute a hash first. */
     private static final int RESET_RETRIES_MAX = 10;
+
+    /** Each step of the cost doubles the time of a login, which anybody can make the server try. Nacos uses 10. */
+    private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$(0[4-9]|1[0-2])\\$[./A-Za-z0-9]{53}");
 
     private final PersistentLog log;
     private final PersistentStore store;
@@ -49,8 +53,11 @@ public final class AccountOperator {
     public CompletionStage<@Nullable Void> create(String name, String password) {
         checkName("username", name);
         checkPassword(password);
+        return add(name, passwords.hash(password));
+    }
+
+    private CompletionStage<@Nullable Void> add(String name, String hash) {
         checkBelow("users", accounts().users().size(), USERS_MAX);
-        String hash = passwords.hash(password);
         return log.propose(new PersistentCommand.PutUser(name, hash, "")).thenAccept(result -> {
             if (result == CommandResult.CONFLICT) {
                 throw invalid("user '" + name + "' already exist!");
@@ -74,6 +81,27 @@ public final class AccountOperator {
         checkPassword(password);
         String hash = passwords.hash(password);
         return log.whenCurrent(() -> replace(name, hash, presentHash(name), RESET_RETRIES_MAX));
+    }
+
+    /**
+     * Creates a user with the password that it has in another registry.
+     *
+     * @param overwrite whether an existing user gets that password; the administrator never does
+     */
+    public CompletionStage<@Nullable Void> importUser(String name, String hash, boolean overwrite) {
+        checkName("username", name);
+        if (name.equals(Account.ADMINISTRATOR)) {
+            throw invalid("username: " + name + " (expected: another user than the administrator)");
+        }
+        if (!BCRYPT.matcher(hash).matches()) {
+            throw invalid("passwordHash: of another form (expected: bcrypt with a cost from 4 to 12)");
+        }
+        if (passwords.matches(Account.ADMINISTRATOR, hash)) {
+            throw invalid("passwordHash: that of a well-known default (expected: that of another password)");
+        }
+        return log.whenCurrent(() -> overwrite && accounts().user(name) != null
+                ? replace(name, hash, presentHash(name), RESET_RETRIES_MAX)
+                : add(name, hash));
     }
 
     private CompletionStage<@Nullable Void> replace(String name, String hash, String before, int retries) {

@@ -14,6 +14,7 @@ import io.registry.server.core.persistent.SigningKey;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
 import io.registry.server.http.Access;
+import io.registry.server.http.Audit;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.PageBody;
@@ -45,6 +46,11 @@ final class AccountRoutes {
             RequiredParams.credential("password", "The password, at most 72 bytes.");
     private static final Param.Given<String> NEW_PASSWORD =
             RequiredParams.credential("newPassword", "The new password, at most 72 bytes.");
+    private static final Param.Given<String> HASH =
+            RequiredParams.credential("passwordHash", "A bcrypt hash with a cost from 4 to 12, as Nacos lists it.");
+    private static final Param.Given<Boolean> OVERWRITE = Param.bool(
+                    "overwrite", "Whether an existing user gets the password. The administrator never does.")
+            .orElse(false);
     private static final Param<String> RESOURCE = Param.text(
             "resource", "namespace:group:naming/service or namespace:group:config/dataId, with * as wildcard.");
     private static final Param<String> ACTION = Param.text("action", "r, w, rw, or verbs separated by commas.");
@@ -78,6 +84,8 @@ final class AccountRoutes {
     /** The password is always null. */
     @JsonInclude(JsonInclude.Include.ALWAYS)
     record UserRow(String username, @Nullable String password) {}
+
+    record HashRow(String username, String passwordHash) {}
 
     record RoleRow(String role, String username) {}
 
@@ -149,6 +157,21 @@ final class AccountRoutes {
                         Operation.of("Tells whether a role has a permission.", this::isGranted)
                                 .params(PERMISSION)
                                 .returns(Boolean.class));
+        routes.under("/v3/auth/user/hash", Access.ADMINISTER.audited(Audit.ALWAYS))
+                .post(
+                        "",
+                        Version.V3
+                                .write("Creates a user from the hash of a password.", this::importUser)
+                                .params(USER, HASH, OVERWRITE))
+                .get(
+                        "/list",
+                        Version.V3
+                                .read(
+                                        "Lists the users other than the administrator, with the hashes of their passwords.",
+                                        this::hashes,
+                                        Page.class,
+                                        HashRow.class)
+                                .params(PAGING));
         routes.under("/v3/auth/key", Access.ADMINISTER)
                 .get(
                         "",
@@ -237,6 +260,12 @@ final class AccountRoutes {
         return "create user ok!";
     }
 
+    private String importUser(HttpCall call) {
+        Params params = call.params();
+        call.await(accounts.importUser(params.get(USER), params.get(HASH), params.get(OVERWRITE)));
+        return "import user ok!";
+    }
+
     private String changePassword(HttpCall call) {
         String name = call.params().get(USER);
         boolean own = call.caller().name().equals(name);
@@ -307,6 +336,13 @@ final class AccountRoutes {
                 .toList();
         return PageBody.rows(
                 params.get(PAGING).of(SortOrder.apply(params.get(USER_SORT), rows, USER_COLUMNS)), row -> row);
+    }
+
+    private Page<HashRow> hashes(Params params) {
+        List<Account> users = accounts.accounts().users().values().stream()
+                .filter(user -> !user.isAdministrator())
+                .toList();
+        return PageBody.rows(params.get(PAGING).of(users), user -> new HashRow(user.name(), user.passwordHash()));
     }
 
     private Page<RoleRow> roles(Params params) {
