@@ -2,15 +2,18 @@ package io.registry.server.core.config;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.core.event.LogSanitizer;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigEdit;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.Stamp;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,6 +43,7 @@ public final class ConfigOperator {
     private final TextCheck textCheck;
     private final Drafts drafts;
     private final HistoryOperator history;
+    private final ImportedHistory imported;
 
     /**
      * An entry as submitted, before validation. Apart from the text, a null component keeps what is stored.
@@ -54,6 +58,9 @@ public final class ConfigOperator {
             @Nullable String application,
             @Nullable String description,
             @Nullable List<String> tags) {}
+
+    /** A change that another registry has recorded; see {@link ConfigVersion}. */
+    public record PastVersion(ConfigVersion.Change change, Draft content, String user, String address, long atMillis) {}
 
     /** The most bytes of one text, and the most entries. Concurrent writes can exceed the latter by their number. */
     public record Limits(int textBytes, int entries, HistoryOperator.Limits history) {
@@ -110,6 +117,7 @@ public final class ConfigOperator {
         this.textCheck = textCheck;
         this.drafts = new Drafts(store, limits.textBytes());
         this.history = new HistoryOperator(store, log, wallMillis, ids, complete, limits);
+        this.imported = new ImportedHistory(store, log);
     }
 
     public int textBytesMax() {
@@ -234,6 +242,31 @@ public final class ConfigOperator {
                 .thenAccept(ConfigOperator::checkNoConflict);
     }
 
+    /**
+     * Creates an entry with the history that it had in another registry. Earlier texts need not be well-formed.
+     *
+     * @param versions the oldest first
+     * @return fails with {@code ILLEGAL_STATE} if the entry exists
+     */
+    public CompletionStage<@Nullable Void> createWithHistory(
+            Origin origin, ConfigKey key, Draft draft, List<PastVersion> versions) {
+        ConfigEdit edit = checked(key, draft, "");
+        checkRoom(1);
+        List<ImportedHistory.Version> past = versions.stream()
+                .map(version -> new ImportedHistory.Version(
+                        version.change(),
+                        drafts.edit(version.content(), ""),
+                        LogSanitizer.sanitize(version.user()),
+                        LogSanitizer.sanitize(version.address()),
+                        version.atMillis()))
+                .toList();
+        return imported.create(key, edit, past, history.stamp(origin)).thenAccept(result -> {
+            if (result == CommandResult.CONFLICT) {
+                throw new RegistryException(ErrorCode.ILLEGAL_STATE, key + ": exists (expected: a new entry)");
+            }
+        });
+    }
+
     /** Writes without a version only if a member is too old, and not because this one has yet to learn of the level. */
     private CompletionStage<CommandResult> write(PersistentCommand versioned, Supplier<PersistentCommand> plain) {
         return versioned.featureLevel() <= log.featureLevel()
@@ -289,6 +322,11 @@ public final class ConfigOperator {
     /** Returns the type that a name or file extension stands for, in any case; null if it is unknown. */
     public static @Nullable String type(String nameOrExtension) {
         return Drafts.type(nameOrExtension);
+    }
+
+    /** Returns the checksum by which clients know a text. */
+    public static String md5(String text) {
+        return Drafts.md5(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Splits tags as clients send them, separated by commas. */

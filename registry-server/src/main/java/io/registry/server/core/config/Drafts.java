@@ -120,7 +120,7 @@ record Drafts(PersistentStore store, int textBytesMax) {
         return new RegistryException(ErrorCode.INVALID_PARAMETER, name + ": " + value + " (expected: " + rule + ")");
     }
 
-    private static String md5(byte[] text) {
+    static String md5(byte[] text) {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("MD5").digest(text));
         } catch (NoSuchAlgorithmException e) {

@@ -92,6 +92,11 @@ public record ConfigEntry(
                 before == null ? id : before.id);
     }
 
+    /** Returns this content as the change of a version stored it. */
+    public ConfigEntry writtenBy(ConfigVersion version) {
+        return written(version.entry(), version.atMillis(), writeId);
+    }
+
     /** Returns an equal entry, which holds no text of its own if the other has the same. */
     ConfigEntry sharingText(@Nullable ConfigEntry other) {
         return other == null || !text.equals(other.text)

@@ -92,6 +92,11 @@ public final class ConfigHistory {
         return bytes;
     }
 
+    /** Returns the highest id that a version has had. */
+    public long lastId() {
+        return marks.lastId();
+    }
+
     public @Nullable ConfigVersion version(long id) {
         return byId.get(id);
     }

@@ -9,4 +9,9 @@ package io.registry.server.core.persistent;
  * @param versionsMax for each entry
  * @param bytesMax for the versions of all entries
  */
-public record Stamp(String user, String address, long atMillis, long writeId, int versionsMax, long bytesMax) {}
+public record Stamp(String user, String address, long atMillis, long writeId, int versionsMax, long bytesMax) {
+
+    public Stamp at(long otherMillis) {
+        return new Stamp(user, address, otherMillis, writeId, versionsMax, bytesMax);
+    }
+}

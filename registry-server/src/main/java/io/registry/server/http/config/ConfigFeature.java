@@ -32,6 +32,7 @@ public final class ConfigFeature implements Feature {
         listeners.addTo(routes);
         new SyntaxRoutes(node.nanos(), node.configuration().textBytesMax()).addTo(routes);
         new VersionRoutes(node.configuration(), longTexts).addTo(routes);
+        new HistoryImportRoutes(new ConfigCalls(node.configuration(), node.audit())).addTo(routes);
         new RollbackRoutes(node.configuration().history(), node.audit()).addTo(routes);
     }
 

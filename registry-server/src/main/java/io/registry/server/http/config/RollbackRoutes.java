@@ -176,7 +176,7 @@ final class RollbackRoutes {
     }
 
     /** Gives status 409 to a write that the present state forbids. */
-    private static Handler withConflicts(Handler write) {
+    static Handler withConflicts(Handler write) {
         return call -> {
             try {
                 return write.handle(call);
