@@ -107,6 +107,11 @@ public final class ServiceView {
         return state.stored().metadata();
     }
 
+    /** Returns the clusters that have settings, with or without instances. */
+    public Set<String> configuredClusters() {
+        return state.stored().clusters().keySet();
+    }
+
     /** Returns the cluster's settings, or the defaults. */
     public ClusterConfig cluster(String name) {
         ClusterConfig config = state.stored().clusters().get(name);

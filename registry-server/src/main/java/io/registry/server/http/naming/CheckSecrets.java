@@ -32,7 +32,7 @@ public final class CheckSecrets {
 
     /** Returns a function that gives the checker of each cluster of a service as the caller may see it. */
     Function<String, Map<String, @Nullable Object>> shownTo(HttpCall call, ServiceView service) {
-        boolean hasHeaders = CatalogBodies.clusters(service).stream()
+        boolean hasHeaders = service.configuredClusters().stream()
                 .anyMatch(cluster -> !service.cluster(cluster).check().headers().isEmpty());
         boolean open = !hasHeaders || policy.allows(caller(call), Rule.CHECK, Resource.of(service.key()));
         return cluster -> {

@@ -21,8 +21,10 @@ import io.registry.server.http.Routes;
 import io.registry.server.http.ServiceNames;
 import io.registry.server.http.Subject;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,9 @@ final class FormServices {
             InstanceParams.METADATA_OR_NONE,
             Selectors.PARAM);
     private static final Param.Given<Boolean> HEALTHY = InstanceParams.HEALTHY.required();
+    private static final Param.Given<Boolean> WITH_EMPTY_CLUSTERS = Param.bool(
+                    "withEmptyClusters", "Also shows the clusters that have settings but no instances.")
+            .orElse(false);
 
     /** It has {@code namespace} in v2, and {@code namespaceId} in v3. */
     record ServiceDetail(
@@ -120,7 +125,7 @@ final class FormServices {
         return Operation.of(
                         "Returns the settings of a service and its clusters.",
                         call -> detail(call, version == NacosDialect.V2))
-                .params(ServiceNames.SERVICE_ARGUMENT)
+                .params(ServiceNames.SERVICE_ARGUMENT, WITH_EMPTY_CLUSTERS)
                 .returns(ServiceDetail.class);
     }
 
@@ -128,7 +133,11 @@ final class FormServices {
         ServiceView view = services.detail(call.params().get(ServiceNames.SERVICE_ARGUMENT));
         Function<String, Map<String, @Nullable Object>> checkers = secrets.shownTo(call, view);
         Map<String, ClusterDetail> clusters = new LinkedHashMap<>();
-        for (String cluster : CatalogBodies.clusters(view)) {
+        Set<String> names = new LinkedHashSet<>(CatalogBodies.clusters(view));
+        if (call.params().get(WITH_EMPTY_CLUSTERS)) {
+            names.addAll(view.configuredClusters());
+        }
+        for (String cluster : names) {
             ClusterConfig config = view.cluster(cluster);
             clusters.put(
                     cluster,
