@@ -41,7 +41,8 @@ public final class AboutCommand {
 
     public static String answer(String[] args) {
         return asksFor(HELP_FLAGS, args)
-                ? HELP + BackupCommand.USAGE + "\n\n" + StatusCommand.USAGE + "\n\n" + ForceNewClusterCommand.USAGE
+                ? HELP + BackupCommand.USAGE + "\n\n" + StatusCommand.USAGE + "\n\n" + TransferCommand.USAGE + "\n\n"
+                        + ForceNewClusterCommand.USAGE
                 : "registry-server " + version();
     }
 

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -35,14 +36,18 @@ record AdminClient(URI base, String user, @Nullable String authorization) {
 
     /** Returns a client that does not log in. */
     static AdminClient of(Arguments arguments) throws UsageError {
-        URI base = ServerUrl.parse(arguments.option("--server", "127.0.0.1:8848"));
+        URI base = ServerUrl.parse("--server", arguments.option("--server", "127.0.0.1:8848"), "--user", PASSWORD);
         return new AdminClient(base, arguments.option("--user", "nacos"), null);
     }
 
-    /** The password is never an argument, because all users of a machine can see a process's arguments. */
-    @SuppressWarnings("SystemConsoleNull") // A missing console and missing input are handled alike.
     String readPassword() throws CommandFailure {
-        String password = System.getenv(PASSWORD);
+        return readPassword(System.getenv(), PASSWORD, user);
+    }
+
+    /** A password is never an argument, because all users of a machine can see a process's arguments. */
+    @SuppressWarnings("SystemConsoleNull") // A missing console and missing input are handled alike.
+    static String readPassword(Map<String, String> environment, String variable, String user) throws CommandFailure {
+        String password = environment.get(variable);
         if (password != null && !password.isEmpty()) {
             return password;
         }
@@ -50,7 +55,7 @@ record AdminClient(URI base, String user, @Nullable String authorization) {
         char[] typed = console == null ? null : console.readPassword("password of %s: ", user);
         if (typed == null) {
             throw new CommandFailure(
-                    "no password of " + user + " (expected: in the environment variable " + PASSWORD + ")");
+                    "no password of " + user + " (expected: in the environment variable " + variable + ")");
         }
         return new String(typed);
     }
@@ -63,12 +68,16 @@ record AdminClient(URI base, String user, @Nullable String authorization) {
         try {
             return call.with(withPassword(password));
         } catch (Refusal e) {
-            String trimmed = password.replaceFirst("^\ufeff", "").trim();
+            String trimmed = trimmed(password);
             if (!e.isDenial() || trimmed.equals(password)) {
                 throw e;
             }
             return call.with(withPassword(trimmed));
         }
+    }
+
+    static String trimmed(String password) {
+        return password.replaceFirst("^\ufeff", "").trim();
     }
 
     private AdminClient withPassword(String password) {

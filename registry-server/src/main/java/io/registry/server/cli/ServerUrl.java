@@ -4,7 +4,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Locale;
 
-/** Reads the value of {@code --server}. */
+/** Reads the value of an option that names a server. */
 final class ServerUrl {
 
     private static final int PORT_MAX = 65_535;
@@ -15,32 +15,32 @@ final class ServerUrl {
      * Returns the URL of the context path, with a slash at its end. Accepts {@code host:port} and any URL of the
      * server, such as the console's. A path before {@code /nacos} is that of a proxy, and stays.
      */
-    static URI parse(String server) throws UsageError {
+    static URI parse(String option, String server, String userOption, String passwordVariable) throws UsageError {
         if (server.contains("@")) {
-            throw new UsageError("--server: contains a login (expected: the user in --user, and the password in the"
-                    + " environment variable " + AdminClient.PASSWORD + ")");
+            throw new UsageError(option + ": contains a login (expected: the user in " + userOption
+                    + ", and the password in the" + " environment variable " + passwordVariable + ")");
         }
         // The query of a pasted URL may hold a token.
         String text = server.replaceFirst("[?#].*", "");
         if (text.contains(",")) {
-            throw new UsageError("--server: " + text + " (expected: one address; any member will do)");
+            throw new UsageError(option + ": " + text + " (expected: one address; any member will do)");
         }
         URI url;
         try {
             url = new URI(text.contains("://") ? text : "http://" + text);
         } catch (URISyntaxException e) {
-            throw malformed(text);
+            throw malformed(option, text);
         }
         String scheme = String.valueOf(url.getScheme()).toLowerCase(Locale.ROOT);
         if (!scheme.matches("https?") || url.getHost() == null || url.getPort() == 0 || url.getPort() > PORT_MAX) {
-            throw malformed(text);
+            throw malformed(option, text);
         }
         String prefix = url.getRawPath().replaceFirst("/nacos(/.*)?$|/+$", "");
         return URI.create(scheme + "://" + url.getRawAuthority() + prefix + "/nacos/");
     }
 
-    private static UsageError malformed(String text) {
-        return new UsageError("--server: " + text + " (expected: HOST:PORT, [IPV6]:PORT, or an http or https URL"
+    private static UsageError malformed(String option, String text) {
+        return new UsageError(option + ": " + text + " (expected: HOST:PORT, [IPV6]:PORT, or an http or https URL"
                 + (text.contains("_") ? "; a host name has no underscore)" : ")"));
     }
 }

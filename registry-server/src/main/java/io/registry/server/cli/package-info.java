@@ -1,6 +1,6 @@
 /**
- * The commands of the jar other than serving: help, version, status, backup. They call a running server over HTTP and
- * start no part of it.
+ * The commands of the jar other than serving: help, version, status, backup, import. They call a running server over
+ * HTTP and start no part of it.
  */
 @NullMarked
 package io.registry.server.cli;

@@ -33,6 +33,8 @@ public final class RemoteServer {
     /** How often a list is read from its start because it changed between two pages. */
     private static final int LIST_ATTEMPTS = 3;
 
+    private static final String STATE_V1 = "v1/console/server/state";
+    private static final String STATE_V3 = "v3/admin/core/state";
     private static final int REASON_MAX = 400;
     private static final Pattern VERSION = Pattern.compile("[1-9]\\.[\\w.+-]{1,30}");
     private static final Pattern TOKEN = Pattern.compile("[!-~]{1,4096}");
@@ -85,14 +87,14 @@ public final class RemoteServer {
         RemoteServer unknown = new RemoteServer(endpoint, Product.NACOS_1, "", null);
         try {
             // This project answers here too, with the version of Nacos 2 whose protocol it speaks.
-            String version = unknown.askVersion("v3/admin/core/state");
+            String version = unknown.askVersion(STATE_V3);
             return new RemoteServer(
                     endpoint, version.startsWith("2.") ? Product.REGISTRY : Product.NACOS_3, version, null);
         } catch (RemoteException e) {
             if (e.isTransient()) {
                 throw e;
             }
-            String version = unknown.askVersion("v1/console/server/state");
+            String version = unknown.askVersion(STATE_V1);
             return new RemoteServer(
                     endpoint, version.startsWith("1.") ? Product.NACOS_1 : Product.NACOS_2, version, null);
         }
@@ -101,9 +103,32 @@ public final class RemoteServer {
     private String askVersion(String path) throws RemoteException, InterruptedException {
         String stated = Json.text(call(Call.get(path)), "version");
         if (!VERSION.matcher(stated).matches()) {
-            throw RemoteException.unusable(address() + " states no version (expected: the HTTP port of a registry)");
+            throw RemoteException.unusable(address() + " states no version");
         }
         return stated;
+    }
+
+    /** Fails unless the server still answers. */
+    public void ping() throws RemoteException, InterruptedException {
+        askVersion(speaksV3() ? STATE_V3 : STATE_V1);
+    }
+
+    /** Returns whether an operator must log in. Nacos's own statement about that cannot be trusted. */
+    public boolean needsLogin() throws RemoteException, InterruptedException {
+        if (product == Product.REGISTRY) {
+            return true;
+        }
+        try {
+            call(Call.get(speaksV3() ? "v3/admin/ns/service/list" : "v1/ns/catalog/services")
+                    .with("pageNo", 1)
+                    .with("pageSize", 1));
+            return false;
+        } catch (RemoteException e) {
+            if (e.isOutage()) {
+                throw e;
+            }
+            return e.isDenial();
+        }
     }
 
     /** Logs in. The result does so again when its token is refused. */

@@ -1,0 +1,184 @@
+package io.registry.server.cli.transfer;
+
+import io.registry.api.model.ServiceKey;
+import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.persistent.ConfigEdit;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.nacos.Call;
+import io.registry.server.nacos.Json;
+import io.registry.server.nacos.RemoteException;
+import io.registry.server.nacos.RemoteServer;
+import io.registry.server.nacos.RemoteServer.Product;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** The calls about configuration entries of one side, in the version that it speaks. */
+record EntryApi(RemoteServer server) {
+
+    private static final String V1 = "v1/cs/configs";
+    private static final String V3 = "v3/admin/cs/config";
+
+    /** As the condition of a write, only an absent entry passes it. */
+    private static final String NO_MD5 = "0".repeat(32);
+
+    /**
+     * A row of a list.
+     *
+     * @param tenant the namespace as this server spells it
+     * @param mark see {@link Entry#mark}
+     */
+    record Listed(ConfigKey key, String tenant, String mark) {}
+
+    /** @param fields the parameters of a publication, as this project would store them */
+    record Entry(Map<String, String> fields, String md5, long modifiedMillis) {
+
+        /** Returns what a list shows of the content: all but the description and the tags. */
+        String mark() {
+            return EntryApi.mark(ConfigOperator.md5(fields.getOrDefault("content", "")), fields);
+        }
+
+        @Override
+        public String toString() {
+            return md5;
+        }
+    }
+
+    static Item item(ConfigKey key) {
+        return new Item(Item.Kind.ENTRY, key.namespace() + "/" + key.group() + "/" + key.dataId());
+    }
+
+    /** Before Nacos 3, {@code public} is another namespace than the default one. Its entries come last. */
+    List<Listed> list(String namespace) throws RemoteException, InterruptedException {
+        List<Listed> rows = new ArrayList<>(rows(tenant(namespace), "accurate"));
+        if (!tenant(namespace).equals(namespace)) {
+            rows(namespace, "accurate").stream()
+                    .filter(row -> row.tenant().equals(namespace))
+                    .forEach(rows::add);
+        }
+        return rows;
+    }
+
+    /** Like {@link #list}, with the first row of each key. */
+    Map<ConfigKey, Listed> index(String namespace) throws RemoteException, InterruptedException {
+        Map<ConfigKey, Listed> index = new HashMap<>();
+        list(namespace).forEach(row -> index.putIfAbsent(row.key(), row));
+        return index;
+    }
+
+    /** Returns the namespaces that have entries. */
+    Set<String> namespaces() throws RemoteException, InterruptedException {
+        Set<String> namespaces = new TreeSet<>();
+        rows("*", "blur").forEach(row -> namespaces.add(row.key().namespace()));
+        return namespaces;
+    }
+
+    private List<Listed> rows(String tenant, String search) throws RemoteException, InterruptedException {
+        Call call = server.speaksV3()
+                ? Call.get(V3 + "/list").with("namespaceId", tenant)
+                : Call.get(V1).with("dataId", "").with("group", "").with("tenant", tenant);
+        return server.list(call.with("search", search), this::listed, row -> List.of(row.key(), row.tenant()));
+    }
+
+    private Listed listed(JsonNode row) throws RemoteException {
+        boolean v3 = server.speaksV3();
+        String tenant = Json.text(row, v3 ? "namespaceId" : "tenant");
+        return new Listed(
+                new ConfigKey(tenant, Json.required(row, v3 ? "groupName" : "group"), Json.required(row, "dataId")),
+                tenant,
+                mark(v3 ? Json.text(row, "md5") : ConfigOperator.md5(Json.text(row, "content")), fields(row)));
+    }
+
+    private static String mark(String md5, Map<String, String> fields) {
+        return md5 + " " + fields.get("type") + " " + fields.get("appName");
+    }
+
+    /** Returns the row under which a key would be listed. */
+    Listed place(ConfigKey key) {
+        return new Listed(key, tenant(key.namespace()), "");
+    }
+
+    private String tenant(String namespace) {
+        return !server.speaksV3() && namespace.equals(ServiceKey.DEFAULT_NAMESPACE) ? "" : namespace;
+    }
+
+    /** Adds the names of an entry to a call. */
+    Call about(Listed entry, Call call) {
+        return call.with("dataId", entry.key().dataId())
+                .with(server.speaksV3() ? "groupName" : "group", entry.key().group())
+                .with(server.speaksV3() ? "namespaceId" : "tenant", entry.tenant());
+    }
+
+    /** Returns null if the entry is absent. The clients' call would not do: it may return the text of a beta. */
+    @Nullable
+    Entry read(Listed entry) throws RemoteException, InterruptedException {
+        JsonNode detail = server.speaksV3()
+                ? server.find(about(entry, Call.get(V3)))
+                : server.call(about(entry, Call.get(V1)).with("show", "all"));
+        if (detail == null || detail.isMissingNode()) {
+            return null;
+        }
+        String md5 = Json.text(detail, "md5");
+        String actual = ConfigOperator.md5(Json.required(detail, "content"));
+        if (!Json.text(detail, "encryptedDataKey").isEmpty() && !md5.equals(actual)) {
+            throw RemoteException.unusable(
+                    server.address() + " decrypts it with a plug-in; publish it again with a client that encrypts");
+        }
+        return new Entry(
+                fields(detail),
+                md5.matches("[0-9a-f]{32}") ? md5 : actual,
+                detail.path("modifyTime").asLong(0));
+    }
+
+    private static Map<String, String> fields(JsonNode row) {
+        return fields(row, Json.text(row, "type"), Json.text(row, "desc"), Json.text(row, "configTags"));
+    }
+
+    static Map<String, String> fields(JsonNode row, String type, String description, String tags) {
+        return Map.of(
+                "content", Json.text(row, "content"),
+                "type", Objects.requireNonNullElse(ConfigOperator.type(type), ConfigEdit.PLAIN_TEXT),
+                "appName", Json.text(row, "appName").strip(),
+                "desc", description.strip(),
+                "configTags", String.join(",", new TreeSet<>(ConfigOperator.tags(tags))),
+                "encryptedDataKey", Json.text(row, "encryptedDataKey"));
+    }
+
+    /** Returns whether some clients get another text. */
+    boolean hasBeta(Listed entry) throws RemoteException, InterruptedException {
+        if (server.product() == Product.REGISTRY) {
+            return false;
+        }
+        JsonNode beta = server.find(about(
+                entry, server.speaksV3() ? Call.get(V3 + "/beta") : Call.get(V1).with("beta", true)));
+        return beta != null && beta.isObject();
+    }
+
+    /** Publishes an entry, unless its text has changed since it was read as {@code before}. */
+    void write(Listed place, Entry entry, @Nullable Entry before) throws RemoteException, InterruptedException {
+        Map<String, String> params = new HashMap<>(entry.fields());
+        if (!server.speaksV3()) {
+            params.put("config_tags", params.remove("configTags"));
+        }
+        boolean own = server.product() == Product.REGISTRY;
+        if (own && "".equals(params.get("appName"))) {
+            params.put("clearAppName", "true");
+        }
+        Call call = about(place, Call.of("POST", server.speaksV3() ? V3 : V1)).with(params);
+        server.call(before == null && !own ? call : ifUnchanged(call, before));
+    }
+
+    void delete(Listed place, Entry before) throws RemoteException, InterruptedException {
+        server.call(ifUnchanged(about(place, Call.of("DELETE", server.speaksV3() ? V3 : V1)), before));
+    }
+
+    private static Call ifUnchanged(Call call, @Nullable Entry before) {
+        return call.withHeaders(Map.of("casMd5", before == null ? NO_MD5 : before.md5()));
+    }
+}

@@ -1,0 +1,129 @@
+package io.registry.server.cli.transfer;
+
+import io.registry.server.cli.transfer.EntryApi.Entry;
+import io.registry.server.cli.transfer.EntryApi.Listed;
+import io.registry.server.nacos.Call;
+import io.registry.server.nacos.Json;
+import io.registry.server.nacos.RemoteException;
+import java.nio.charset.StandardCharsets;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Creates an entry together with its history. */
+record History(EntryApi source, EntryApi target) {
+
+    private static final int VERSIONS_MAX = 100;
+
+    /** Of the texts of one entry's versions. With the present text they must fit into one request. */
+    private static final int BYTES_MAX = 1 << 20;
+
+    /** Nacos before 2.2 writes the offset without a colon. */
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS[XXX][XX]", Locale.ROOT);
+
+    private record Row(long id, boolean gray) {}
+
+    /** Takes the newest versions, without a gap between them. */
+    void create(Pass pass, Listed listed, Entry entry) throws RemoteException, InterruptedException {
+        List<Map<String, Object>> versions = new ArrayList<>();
+        List<Row> rows = rows(listed);
+        long bytes = 0;
+        for (Row row : rows) {
+            JsonNode version = versions.size() < VERSIONS_MAX ? read(listed, row) : null;
+            bytes += version == null ? 0 : Json.text(version, "content").getBytes(StandardCharsets.UTF_8).length;
+            if (version == null || bytes > BYTES_MAX) {
+                pass.note(EntryApi.item(listed.key()) + " has only its newest " + versions.size() + " of " + rows.size()
+                        + " versions");
+                break;
+            }
+            versions.add(0, change(version, entry));
+        }
+        target.server()
+                .call(target.about(target.place(listed.key()), Call.of("POST", "v3/admin/cs/history/import"))
+                        .withJson(Map.of("entry", entry.fields(), "versions", versions)));
+    }
+
+    /** Returns the rows of the plain entry, the newest first. */
+    private List<Row> rows(Listed listed) throws RemoteException, InterruptedException {
+        Call call = source.server().speaksV3()
+                ? Call.get("v3/admin/cs/history/list")
+                : Call.get("v1/cs/history").with("search", "accurate");
+        return source
+                .server()
+                .list(
+                        source.about(listed, call),
+                        row -> new Row(
+                                row.path("id").asLong(0),
+                                Json.text(row, "publishType").equals("gray")),
+                        Row::id)
+                .stream()
+                .filter(row -> !row.gray())
+                .sorted(Comparator.comparingLong(Row::id).reversed())
+                .toList();
+    }
+
+    /** Returns null if the row has expired since it was listed. */
+    private @Nullable JsonNode read(Listed listed, Row row) throws RemoteException, InterruptedException {
+        boolean v3 = source.server().speaksV3();
+        try {
+            JsonNode version = source.server()
+                    .call(source.about(listed, Call.get(v3 ? "v3/admin/cs/history" : "v1/cs/history"))
+                            .with("nid", row.id()));
+            return Json.text(version, "content").isBlank() ? null : version;
+        } catch (RemoteException e) {
+            if (!v3 || e.status() != 400) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    private static Map<String, Object> change(JsonNode version, Entry present) throws RemoteException {
+        return Map.of(
+                "opType", Json.text(version, "opType").strip(),
+                "entry", content(version, present),
+                "srcUser", Json.text(version, "srcUser"),
+                "srcIp", Json.text(version, "srcIp"),
+                "modifyTime", millis(version.path(version.has("modifyTime") ? "modifyTime" : "lastModifiedTime")));
+    }
+
+    /** Before Nacos 2.5 a version has no type, description or tags. A rollback then keeps the present ones. */
+    private static Map<String, String> content(JsonNode version, Entry present) throws RemoteException {
+        String details = Json.text(version, "extInfo");
+        if (details.isEmpty()) {
+            Map<String, String> now = present.fields();
+            return EntryApi.fields(
+                    version,
+                    now.getOrDefault("type", ""),
+                    now.getOrDefault("desc", ""),
+                    now.getOrDefault("configTags", ""));
+        }
+        try {
+            JsonNode then = JsonMapper.shared().readTree(details);
+            return EntryApi.fields(
+                    version, Json.text(then, "type"), Json.text(then, "c_desc"), Json.text(then, "config_tags"));
+        } catch (JacksonException e) {
+            throw RemoteException.unusable("extInfo of a version: malformed (expected: JSON)");
+        }
+    }
+
+    private static long millis(JsonNode time) throws RemoteException {
+        try {
+            return time.isNumber()
+                    ? time.asLong(0)
+                    : OffsetDateTime.parse(time.asString(""), TIME).toInstant().toEpochMilli();
+        } catch (DateTimeParseException e) {
+            throw RemoteException.unusable("time of a version: " + e.getParsedString() + " (expected: ISO 8601)");
+        }
+    }
+}

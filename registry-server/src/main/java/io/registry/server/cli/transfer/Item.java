@@ -1,0 +1,43 @@
+package io.registry.server.cli.transfer;
+
+import java.util.Comparator;
+
+/** One thing that is compared and copied as a whole. */
+record Item(Kind kind, String name) implements Comparable<Item> {
+
+    private static final Comparator<Item> ORDER =
+            Comparator.comparing(Item::kind).thenComparing(Item::name);
+
+    enum Kind {
+        NAMESPACE("namespace", "namespaces"),
+        ENTRY("entry", "entries"),
+        BETA("beta release of", "beta releases"),
+        SERVICE("service", "services"),
+        CLUSTER("cluster", "cluster settings"),
+        INSTANCE("instance", "persistent instances"),
+        DISABLED("override of", "disabled instances"),
+        USER("user", "users"),
+        ROLE("role", "roles"),
+        PERMISSION("permission", "permissions"),
+        /** A list that could not be read, so that its items are unknown. */
+        LIST("list of", "unread lists");
+
+        final String one;
+        final String many;
+
+        Kind(String one, String many) {
+            this.one = one;
+            this.many = many;
+        }
+    }
+
+    @Override
+    public int compareTo(Item other) {
+        return ORDER.compare(this, other);
+    }
+
+    @Override
+    public String toString() {
+        return kind.one + " " + name;
+    }
+}

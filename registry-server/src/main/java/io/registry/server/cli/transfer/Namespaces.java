@@ -1,0 +1,137 @@
+package io.registry.server.cli.transfer;
+
+import io.registry.api.model.ServiceKey;
+import io.registry.server.nacos.Call;
+import io.registry.server.nacos.Catalog;
+import io.registry.server.nacos.Catalog.Namespace;
+import io.registry.server.nacos.Json;
+import io.registry.server.nacos.RemoteException;
+import io.registry.server.nacos.RemoteServer;
+import io.registry.server.nacos.RemoteServer.Product;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Copies the namespaces that were created, and finds those that are only used. */
+final class Namespaces {
+
+    private static final String V1 = "v1/console/namespaces";
+    private static final String V3 = "v3/admin/core/namespace";
+
+    private final RemoteServer source;
+    private final RemoteServer target;
+    private final Options options;
+
+    /** Those that the source is known to have. */
+    private final Set<String> ids = new TreeSet<>();
+
+    Namespaces(RemoteServer source, RemoteServer target, Options options) {
+        this.source = source;
+        this.target = target;
+        this.options = options;
+        ids.addAll(options.namespaces().isEmpty() ? Set.of(ServiceKey.DEFAULT_NAMESPACE) : options.namespaces());
+    }
+
+    /** Returns the ids of all namespaces whose content is to be copied. */
+    Set<String> settle(Pass pass) throws IOException, InterruptedException {
+        pass.attempt(new Item(Item.Kind.LIST, "namespaces"), () -> {
+            Map<String, Namespace> theirs = listed(source);
+            Map<String, Namespace> ours = listed(target);
+            ids.addAll(theirs.keySet());
+            for (Namespace namespace : theirs.values()) {
+                Item item = new Item(Item.Kind.NAMESPACE, namespace.id());
+                pass.attempt(item, () -> settle(pass, item, namespace, ours));
+            }
+            options.namespaces().stream()
+                    .filter(id -> !theirs.containsKey(id) && !id.equals(ServiceKey.DEFAULT_NAMESPACE))
+                    .forEach(id -> pass.note("the source does not list the namespace " + id + "; check its spelling"));
+        });
+        if (options.namespaces().isEmpty() && source.product() != Product.REGISTRY) {
+            pass.attempt(new Item(Item.Kind.LIST, "namespaces that were never created"), this::findUnlisted);
+        }
+        return ids;
+    }
+
+    private void settle(Pass pass, Item item, Namespace namespace, Map<String, Namespace> ours)
+            throws IOException, InterruptedException {
+        if (isCreated(source, namespace.id())) {
+            Map<String, String> wanted = fields(source, namespace);
+            Namespace present = ours.get(namespace.id());
+            boolean exists = present != null && isCreated(target, namespace.id());
+            pass.settle(
+                    item,
+                    wanted,
+                    present != null && exists ? fields(target, present) : null,
+                    () -> write(namespace.id(), wanted, exists));
+        }
+    }
+
+    private void findUnlisted() throws RemoteException, InterruptedException {
+        if (options.parts().contains(Options.Part.SERVICES)) {
+            ids.addAll(new Catalog(source).namespacesWithServices());
+        }
+        if (options.parts().contains(Options.Part.ENTRIES)) {
+            ids.addAll(new EntryApi(source).namespaces());
+        }
+    }
+
+    Set<String> ids() {
+        return ids;
+    }
+
+    /** Creates the namespaces that the source has got since the last call. */
+    void createNew() throws RemoteException, InterruptedException {
+        if (options.namespaces().isEmpty()) {
+            for (Namespace namespace : listed(source).values()) {
+                String id = namespace.id();
+                if (ids.add(id)
+                        && isCreated(source, id)
+                        && !(listed(target).containsKey(id) && isCreated(target, id))) {
+                    write(id, fields(source, namespace), false);
+                }
+            }
+        }
+    }
+
+    /** Returns the chosen namespaces by id, without the default one. */
+    private Map<String, Namespace> listed(RemoteServer server) throws RemoteException, InterruptedException {
+        Map<String, Namespace> listed = new TreeMap<>();
+        new Catalog(server).namespaces().forEach(namespace -> listed.put(namespace.id(), namespace));
+        listed.remove(ServiceKey.DEFAULT_NAMESPACE);
+        if (!options.namespaces().isEmpty()) {
+            listed.keySet().retainAll(options.namespaces());
+        }
+        return listed;
+    }
+
+    /** This project also lists the namespaces that are only used. */
+    private static boolean isCreated(RemoteServer server, String id) throws RemoteException, InterruptedException {
+        return server.product() != Product.REGISTRY
+                || server.call(Call.get(V3 + "/check").with("namespaceId", id)).asInt(0) == 1;
+    }
+
+    private static Map<String, String> fields(RemoteServer server, Namespace namespace)
+            throws RemoteException, InterruptedException {
+        String description = server.product() == Product.NACOS_1
+                ? Json.text(
+                        server.call(Call.get(V1).with("show", "all").with("namespaceId", namespace.id())),
+                        "namespaceDesc")
+                : namespace.description();
+        return Map.of("namespaceName", namespace.name().strip(), "namespaceDesc", description.strip());
+    }
+
+    private void write(String id, Map<String, String> fields, boolean exists)
+            throws RemoteException, InterruptedException {
+        Call call =
+                Call.of(exists ? "PUT" : "POST", target.speaksV3() ? V3 : V1).with(fields);
+        if (target.speaksV3()) {
+            target.call(call.with("namespaceId", id));
+        } else if (exists) {
+            target.call(call.with("namespace", id).with("namespaceShowName", fields.getOrDefault("namespaceName", id)));
+        } else {
+            target.call(call.with("customNamespaceId", id));
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.registry.server.cli.transfer;
+
+import io.registry.server.cli.transfer.Pass.Outcome;
+import io.registry.server.cli.transfer.Pass.State;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a run prints at its end. The comparison decides; the pass that wrote only adds its counts and reasons.
+ *
+ * @param copying null in a dry run
+ */
+record Report(@Nullable Pass copying, Pass comparison) {
+
+    private static final class Counts {
+        int all;
+        int copied;
+        int equal;
+        int left;
+    }
+
+    /** Prints the report, and returns whether the target has every item. */
+    boolean print(Consumer<String> out) {
+        Map<Item.Kind, Counts> counts = new EnumMap<>(Item.Kind.class);
+        comparison.outcomes().forEach((item, found) -> {
+            Counts kind = counts.computeIfAbsent(item.kind(), any -> new Counts());
+            Outcome written = copying == null ? null : copying.outcomes().get(item);
+            kind.all++;
+            if (found.state() == State.EQUAL) {
+                kind.equal++;
+                kind.copied += written != null && written.state() == State.COPIED ? 1 : 0;
+            } else if (copying == null && found.state() != State.NOT_TAKEN) {
+                kind.copied++;
+                out.accept(
+                        found.state() == State.TO_CREATE
+                                ? "would create " + item
+                                : "would replace " + item + ": " + found.reason());
+            } else {
+                kind.left++;
+                out.accept("not taken: " + item + ": " + reason(written, found));
+            }
+        });
+        Set<String> notes = new TreeSet<>(comparison.notes());
+        if (copying != null) {
+            notes.addAll(copying.notes());
+        }
+        notes.forEach(note -> out.accept("note: " + note));
+        out.accept(row("", "source", copying == null ? "to copy" : "copied", "equal", "not taken"));
+        counts.forEach((kind, each) -> out.accept(row(kind.many, each.all, each.copied, each.equal, each.left)));
+        int all = comparison.outcomes().size();
+        int equal = counts.values().stream().mapToInt(each -> each.equal).sum();
+        out.accept("the target has " + equal + " of " + all + " items"
+                + (copying == null ? "; nothing was written" : equal == all ? "" : "; the others are listed above"));
+        return equal == all;
+    }
+
+    private static String reason(@Nullable Outcome written, Outcome found) {
+        if (written != null && written.state() == State.NOT_TAKEN) {
+            return written.reason();
+        }
+        return found.state() == State.NOT_TAKEN && (written == null || written.state() != State.COPIED)
+                ? found.reason()
+                : found.reason() + "; a side changed meanwhile, or the target stores it otherwise";
+    }
+
+    private static String row(String name, Object all, Object copied, Object equal, Object left) {
+        return String.format(Locale.ROOT, "%-22s%10s%10s%10s%11s", name, all, copied, equal, left);
+    }
+}

@@ -1,0 +1,278 @@
+package io.registry.server.cli.transfer;
+
+import io.registry.api.model.Instance;
+import io.registry.api.model.ServiceKey;
+import io.registry.server.nacos.Call;
+import io.registry.server.nacos.Catalog;
+import io.registry.server.nacos.Catalog.Cluster;
+import io.registry.server.nacos.Catalog.Service;
+import io.registry.server.nacos.Catalog.Summary;
+import io.registry.server.nacos.Json;
+import io.registry.server.nacos.RemoteException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Copies the settings of services and clusters, disabled addresses and persistent instances, in that order: no instance
+ * is served or checked under other rules than it had. Default settings at the target count as none.
+ */
+final class Services {
+
+    private static final String API = "v3/admin/ns/";
+    private static final Map<String, String> PLAIN_SERVICE = fields(0, Map.of(), Map.of("type", "none"));
+    private static final Map<String, String> PLAIN_CLUSTER =
+            fields(new Cluster(Map.of("type", "TCP"), 80, true, Map.of()));
+    private static final Map<String, String> DISABLED = Map.of("enabled", "false");
+
+    private record Setting(String scope, ServiceKey service, String address, String enabled) {}
+
+    private final Catalog source;
+    private final Catalog target;
+    private final Pass pass;
+
+    /** Both are complete before the workers read them. */
+    private final Set<ServiceKey> atTarget = new HashSet<>();
+
+    private final Map<List<Object>, Map<String, String>> overridesByAddress = new HashMap<>();
+
+    /** They run after all services, so that the instances of one large service keep all workers busy. */
+    private final Queue<Pass.Step> instanceSteps = new ConcurrentLinkedQueue<>();
+
+    Services(Catalog source, Catalog target, Pass pass) {
+        this.source = source;
+        this.target = target;
+        this.pass = pass;
+    }
+
+    void settle(Set<String> namespaces) throws IOException, InterruptedException {
+        List<Summary> services = new ArrayList<>();
+        for (String namespace : namespaces) {
+            pass.attempt(new Item(Item.Kind.LIST, "services in " + namespace), () -> {
+                List<Summary> theirs = source.services(namespace);
+                if (!theirs.isEmpty()) {
+                    readTarget(namespace);
+                }
+                services.addAll(theirs);
+            });
+        }
+        pass.each(
+                Item.Kind.SERVICE,
+                services,
+                Workers.THREADS,
+                service -> pass.attempt(item(Item.Kind.SERVICE, service.key(), ""), () -> settle(service.key())));
+        pass.each(Item.Kind.INSTANCE, instanceSteps, Workers.THREADS, Pass.Step::run);
+    }
+
+    private void readTarget(String namespace) throws RemoteException, InterruptedException {
+        target.services(namespace).forEach(service -> atTarget.add(service.key()));
+        List<Setting> overrides = target.server()
+                .list(
+                        Call.get(API + "override/list").with("namespaceId", namespace),
+                        row -> new Setting(
+                                Json.text(row, "scope") + Json.text(row, "clusterName"),
+                                new ServiceKey(namespace, Json.text(row, "groupName"), Json.text(row, "serviceName")),
+                                Json.text(row, "ip") + ":" + Json.text(row, "port"),
+                                Json.text(row, "enabled")),
+                        override -> override);
+        for (Setting each : overrides) {
+            if (each.scope().equals("address")) {
+                overridesByAddress.put(List.of(each.service(), each.address()), Map.of("enabled", each.enabled()));
+            }
+        }
+    }
+
+    private void settle(ServiceKey key) throws IOException, InterruptedException {
+        Service theirs = source.service(key);
+        List<Instance> instances = source.instances(theirs);
+        Service ours = atTarget.contains(key) ? target.service(key) : null;
+        List<Instance> persistent =
+                instances.stream().filter(instance -> !instance.ephemeral()).toList();
+        boolean ephemeral = instances.isEmpty() ? isEphemeral(theirs, ours) : persistent.isEmpty();
+        Map<String, Instance> present = new HashMap<>();
+        if (ours != null && !persistent.isEmpty()) {
+            target.instances(ours).forEach(instance -> present.put(instance.address(), instance));
+        }
+        Set<String> disabled = settleDisabled(key, instances);
+        Item item = item(Item.Kind.SERVICE, key, "");
+        if (!persistent.isEmpty() && persistent.size() < instances.size()) {
+            pass.leave(item, "it has ephemeral and persistent instances, and here a service has one kind");
+        } else if (ours != null && !Objects.equals(ours.ephemeral(), ephemeral)) {
+            pass.leave(item, "it is " + kind(ephemeral) + " at the source, and " + kind(!ephemeral) + " at the target");
+        } else if (!ephemeral || hasSettings(theirs)) {
+            settleService(item, theirs, ours, ephemeral);
+            settleClusters(theirs, ours);
+            queueInstances(theirs, persistent, present, disabled);
+        }
+    }
+
+    /** Where nobody knows, it is taken as ephemeral: a persistent service would refuse most applications. */
+    private boolean isEphemeral(Service empty, @Nullable Service ours) throws RemoteException, InterruptedException {
+        Boolean known = source.isEphemeral(empty);
+        return known != null ? known : ours == null || !Boolean.FALSE.equals(ours.ephemeral());
+    }
+
+    private static String kind(boolean ephemeral) {
+        return ephemeral ? "ephemeral" : "persistent";
+    }
+
+    private static boolean hasSettings(Service service) {
+        return !fields(service).equals(PLAIN_SERVICE)
+                || service.clusters().values().stream()
+                        .anyMatch(cluster -> !fields(cluster).equals(PLAIN_CLUSTER));
+    }
+
+    private void settleService(Item item, Service theirs, @Nullable Service ours, boolean ephemeral)
+            throws IOException, InterruptedException {
+        Map<String, String> wanted = fields(theirs);
+        Call write = call(ours == null ? "POST" : "PUT", "service", theirs.key())
+                .with(wanted)
+                .with("ephemeral", ephemeral);
+        boolean unset = ours == null || fields(ours).equals(PLAIN_SERVICE) && !wanted.equals(PLAIN_SERVICE);
+        pass.settle(item, wanted, ours == null || unset ? null : fields(ours), () -> send(write));
+    }
+
+    private void settleClusters(Service theirs, @Nullable Service ours) throws IOException, InterruptedException {
+        for (Map.Entry<String, Cluster> each : theirs.clusters().entrySet()) {
+            Map<String, String> wanted = fields(each.getValue());
+            Cluster cluster = ours == null ? null : ours.clusters().get(each.getKey());
+            Map<String, String> present = cluster == null ? PLAIN_CLUSTER : fields(cluster);
+            if (wanted.equals(PLAIN_CLUSTER) && present.equals(PLAIN_CLUSTER)) {
+                continue;
+            }
+            Item item = item(Item.Kind.CLUSTER, theirs.key(), each.getKey());
+            Call write = call("PUT", "cluster", theirs.key())
+                    .with("clusterName", each.getKey())
+                    .with(wanted);
+            pass.settle(item, wanted, present.equals(PLAIN_CLUSTER) ? null : present, () -> send(write));
+            if (checks(each.getValue(), "MYSQL")) {
+                pass.note(item + " has a MYSQL check, which never runs here; give it a TCP check");
+            }
+        }
+    }
+
+    /** An override outlasts a new registration, as an operator's change does in Nacos. Returns the addresses. */
+    private Set<String> settleDisabled(ServiceKey key, List<Instance> instances)
+            throws IOException, InterruptedException {
+        Set<String> disabled = new HashSet<>();
+        for (Instance instance : instances) {
+            String address = instance.address();
+            if (!instance.enabled()
+                    && pass.settle(
+                            item(Item.Kind.DISABLED, key, address),
+                            DISABLED,
+                            overridesByAddress.get(List.of(key, address)),
+                            () -> send(call("PUT", "override", key, instance)
+                                    .with("scope", "address")
+                                    .with(DISABLED)))) {
+                disabled.add(address);
+            }
+        }
+        return disabled;
+    }
+
+    private void queueInstances(
+            Service service, List<Instance> persistent, Map<String, Instance> present, Set<String> disabled) {
+        Set<String> addresses = new HashSet<>();
+        for (Instance instance : persistent) {
+            String address = instance.address();
+            if (addresses.add(address)) {
+                instanceSteps.add(
+                        () -> settleInstance(service, instance, present.get(address), disabled.contains(address)));
+            } else {
+                pass.leave(
+                        item(Item.Kind.INSTANCE, service.key(), address + " in cluster " + instance.cluster()),
+                        "another cluster has this address too, and here a service has it once");
+            }
+        }
+    }
+
+    private void settleInstance(Service service, Instance theirs, @Nullable Instance ours, boolean overridden)
+            throws IOException, InterruptedException {
+        ServiceKey key = service.key();
+        // Where a check runs, each side finds the health by itself.
+        boolean withHealth = checks(service.clusters().get(theirs.cluster()), "NONE");
+        Map<String, String> wanted = fields(theirs, withHealth);
+        pass.settle(
+                item(Item.Kind.INSTANCE, key, theirs.address()),
+                wanted,
+                ours == null ? null : fields(ours, withHealth),
+                () -> {
+                    // Removing the override is then enough to enable it.
+                    send(call("POST", "instance", key, theirs)
+                            .with(wanted)
+                            .with("ephemeral", false)
+                            .with("healthy", theirs.healthy())
+                            .with("enabled", theirs.enabled() || overridden));
+                    if (ours != null) {
+                        send(call("DELETE", "override", key, theirs)
+                                .with("scope", "incarnation")
+                                .with("clusterName", theirs.cluster()));
+                    }
+                });
+    }
+
+    private static boolean checks(@Nullable Cluster cluster, String type) {
+        return cluster != null && type.equals(cluster.checker().get("type"));
+    }
+
+    private static Map<String, String> fields(Service service) {
+        return fields(service.protectThreshold(), service.metadata(), service.selector());
+    }
+
+    private static Map<String, String> fields(
+            float threshold, Map<String, String> metadata, Map<String, String> selector) {
+        return Map.of(
+                "protectThreshold", Float.toString(threshold), "metadata", json(metadata), "selector", json(selector));
+    }
+
+    private static Map<String, String> fields(Cluster cluster) {
+        return Map.of(
+                "healthChecker", json(cluster.checker()),
+                "checkPort", Integer.toString(cluster.checkPort()),
+                "useInstancePort4Check", Boolean.toString(cluster.useInstancePort()),
+                "metadata", json(cluster.metadata()));
+    }
+
+    private static Map<String, String> fields(Instance instance, boolean withHealth) {
+        return Map.of(
+                "clusterName", instance.cluster(),
+                "weight", Double.toString(instance.weight()),
+                "enabled", Boolean.toString(instance.enabled()),
+                "healthy", withHealth ? Boolean.toString(instance.healthy()) : "",
+                "metadata", json(instance.metadata()));
+    }
+
+    private static String json(Map<String, String> texts) {
+        return JsonMapper.shared().writeValueAsString(new TreeMap<>(texts));
+    }
+
+    private static Item item(Item.Kind kind, ServiceKey key, String part) {
+        return new Item(kind, (key.namespace() + "/" + key.group() + "/" + key.name() + " " + part).strip());
+    }
+
+    private static Call call(String method, String path, ServiceKey key) {
+        return Call.of(method, API + path)
+                .with("namespaceId", key.namespace())
+                .with("groupName", key.group())
+                .with("serviceName", key.name());
+    }
+
+    private static Call call(String method, String path, ServiceKey key, Instance instance) {
+        return call(method, path, key).with("ip", instance.ip()).with("port", instance.port());
+    }
+
+    private void send(Call write) throws RemoteException, InterruptedException {
+        target.server().call(write);
+    }
+}

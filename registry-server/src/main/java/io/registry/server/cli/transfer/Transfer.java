@@ -1,0 +1,71 @@
+package io.registry.server.cli.transfer;
+
+import io.registry.server.nacos.Catalog;
+import io.registry.server.nacos.RemoteServer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Copies from a source to a target. The source is only read. Nacos as the target can take namespaces and entries only.
+ *
+ * <p><b>Errors</b>: an {@link IOException} means that a server is gone. What was copied until then stays.
+ */
+public final class Transfer implements AutoCloseable {
+
+    private final RemoteServer source;
+    private final RemoteServer target;
+    private final Options options;
+    private final Consumer<String> out;
+    private final Workers workers = new Workers();
+    private final Namespaces namespaces;
+    private final Entries entries;
+
+    /** Sends each line of output to {@code out}, from several threads. */
+    public Transfer(RemoteServer source, RemoteServer target, Options options, Consumer<String> out) {
+        this.source = source;
+        this.target = target;
+        this.options = options;
+        this.out = out;
+        this.namespaces = new Namespaces(source, target, options);
+        this.entries = new Entries(new EntryApi(source), new EntryApi(target), options);
+    }
+
+    /** Copies, compares and prints the report. Returns whether the target has every item. */
+    public boolean run() throws IOException, InterruptedException {
+        Pass copying = options.dryRun() ? null : walk(true);
+        return new Report(copying, walk(false)).print(out);
+    }
+
+    private Pass walk(boolean writes) throws IOException, InterruptedException {
+        Pass pass = new Pass(writes, options.overwrite(), List.of(source, target), workers, out);
+        Set<Options.Part> parts = options.parts();
+        Set<String> ids = parts.equals(Set.of(Options.Part.USERS)) ? Set.of() : namespaces.settle(pass);
+        if (parts.contains(Options.Part.ENTRIES)) {
+            entries.settle(pass, ids);
+        }
+        if (parts.contains(Options.Part.SERVICES)) {
+            new Services(new Catalog(source), new Catalog(target), pass).settle(ids);
+        }
+        if (parts.contains(Options.Part.USERS)) {
+            new Users(source, target, pass).settle();
+        }
+        return pass;
+    }
+
+    /** After {@link #run}, copies changes of entries until the thread is interrupted. It outlasts any outage. */
+    public void follow(Duration interval, Consumer<String> log) throws InterruptedException {
+        Follower follower = new Follower(namespaces, entries, options, log);
+        while (true) {
+            follower.round();
+            Workers.pause(interval);
+        }
+    }
+
+    @Override
+    public void close() {
+        workers.close();
+    }
+}

@@ -1,0 +1,122 @@
+package io.registry.server.cli.transfer;
+
+import io.registry.server.core.persistent.Account;
+import io.registry.server.nacos.Call;
+import io.registry.server.nacos.Json;
+import io.registry.server.nacos.RemoteException;
+import io.registry.server.nacos.RemoteServer;
+import io.registry.server.nacos.RemoteServer.Product;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Copies users with the hashes of their passwords, then their roles, then the permissions of the roles. */
+record Users(RemoteServer source, RemoteServer target, Pass pass) {
+
+    /** The target computes a hash for each user, and logins wait for the same processors. */
+    private static final int USER_THREADS = 2;
+
+    void settle() throws IOException, InterruptedException {
+        Set<String> taken = ConcurrentHashMap.newKeySet();
+        taken.add(Account.ADMINISTRATOR);
+        if (pass.attempt(new Item(Item.Kind.LIST, "users, and so their roles"), () -> settleUsers(taken))
+                && pass.attempt(new Item(Item.Kind.LIST, "roles"), () -> settleRoles(taken))) {
+            pass.attempt(new Item(Item.Kind.LIST, "permissions"), this::settlePermissions);
+        }
+    }
+
+    private void settleUsers(Set<String> taken) throws IOException, InterruptedException {
+        Map<String, String> theirs = hashes(source);
+        Map<String, String> ours = hashes(target);
+        if (theirs.remove(Account.ADMINISTRATOR) != null) {
+            pass.note("the administrator " + Account.ADMINISTRATOR + " keeps the password that it has at the target");
+        }
+        pass.each(Item.Kind.USER, theirs.entrySet(), USER_THREADS, user -> {
+            String name = user.getKey();
+            String present = ours.get(name);
+            Call write = Call.of("POST", "v3/auth/user/hash")
+                    .with("username", name)
+                    .with("passwordHash", user.getValue())
+                    .with("overwrite", present != null);
+            if (pass.settle(
+                    new Item(Item.Kind.USER, name),
+                    Map.of("password", user.getValue()),
+                    present == null ? null : Map.of("password", present),
+                    () -> target.call(write))) {
+                taken.add(name);
+            }
+        });
+    }
+
+    private static Map<String, String> hashes(RemoteServer server) throws RemoteException, InterruptedException {
+        boolean own = server.product() == Product.REGISTRY;
+        Map<String, String> hashes = new TreeMap<>();
+        server.list(
+                        own ? Call.get("v3/auth/user/hash/list") : list(server, "user"),
+                        row -> Map.entry(
+                                Json.required(row, "username"), Json.text(row, own ? "passwordHash" : "password")),
+                        Map.Entry::getKey)
+                .forEach(user -> hashes.put(user.getKey(), user.getValue()));
+        return hashes;
+    }
+
+    /** A user of the same name with another password may be another person, and gets no role. */
+    private void settleRoles(Set<String> taken) throws IOException, InterruptedException {
+        List<String> fields = List.of("role", "username");
+        Set<Map<String, String>> ours = new HashSet<>(rows(target, "role", fields));
+        pass.each(Item.Kind.ROLE, rows(source, "role", fields), Workers.THREADS, row -> {
+            Item item = new Item(Item.Kind.ROLE, row.get("role") + " of " + row.get("username"));
+            if (ours.contains(row)) {
+                pass.settle(item, row, row, () -> {});
+            } else if (Account.ADMIN_ROLE.equals(row.get("role"))) {
+                pass.leave(item, "here only " + Account.ADMINISTRATOR + " administers; give this user permissions");
+            } else if (!taken.contains(row.getOrDefault("username", ""))) {
+                pass.leave(item, "its user was not taken");
+            } else {
+                pass.settle(
+                        item,
+                        row,
+                        null,
+                        () -> target.call(Call.of("POST", "v3/auth/role").with(row)));
+            }
+        });
+    }
+
+    private void settlePermissions() throws IOException, InterruptedException {
+        List<String> fields = List.of("role", "resource", "action");
+        Set<Map<String, String>> ours = new HashSet<>(rows(target, "permission", fields));
+        pass.each(
+                Item.Kind.PERMISSION,
+                rows(source, "permission", fields),
+                Workers.THREADS,
+                row -> pass.settle(
+                        new Item(
+                                Item.Kind.PERMISSION,
+                                row.get("action") + " on " + row.get("resource") + " of " + row.get("role")),
+                        row,
+                        ours.contains(row) ? row : null,
+                        () -> target.call(Call.of("POST", "v3/auth/permission").with(row))));
+    }
+
+    private static List<Map<String, String>> rows(RemoteServer server, String what, List<String> fields)
+            throws RemoteException, InterruptedException {
+        return server.list(
+                list(server, what),
+                row -> {
+                    Map<String, String> values = new TreeMap<>();
+                    fields.forEach(field -> values.put(field, Json.text(row, field)));
+                    return values;
+                },
+                row -> row);
+    }
+
+    private static Call list(RemoteServer server, String what) {
+        return server.speaksV3()
+                ? Call.get("v3/auth/" + what + "/list")
+                : Call.get("v1/auth/" + what + "s").with("search", "accurate");
+    }
+}

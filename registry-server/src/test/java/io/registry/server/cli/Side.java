@@ -1,0 +1,110 @@
+package io.registry.server.cli;
+
+import io.registry.api.model.Instance;
+import io.registry.api.model.ServiceKey;
+import io.registry.server.nacos.Call;
+import io.registry.server.nacos.Catalog;
+import io.registry.server.nacos.Json;
+import io.registry.server.nacos.RemoteException;
+import io.registry.server.nacos.RemoteServer;
+import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.TestServer;
+import io.registry.server.testkit.Unique;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Map;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+
+/** One side of a transfer, as its administrator uses it: a server of this project, or a real Nacos. */
+record Side(String address, String password, RemoteServer server) {
+
+    static final String GROUP = "G";
+
+    static Side of(String address, String password) {
+        try {
+            RemoteServer.Endpoint endpoint = new RemoteServer.Endpoint(
+                    AdminClient.http(), URI.create("http://" + address + "/nacos/"), Duration.ofMinutes(1), 64 << 20);
+            return new Side(address, password, RemoteServer.at(endpoint).loggedIn("nacos", password));
+        } catch (RemoteException | InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    static Side of(TestServer server) {
+        return of(server.address(), Administrator.PASSWORD);
+    }
+
+    JsonNode call(Call call) {
+        try {
+            return server.call(call);
+        } catch (RemoteException | InterruptedException e) {
+            throw new AssertionError(e.getMessage(), e);
+        }
+    }
+
+    /** Returns a call in the version that this side speaks. */
+    Call to(String method, String v1, String v3) {
+        return Call.of(method, server.speaksV3() ? "v3/" + v3 : "v1/" + v1);
+    }
+
+    String newNamespace() {
+        String id = Unique.name("moved").replaceAll("\\W", "-");
+        call(to("POST", "console/namespaces", "admin/core/namespace")
+                .with(server.speaksV3() ? "namespaceId" : "customNamespaceId", id)
+                .with("namespaceName", id)
+                .with("namespaceDesc", "to be moved"));
+        return id;
+    }
+
+    Call entry(String method, String namespace, String dataId) {
+        return to(method, "cs/configs", "admin/cs/config")
+                .with(server.speaksV3() ? "namespaceId" : "tenant", namespace)
+                .with(server.speaksV3() ? "groupName" : "group", GROUP)
+                .with("dataId", dataId);
+    }
+
+    void publish(String namespace, String dataId, String text) {
+        call(entry("POST", namespace, dataId).with("content", text));
+    }
+
+    /** Returns a missing node for an absent entry. */
+    JsonNode detail(String namespace, String dataId) {
+        try {
+            Call read = entry("GET", namespace, dataId);
+            JsonNode detail = server.find(server.speaksV3() ? read : read.with("show", "all"));
+            return detail == null ? MissingNode.getInstance() : detail;
+        } catch (RemoteException | InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    String text(String namespace, String dataId) {
+        return Json.text(detail(namespace, dataId), "content");
+    }
+
+    /** Returns a call about a service, or about a cluster or an instance of it. */
+    Call naming(String method, String what, String namespace, String service) {
+        return to(method, "ns/" + what, "admin/ns/" + what)
+                .with("namespaceId", namespace)
+                .with("groupName", GROUP)
+                .with("serviceName", service);
+    }
+
+    Call instance(String method, String namespace, String service, String ip) {
+        return naming(method, "instance", namespace, service)
+                .with(Map.of("ip", ip, "port", "8080", "ephemeral", "false"));
+    }
+
+    /** Returns the instances by their IP address. */
+    Map<String, Instance> instances(ServiceKey service) {
+        try {
+            Catalog catalog = new Catalog(server);
+            return catalog.instances(catalog.service(service)).stream()
+                    .collect(Collectors.toMap(Instance::ip, instance -> instance));
+        } catch (RemoteException | InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+}

@@ -1,0 +1,513 @@
+package io.registry.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+import static org.assertj.core.api.Assertions.within;
+
+import com.sun.net.httpserver.HttpServer;
+import io.registry.api.model.Instance;
+import io.registry.api.model.ServiceKey;
+import io.registry.server.nacos.Call;
+import io.registry.server.nacos.Catalog;
+import io.registry.server.nacos.Json;
+import io.registry.server.nacos.RemoteException;
+import io.registry.server.nacos.RemoteServer;
+import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Ports;
+import io.registry.server.testkit.TestServer;
+import io.registry.server.testkit.Unique;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.security.crypto.bcrypt.BCryptPasswordEncoder;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The commands {@code import} and {@code export}. The other side is a second server, or the Nacos with login that
+ * {@code -Dtests.nacos=HOST:PORT} and {@code -Dtests.nacos.password} name; the tests write to it.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class TransferTest {
+
+    private static final Duration WAIT = Duration.ofMinutes(1);
+    private static final String NACOS = System.getProperty("tests.nacos", "");
+
+    private final TestServer server = TestServer.start();
+    private final TestServer second = NACOS.isEmpty() ? TestServer.start() : TestServer.elsewhere(0);
+    private final Side here = Side.of(server);
+    private final Side there =
+            NACOS.isEmpty() ? Side.of(second) : Side.of(NACOS, System.getProperty("tests.nacos.password", ""));
+
+    @AfterAll
+    void stop() {
+        server.close();
+        second.close();
+    }
+
+    private TransferRun importing(String options) {
+        return new TransferRun(
+                "import --from=" + there.address() + " --server=" + here.address() + " " + options, there.password());
+    }
+
+    private TransferRun importing(String namespace, String options) {
+        return importing("--only=entries,services --namespaces=" + namespace + " " + options);
+    }
+
+    private TransferRun exporting(String namespace, String options) {
+        return new TransferRun(
+                "export --to=" + there.address() + " --server=" + here.address() + " --namespaces=" + namespace + " "
+                        + options,
+                there.password());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1.4.8", "2.5.1", "3.0.3"})
+    void eachRecordedVersionIsImported(String version) throws Exception {
+        char major = version.charAt(0);
+        String dev = "dev" + major;
+        try (RecordedNacos nacos = new RecordedNacos(version)) {
+            String line = "import --history --from=" + nacos.address() + " --server=" + here.address();
+            String output = new TransferRun(line, RecordedNacos.PASSWORD).ends(1);
+
+            assertThat(nacos.writes).isEmpty();
+            assertThat(output)
+                    .contains("source: Nacos " + version)
+                    .contains("not taken: beta release of " + dev + "/SHOP/flags")
+                    .contains("not taken: service " + dev + "/OPS/cron: ", "status 500: not recorded")
+                    .contains("cluster " + dev + "/SHOP/orders db has a MYSQL check")
+                    .contains("orders.yaml has only its newest 1 of 3 versions")
+                    .doesNotContain("not taken: entry " + dev, "not taken: instance", "not taken: cluster")
+                    .doesNotContain("not taken: user", "not taken: role", "not taken: permission")
+                    .doesNotContain("not taken: service " + dev + "/SHOP/orders", "not taken: namespace " + dev)
+                    .doesNotContain("not-a-secret", "$2a$", RecordedNacos.PASSWORD);
+        }
+
+        Map<String, String> key = Map.of("namespaceId", dev, "groupName", "SHOP", "dataId", "orders.yaml");
+        assertThat(Json.texts(here.call(Call.get("v3/admin/cs/config").with(key))))
+                .containsEntry("content", "limit: 3\r\nname: 订单 😀 \n")
+                .containsEntry("type", "yaml")
+                .containsEntry("desc", "order settings")
+                .containsEntry("configTags", "blue,red");
+        assertThat(here.call(Call.get("v3/admin/cs/history/list").with(key)).path("pageItems"))
+                .extracting(row -> Json.text(row, "md5"))
+                .containsExactly("1069ece7761849333aa08e6e522cc8ca");
+        assertThat(new Catalog(here.server()).namespaces())
+                .contains(new Catalog.Namespace(dev, "Development", "for trials"));
+
+        ServiceKey orders = new ServiceKey(dev, "SHOP", "orders");
+        Catalog.Service service = new Catalog(here.server()).service(orders);
+        assertThat(service.protectThreshold()).isEqualTo(0.6f);
+        assertThat(service.selector()).containsEntry("expression", "CONSUMER.label.zone = PROVIDER.label.zone");
+        assertThat(service.clusters())
+                .containsEntry(
+                        "east",
+                        new Catalog.Cluster(
+                                Map.of(
+                                        "type",
+                                        "HTTP",
+                                        "path",
+                                        "/up",
+                                        "headers",
+                                        "X-Probe:1",
+                                        "expectedResponseCode",
+                                        "200"),
+                                22591,
+                                false,
+                                Map.of("rack", "r1")));
+        assertThat(here.instances(orders).values())
+                .extracting(Instance::ip, Instance::weight, Instance::enabled, Instance::healthy)
+                .containsExactlyInAnyOrder(
+                        tuple("127.0.1.1", 2.0, true, true),
+                        tuple("127.0.1.2", 7.0, true, true),
+                        tuple("127.0.1.3", 1.0, false, true),
+                        tuple("127.0.1.4", 1.0, true, false));
+        // A persistent service of this name would refuse the application when it moves.
+        assertThat(new Catalog(here.server()).services(dev))
+                .extracting(each -> each.key().name())
+                .containsExactly("orders");
+
+        here.server().loggedIn("alice" + major, "alice-pass-1");
+        here.server().loggedIn("nacos", Administrator.PASSWORD);
+    }
+
+    @Test
+    void anImportedUserLogsInWithTheOldPasswordAndHasTheOldPermissions() throws Exception {
+        String user = Unique.name("user");
+        String other = Unique.name("user");
+        for (String name : List.of(user, other)) {
+            there.call(there.to("POST", "auth/users", "auth/user")
+                    .with("username", name)
+                    .with("password", "the old one"));
+            Await.until("Nacos knows the user", WAIT, () -> binds(name));
+        }
+        Map<String, String> permission = Map.of("role", user, "resource", "dev:*:*", "action", "r");
+        there.call(there.to("POST", "auth/permissions", "auth/permission").with(permission));
+        here.call(Call.of("POST", "v3/auth/user").with("username", other).with("password", "somebody else's"));
+
+        assertThat(importing("--only=users").ends(1))
+                .contains("not taken: user " + other + ": differs in password; --overwrite replaces it")
+                .contains("not taken: role " + other + " of " + other + ": its user was not taken");
+
+        RemoteServer imported = here.server().loggedIn(user, "the old one");
+        assertThat(here.call(Call.get("v3/auth/permission").with(permission)).asBoolean())
+                .isTrue();
+        assertThatThrownBy(() -> imported.call(Call.get("v3/auth/user/hash/list")))
+                .hasMessageContaining("status 403");
+        here.server().loggedIn(other, "somebody else's");
+
+        importing("--only=users --overwrite").ends(0);
+        here.server().loggedIn(other, "the old one");
+    }
+
+    private boolean binds(String user) {
+        try {
+            there.server()
+                    .call(there.to("POST", "auth/roles", "auth/role")
+                            .with("role", user)
+                            .with("username", user));
+            return true;
+        } catch (RemoteException | InterruptedException e) {
+            return false;
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            nacos | another | 04 | username: nacos (expected: another user than the administrator)
+            eve   | another | 13 | passwordHash: of another form (expected: bcrypt with a cost from 4 to 12)
+            eve   | nacos   | 04 | passwordHash: that of a well-known default
+            """)
+    void aHashIsRefusedThatWouldEndangerTheServer(String user, String password, String cost, String reason) {
+        String hash =
+                String.valueOf(new BCryptPasswordEncoder(4).encode(password)).replace("$04$", "$" + cost + "$");
+
+        assertThatThrownBy(() -> here.call(Call.of("POST", "v3/auth/user/hash")
+                        .with(Map.of("username", user, "passwordHash", hash, "overwrite", "true"))))
+                .hasMessageContaining(reason)
+                .hasMessageNotContaining(hash);
+    }
+
+    @Test
+    void whatDiffersIsReplacedOnlyWhenTold() {
+        String namespace = there.newNamespace();
+        ServiceKey service = new ServiceKey(namespace, Side.GROUP, "db");
+        there.call(there.entry("POST", namespace, "a")
+                .with(Map.of("content", " a: 1\r\n", "type", "yaml", "desc", "描述 & more", "appName", "shop"))
+                .with(there.server().speaksV3() ? "configTags" : "config_tags", "x,y"));
+        there.call(there.instance("POST", namespace, "db", "127.0.2.1").with("metadata", "{\"k\":\"a=b,c\"}"));
+        awaitInstances(service, 1);
+
+        assertThat(importing(namespace, "--dry-run").ends(1))
+                .contains("would create namespace " + namespace, "would create entry " + namespace + "/G/a")
+                .contains("would create instance " + namespace + "/G/db 127.0.2.1:8080");
+        assertThat(here.text(namespace, "a")).isEmpty();
+
+        assertThat(importing(namespace, "").ends(0)).contains("the target has 4 of 4 items");
+        assertThat(Json.texts(here.detail(namespace, "a")))
+                .containsAllEntriesOf(Map.of(
+                        "content",
+                        " a: 1\r\n",
+                        "type",
+                        "yaml",
+                        "desc",
+                        "描述 & more",
+                        "appName",
+                        "shop",
+                        "configTags",
+                        "x,y"));
+        importing(namespace, "--dry-run").ends(0);
+
+        here.publish(namespace, "a", "a: 2");
+        here.call(here.instance("PUT", namespace, "db", "127.0.2.1").with("weight", 5));
+        assertThat(importing(namespace, "").ends(1))
+                .contains("/G/a: differs in content; --overwrite", "127.0.2.1:8080: differs in weight; --overwrite");
+        assertThat(here.text(namespace, "a")).isEqualTo("a: 2");
+
+        importing(namespace, "--overwrite").ends(0);
+        assertThat(here.text(namespace, "a")).isEqualTo(" a: 1\r\n");
+        assertThat(here.instances(service).values())
+                .extracting(Instance::weight, Instance::metadata)
+                .containsExactly(tuple(1.0, Map.of("k", "a=b,c")));
+    }
+
+    /** Nacos shows a write a moment later. */
+    private void awaitInstances(ServiceKey service, int count) {
+        Await.until("instances of " + service, WAIT, () -> {
+            try {
+                return new Catalog(there.server())
+                                .services(service.namespace()).stream()
+                                        .anyMatch(each -> each.key().equals(service))
+                        && there.instances(service).size() == count;
+            } catch (RemoteException | InterruptedException e) {
+                throw new AssertionError(e);
+            }
+        });
+    }
+
+    @Test
+    void anEphemeralInstanceStaysDisabledWhenItsApplicationMoves() throws Exception {
+        String namespace = there.newNamespace();
+        ServiceKey service = new ServiceKey(namespace, Side.GROUP, "web");
+        Map<String, String> lasting = Map.of(
+                "ephemeral", "true",
+                "metadata", "preserved.heart.beat.timeout=900000,preserved.ip.delete.timeout=900000");
+        there.call(there.instance("POST", namespace, "web", "127.0.2.2").with(lasting));
+        awaitInstances(service, 1);
+        there.call(there.instance("PUT", namespace, "web", "127.0.2.2")
+                .with(lasting)
+                .with("enabled", false));
+        there.call(there.naming("PUT", "cluster", namespace, "web")
+                .with(Map.of("clusterName", "DEFAULT", "checkPort", "81", "useInstancePort4Check", "false"))
+                .with("healthChecker", "{\"type\":\"NONE\"}"));
+        Await.until(
+                "disabled",
+                WAIT,
+                () -> there.instances(service).values().stream().noneMatch(Instance::enabled));
+
+        importing(namespace, "").ends(0);
+
+        assertThat(here.instances(service)).isEmpty();
+        here.call(here.instance("POST", namespace, "web", "127.0.2.2").with(lasting));
+        assertThat(here.instances(service).values())
+                .extracting(Instance::enabled)
+                .containsExactly(false);
+        assertThat(new Catalog(here.server()).service(service).clusters().values())
+                .extracting(Catalog.Cluster::checkPort)
+                .containsExactly(81);
+    }
+
+    @Test
+    void theHistoryKeepsItsAuthorsAndTimesAndCanBeRolledBack() {
+        String namespace = there.newNamespace();
+        there.publish(namespace, "a", "one");
+        there.call(there.entry("DELETE", namespace, "a"));
+        List.of("two", "three").forEach(text -> there.publish(namespace, "a", text));
+        long changed = there.detail(namespace, "a").path("modifyTime").asLong();
+
+        importing(namespace, "--history").ends(0);
+        importing(namespace, "--history").ends(0);
+
+        Map<String, String> key = Map.of("namespaceId", namespace, "groupName", Side.GROUP, "dataId", "a");
+        JsonNode versions =
+                here.call(Call.get("v3/admin/cs/history/list").with(key)).path("pageItems");
+        assertThat(versions)
+                .extracting(row -> Json.text(row, "opType").strip(), row -> Json.text(row, "srcUser"))
+                .containsExactly(tuple("U", "nacos"), tuple("I", "nacos"), tuple("D", "nacos"), tuple("I", "nacos"));
+        assertThat(versions.path(0).path("modifyTime").asLong())
+                .isEqualTo(here.detail(namespace, "a").path("modifyTime").asLong())
+                // Nacos reads its clock once for the entry and once for the version.
+                .isCloseTo(changed, within(NACOS.isEmpty() ? 0L : 1_000L));
+        here.call(Call.of("POST", "v3/admin/cs/history/rollback")
+                .with(key)
+                .with("nid", Json.text(versions.path(3), "id")));
+        assertThat(here.text(namespace, "a")).isEqualTo("one");
+    }
+
+    @Test
+    void followingCopiesChangesAndLosesNothingHere() {
+        String namespace = there.newNamespace();
+        List.of("changed", "deleted", "edited", "both").forEach(name -> there.publish(namespace, name, "first"));
+        try (TransferRun run = importing(namespace, "--follow --interval=1")) {
+            run.awaitOutput("following changes");
+            here.publish(namespace, "edited", "from here");
+            here.publish(namespace, "both", "from here");
+            List.of("changed", "both", "new").forEach(name -> there.publish(namespace, name, "from there"));
+            there.call(there.entry("DELETE", namespace, "deleted"));
+
+            run.awaitOutput("/G/changed: copied");
+            run.awaitOutput("/G/new: copied");
+            run.awaitOutput("/G/edited: edited at the target; it stays");
+            run.awaitOutput("/G/both: changed on both sides; the target's stays");
+            run.awaitOutput("/G/deleted: deleted at the source; it stays");
+        }
+
+        assertThat(List.of("changed", "new", "edited", "both", "deleted"))
+                .map(name -> here.text(namespace, name))
+                .containsExactly("from there", "from there", "from here", "from here", "first");
+    }
+
+    @Test
+    void followingWithOverwriteAlsoDeletesAndReplaces() {
+        String namespace = there.newNamespace();
+        List.of("deleted", "both", "edited").forEach(name -> there.publish(namespace, name, "first"));
+        try (TransferRun run = importing(namespace, "--follow --interval=1 --overwrite")) {
+            run.awaitOutput("following changes");
+            List.of("both", "edited").forEach(name -> here.publish(namespace, name, "from here"));
+            there.publish(namespace, "both", "from there");
+            List.of("deleted", "edited").forEach(name -> there.call(there.entry("DELETE", namespace, name)));
+
+            run.awaitOutput("/G/both: changed on both sides; the target's is replaced");
+            run.awaitOutput("/G/deleted: deleted at the source, and so at the target");
+            run.awaitOutput("/G/edited: deleted at the source; it stays at the target, where it was edited");
+        }
+
+        assertThat(List.of("both", "deleted", "edited"))
+                .map(name -> here.text(namespace, name))
+                .containsExactly("from there", "", "from here");
+    }
+
+    @Test
+    void entriesChangedHereGoBack() {
+        String namespace = there.newNamespace();
+        List.of("edited", "later", "deleted").forEach(name -> there.publish(namespace, name, "first"));
+        importing(namespace, "").ends(0);
+        here.publish(namespace, "later", "from here");
+        here.call(here.entry("POST", namespace, "edited")
+                .with("content", "from here")
+                .with("configTags", "t"));
+        here.publish(namespace, "new", "from here");
+        here.call(here.entry("DELETE", namespace, "deleted"));
+        long editedHere = here.detail(namespace, "later").path("modifyTime").asLong();
+        Await.until("a later millisecond", WAIT, () -> System.currentTimeMillis() > editedHere);
+        there.publish(namespace, "later", "from there");
+
+        assertThat(exporting(namespace, "--overwrite --keep-newer").ends(1))
+                .contains("/G/later: differs in content, and the target changed it later")
+                .contains("that only the target has, and keeps: G/deleted")
+                .contains("the target has 3 of 4 items");
+
+        assertThat(List.of("edited", "new", "later", "deleted"))
+                .map(name -> there.text(namespace, name))
+                .containsExactly("from here", "from here", "from there", "first");
+        exporting(here.newNamespace(), "").ends(0);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            import                                   | --from: missing
+            import --from=nacos:hush@a:1             | --from: contains a login (expected: the user in --remote-user
+            import --from=a:1 --password=hush        | --password: unknown option
+            import --from=127.0.0.1:8848             | --from: the same as --server
+            import --from=a:1 --only=entry           | --only: 'entry' (expected: entries, services or users)
+            import --from=a:1 --namespaces=a,,b      | --namespaces: '' (expected: ids
+            import --from=a:1 --follow --dry-run     | --follow: has no effect
+            import --from=a:1 --keep-newer           | --keep-newer: has no effect (expected: only with --overwrite)
+            import --from=a:1 --follow --interval=0  | --interval: 0 (expected: seconds from 1 to 3600)
+            export --to=a:1 --history                | --history: unknown option
+            """)
+    void aUsageErrorGivesItsReason(String line, String reason) {
+        assertThat(new TransferRun(line, "").ends(2))
+                .contains(reason, "\nusage: ")
+                .doesNotContain("hush");
+    }
+
+    @Test
+    void aRunThatCannotStartSaysWhy() throws IOException {
+        try (RecordedNacos nacos = new RecordedNacos("2.5.1")) {
+            String line = "import --from=" + nacos.address() + " --server=" + here.address();
+            assertThat(new TransferRun(line, "hush").ends(2))
+                    .contains("status 403", "the password of nacos in REGISTRY_REMOTE_PASSWORD")
+                    .doesNotContain("hush");
+            assertThat(new TransferRun("import --from=" + here.address() + " --server=" + nacos.address(), "").ends(2))
+                    .contains("--server: Nacos 2.5.1 at ", "export --to writes to Nacos");
+        }
+        assertThat(new TransferRun("import --from=127.0.0.1:" + Ports.free() + " --server=" + here.address(), "")
+                        .ends(2))
+                .contains("cannot connect", "in --from");
+    }
+
+    @Test
+    void namesFromTheSourceCannotSteerTheTerminal() throws IOException {
+        HttpServer stub = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        stub.createContext("/", exchange -> RecordedNacos.send(exchange, 200, """
+                {"version":"3.0.3","totalCount":1,"pageItems":[{"username":"a\\u001b[2J\\nb","password":"x"}]}"""));
+        stub.start();
+        try {
+            String line = "import --only=users --from=127.0.0.1:"
+                    + stub.getAddress().getPort() + " --server=" + here.address();
+            assertThat(new TransferRun(line, "").ends(1)).contains("not taken: user a?[2J?b: ");
+        } finally {
+            stub.stop(0);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aLargeEstateIsEqualAlsoWhenInterruptedAndRepeated() {
+        String namespace = there.newNamespace();
+        inParallel(
+                20_000,
+                i -> there.call(there.instance("POST", namespace, service(i), "127.1." + i / 250 + "." + (i % 250 + 1))
+                        .with("weight", 1 + i % 7)
+                        .with("metadata", "number=" + i)));
+        inParallel(
+                5_000,
+                i -> there.call(there.entry("POST", namespace, "e" + i)
+                        .with(Map.of("content", text(i), "type", "properties", "desc", "entry " + i))));
+
+        long start = System.nanoTime();
+        importing(namespace, "").ends(0);
+        System.out.println("import of 20,000 instances and 5,000 entries, with the comparison: "
+                + Duration.ofNanos(System.nanoTime() - start).toSeconds() + " s");
+        assertEqual(namespace, here);
+
+        try (TestServer third = TestServer.start()) {
+            String line = "import --only=entries,services --namespaces=" + namespace + " --from=" + there.address()
+                    + " --server=" + third.address();
+            for (String progress : List.of("copying entries: 2000 of", "copying persistent instances: 8000 of")) {
+                try (TransferRun run = new TransferRun(line, there.password())) {
+                    run.awaitOutput(progress);
+                }
+            }
+            assertThat(new TransferRun(line, there.password()).ends(0)).contains("the target has 25502 of 25502 items");
+            assertEqual(namespace, Side.of(third));
+        }
+    }
+
+    /** One service has a quarter of the instances. */
+    private static String service(int instance) {
+        return "s" + (instance < 5_000 ? 500 : instance % 500);
+    }
+
+    private static String text(int entry) {
+        return ("key=" + entry + "\n").repeat(100);
+    }
+
+    private void assertEqual(String namespace, Side target) {
+        inParallel(501, i -> {
+            ServiceKey service = new ServiceKey(namespace, Side.GROUP, "s" + i);
+            assertThat(essence(target.instances(service))).isEqualTo(essence(there.instances(service)));
+        });
+        inParallel(
+                5_000,
+                i -> assertThat(Json.texts(target.detail(namespace, "e" + i)))
+                        .containsAllEntriesOf(Map.of("content", text(i), "type", "properties", "desc", "entry " + i)));
+    }
+
+    private static Set<List<Object>> essence(Map<String, Instance> instances) {
+        return instances.values().stream()
+                .map(each -> List.<Object>of(each.address(), each.weight(), each.ephemeral(), each.metadata()))
+                .collect(Collectors.toSet());
+    }
+
+    private static void inParallel(int count, IntConsumer task) {
+        ExecutorService pool = Executors.newFixedThreadPool(16);
+        try {
+            IntStream.range(0, count)
+                    .mapToObj(i -> CompletableFuture.runAsync(() -> task.accept(i), pool))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        } finally {
+            pool.shutdownNow();
+        }
+    }
+}
