@@ -4,6 +4,7 @@ import io.registry.server.cli.AboutCommand;
 import io.registry.server.cli.BackupCommand;
 import io.registry.server.cli.ForceNewClusterCommand;
 import io.registry.server.cli.StatusCommand;
+import io.registry.server.cli.TransferCommand;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,6 +90,9 @@ public class RegistryServer {
         }
         if (BackupCommand.isMeant(args)) {
             System.exit(BackupCommand.run(args));
+        }
+        if (TransferCommand.isMeant(args)) {
+            System.exit(TransferCommand.run(args));
         }
         if (ForceNewClusterCommand.isMeant(args)) {
             // Ratis reads the files, and would log each step.

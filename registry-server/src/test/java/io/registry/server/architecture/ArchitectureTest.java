@@ -51,18 +51,20 @@ class ArchitectureTest {
 
     /**
      * The system's clock; how long a turn took; how long a body and a stop may take; the date that
-     * an error page shows.
+     * an error page or an import shows.
      */
     private static final Set<String> TELL_TIME = Set.of(
             SERVER + "boot.SystemClock",
+            SERVER + "cli.TransferCommand",
             SERVER + "core.event.RegistryLoop",
             SERVER + "http.ErrorPage",
             SERVER + "grpc.SdkServer");
 
-    /** The stop of the port waits for clients to go, on the thread that stops the process. */
-    private static final Set<String> SLEEP = Set.of(SERVER + "grpc.SdkServer");
+    /** The stop of the port waits for clients to go, on the thread that stops the process. An import is no server. */
+    private static final Set<String> SLEEP = Set.of(SERVER + "cli.transfer.Workers", SERVER + "grpc.SdkServer");
 
-    private static final Set<String> MAKE_THREADS = Set.of(SERVER + "boot.NodeThreads");
+    private static final Set<String> MAKE_THREADS =
+            Set.of(SERVER + "boot.NodeThreads", SERVER + "cli.transfer.Workers");
 
     /**
      * The ids of a node and of a namespace, which are made once and kept; the id derived from the name of a cluster,
@@ -81,6 +83,7 @@ class ArchitectureTest {
             SERVER + "cli.BackupCommand",
             SERVER + "cli.ForceNewClusterCommand",
             SERVER + "cli.StatusCommand",
+            SERVER + "cli.TransferCommand",
             SERVER + "boot.NodeAuth");
 
     /** They map between records and the messages that are generated into the package {@code schema}. */
