@@ -128,6 +128,11 @@ public final class ServiceView {
         return list;
     }
 
+    /** Returns all instances as they were registered, without overrides and drains. Builds the list on each call. */
+    public List<Instance> registered() {
+        return published().stream().map(InstanceBytes::instance).toList();
+    }
+
     /** Applies this service's overrides, and then the drains, to an instance. */
     public Instance withOverrides(Instance registered) {
         Instance shown = state.stored().withOverrides(registered);

@@ -1,0 +1,18 @@
+package io.registry.server.core.client;
+
+import io.registry.api.model.Instance;
+
+/** Tells an instance that was registered over Eureka's protocol from other heartbeat instances, on any member. */
+public final class EurekaMark {
+
+    /** The metadata key of the client's own status, which every such registration has. */
+    public static final String KEY = "eureka.status";
+
+    private EurekaMark() {}
+
+    public static boolean isOn(Instance instance) {
+        return instance.ephemeral()
+                && !instance.id().isEmpty()
+                && instance.metadata().containsKey(KEY);
+    }
+}
