@@ -7,6 +7,7 @@ import io.registry.server.auth.Attempt;
 import io.registry.server.auth.Credentials;
 import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,11 @@ public final class AccessGuard implements Guard {
         } catch (RegistryException e) {
             return null;
         }
+    }
+
+    /** Returns the names of the parameters that count as credentials in a call, and so are no data. */
+    public static Set<String> credentialParameters(HttpCall call) {
+        return call.header("Authorization").isEmpty() ? Set.of(TOKEN, "username", "password") : Set.of(TOKEN);
     }
 
     private static Credentials credentials(Rule rule, HttpCall call) {

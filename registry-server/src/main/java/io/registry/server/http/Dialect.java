@@ -51,6 +51,11 @@ public interface Dialect {
                 .with(Map.of("Allow", methods));
     }
 
+    /** Returns the response for a path that cannot be routed safely. */
+    default Response malformedPath(String uri, String message) {
+        return ErrorPage.of(400, message, uri);
+    }
+
     /** Returns the response for a denied call; {@code known} tells whether the caller is authenticated. */
     default Response denied(String uri, boolean known, String why) {
         return error(ErrorCode.FORBIDDEN, why);

@@ -106,6 +106,11 @@ public final class HttpCall {
         return JsonBody.read(body, type);
     }
 
+    /** Like {@link #json}, for a format that others define: skips unknown fields and nulls, and converts scalars. */
+    public <T> T lenientJson(Class<T> type) {
+        return JsonBody.readLeniently(body, type);
+    }
+
     /** Returns the value of a declared header, or null. */
     public <T> @Nullable T header(Param<T> param) {
         return param.parse(headers.header(params.declared(param)));

@@ -34,7 +34,7 @@ import tools.jackson.databind.type.LogicalType;
 final class JsonBody {
 
     private static final JsonMapper MAPPER = JsonMapper.builder()
-            .annotationIntrospector(new NullableComponents())
+            .annotationIntrospector(new NullableComponents(Nulls.FAIL))
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
@@ -47,12 +47,26 @@ final class JsonBody {
                             .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail))
             .build();
 
+    private static final JsonMapper LENIENT = JsonMapper.builder()
+            .annotationIntrospector(new NullableComponents(Nulls.SKIP))
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+            .build();
+
     private JsonBody() {}
 
-    /** Jackson's own messages are not passed on: they name classes. */
     static <T> T read(byte[] body, Class<T> type) {
+        return read(MAPPER, body, type);
+    }
+
+    static <T> T readLeniently(byte[] body, Class<T> type) {
+        return read(LENIENT, body, type);
+    }
+
+    /** Jackson's own messages are not passed on: they name classes. */
+    private static <T> T read(JsonMapper mapper, byte[] body, Class<T> type) {
         try {
-            T value = body.length == 0 ? null : MAPPER.readValue(body, type);
+            T value = body.length == 0 ? null : mapper.readValue(body, type);
             if (value == null) {
                 throw invalid("body: absent (expected: JSON)");
             }
@@ -99,13 +113,19 @@ final class JsonBody {
 
         private static final long serialVersionUID = 1L;
 
+        private final Nulls inContainers;
+
+        NullableComponents(Nulls inContainers) {
+            this.inContainers = inContainers;
+        }
+
         @Override
         public JsonSetter.Value findSetterInfo(MapperConfig<?> config, Annotated annotated) {
             if (annotated instanceof AnnotatedParameter parameter
                     && parameter.getMember() instanceof Executable creator) {
                 boolean nullable =
                         creator.getAnnotatedParameterTypes()[parameter.getIndex()].isAnnotationPresent(Nullable.class);
-                return JsonSetter.Value.forValueNulls(nullable ? Nulls.SET : Nulls.FAIL, Nulls.FAIL);
+                return JsonSetter.Value.forValueNulls(nullable ? Nulls.SET : Nulls.FAIL, inContainers);
             }
             return super.findSetterInfo(config, annotated);
         }

@@ -24,11 +24,18 @@ public record Operation(
     /**
      * The content of a request or response.
      *
-     * @param type a record, an array, a map or a scalar for JSON; {@code String} for text; {@code byte[]} for a file
+     * @param status that of a response
+     * @param type a record, an array, a map or a scalar for JSON; {@code String} for text; {@code byte[]} for a file;
+     *     {@code Void} for no body
      * @param arguments the type arguments of a generic type
      * @param enveloped whether the JSON is the {@code data} of a {@link ResultBody}
      */
-    public record Content(String mediaType, Class<?> type, List<Class<?>> arguments, boolean enveloped) {}
+    public record Content(int status, String mediaType, Class<?> type, List<Class<?>> arguments, boolean enveloped) {
+
+        public Content(String mediaType, Class<?> type, List<Class<?>> arguments, boolean enveloped) {
+            this(200, mediaType, type, arguments, enveloped);
+        }
+    }
 
     private static final String JSON = "application/json";
 
@@ -79,6 +86,11 @@ public record Operation(
 
     public Operation returnsText() {
         return withResponse(new Content("text/plain", String.class, List.of(), false));
+    }
+
+    /** Declares a response that has only a status. */
+    public Operation returnsNothing(int status) {
+        return withResponse(new Content(status, "", Void.class, List.of(), false));
     }
 
     public Operation returnsFile(String mediaType) {

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -170,6 +171,15 @@ public final class Params {
             }
         }
         return values;
+    }
+
+    /** Returns the first value of every parameter as it was sent, for a call whose caller chooses the names. */
+    public Map<String, String> asMap() {
+        Map<String, String> all = new LinkedHashMap<>();
+        for (int i = 0; i < namesAndValues.size(); i += 2) {
+            all.putIfAbsent(namesAndValues.get(i), namesAndValues.get(i + 1));
+        }
+        return all;
     }
 
     /** Returns whether there is a parameter of this name, blank or not. */

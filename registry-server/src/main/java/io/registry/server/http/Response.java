@@ -58,6 +58,11 @@ public record Response(
         return new Response(status, TEXT, false, Map.of(), bytes(text), NOTHING, NOTHING);
     }
 
+    /** Returns an answer with status 200 whose whole body is shared with others. */
+    public static Response shared(String contentType, byte[] body) {
+        return new Response(200, contentType, false, Map.of(), NOTHING, body, NOTHING);
+    }
+
     /** Returns a body without a content type, as Nacos's filters do. */
     public static Response bare(int status, String text) {
         return new Response(status, null, false, Map.of(), bytes(text), NOTHING, NOTHING);

@@ -68,8 +68,7 @@ public final class MonitoringFeature implements Feature {
         new ProblemRoutes(everywhere, starting).addTo(routes);
         new ServerStateRoutes(config.self(), config.loginRequired(), config.standalone()).addTo(routes);
         if (config.prometheusDiscovery()) {
-            long bytesMax = Math.max(PageBody.BYTES_MAX, Runtime.getRuntime().maxMemory() / 16);
-            new PrometheusRoutes(node.discovery(), bytesMax).addTo(routes);
+            new PrometheusRoutes(node.discovery(), PageBody.ALL_INSTANCES_BYTES_MAX).addTo(routes);
         }
     }
 

@@ -6,7 +6,6 @@ import io.registry.server.auth.AccessPolicy;
 import io.registry.server.http.AuthFilter;
 import io.registry.server.http.CallListener;
 import io.registry.server.http.Dialect;
-import io.registry.server.http.ErrorPage;
 import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.LongPollHandler;
@@ -270,7 +269,8 @@ public final class ApiServlet extends HttpServlet {
         Route route = exchange.route;
         String method = exchange.method();
         if (exchange.path.isEmpty()) {
-            return ErrorPage.of(400, RequestPath.MALFORMED, exchange.uri);
+            String sent = exchange.uri.substring(contextLength(exchange.request, exchange.uri));
+            return routes.mountOf(sent).dialect().malformedPath(exchange.uri, RequestPath.MALFORMED);
         }
         if (isForeignPreflight(exchange.request, method)) {
             String why = "Invalid CORS request";
