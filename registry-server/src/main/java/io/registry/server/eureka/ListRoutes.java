@@ -1,0 +1,221 @@
+package io.registry.server.eureka;
+
+import static io.registry.server.eureka.EurekaPaths.APP;
+import static io.registry.server.eureka.EurekaPaths.ID;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.api.model.ServiceKey;
+import io.registry.server.auth.Rule;
+import io.registry.server.core.query.Discovery;
+import io.registry.server.core.service.ServiceView;
+import io.registry.server.http.Handler;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Input;
+import io.registry.server.http.MetadataText;
+import io.registry.server.http.Operation;
+import io.registry.server.http.Param;
+import io.registry.server.http.Response;
+import io.registry.server.http.RouteGroup;
+import java.util.List;
+import java.util.Set;
+import java.util.function.DoubleSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The calls that read. Lists come from a snapshot, and leave out what the caller may not discover. */
+final class ListRoutes {
+
+    /** Any {@code versions__delta} but -1, which Eureka sends for vips, lets a client ask for deltas. */
+    private static final String WITH_DELTAS = "1";
+
+    private static final String WITHOUT_DELTAS = "-1";
+
+    /** No list has this hash, so the client fetches everything, and logs nothing. */
+    private static final String FETCH_ALL = "FETCH_ALL_";
+
+    /**
+     * The share of deltas that send {@link #FETCH_ALL} without need. A hash cannot show that a client has missed one
+     * removal and one addition; this repairs its list after ten minutes on average.
+     */
+    private static final double REPAIR_SHARE = 0.05;
+
+    private static final Param<String> VIP =
+            Param.text("vip", "The virtual address, in any case.").required();
+    private static final Param<String> REGIONS = Param.text("regions", "Has no effect: there is one region.");
+
+    private final Discovery discovery;
+    private final Snapshots snapshots;
+    private final Permissions permissions;
+    private final Counters counters;
+    private final DoubleSupplier random;
+
+    /** {@code random} gives numbers from 0 to 1, on any thread. */
+    ListRoutes(
+            Discovery discovery,
+            Snapshots snapshots,
+            Permissions permissions,
+            Counters counters,
+            DoubleSupplier random) {
+        this.discovery = discovery;
+        this.snapshots = snapshots;
+        this.permissions = permissions;
+        this.counters = counters;
+        this.random = random;
+    }
+
+    void addTo(RouteGroup routes, Input[] scope) {
+        Class<?> many = EurekaBodies.ApplicationsBody.class;
+        Class<?> one = EurekaBodies.InstanceBody.class;
+        routes.get(
+                        "/apps",
+                        read("Lists all instances.", "list", this::all, many, scope)
+                                .params(REGIONS))
+                .get(
+                        "/apps/delta",
+                        read("Lists the changes of the last three minutes.", "delta", this::delta, many, scope)
+                                .params(REGIONS))
+                .get(
+                        "/apps/{app}",
+                        read(
+                                        "Lists an application's instances.",
+                                        "query",
+                                        this::application,
+                                        EurekaBodies.ApplicationBody.class,
+                                        scope)
+                                .params(APP))
+                .get(
+                        "/apps/{app}/{id}",
+                        read("Returns an instance.", "query", this::instance, one, scope)
+                                .params(APP, ID))
+                .get(
+                        "/instances/{id}",
+                        read("Finds an instance in all applications.", "query", this::anyInstance, one, scope)
+                                .params(ID))
+                .get(
+                        "/vips/{vip}",
+                        read("Lists the instances of a `vipAddress`.", "query", call -> vip(call, false), many, scope)
+                                .params(VIP, REGIONS))
+                .get(
+                        "/svips/{vip}",
+                        read(
+                                        "Lists the instances of a `secureVipAddress`.",
+                                        "query",
+                                        call -> vip(call, true),
+                                        many,
+                                        scope)
+                                .params(VIP, REGIONS));
+    }
+
+    private Operation read(String summary, String call, Handler handler, Class<?> body, Input[] scope) {
+        return Operation.of(summary, counters.counting(call, handler))
+                .params(scope)
+                .returnsBare(body)
+                .returnsFile("application/xml");
+    }
+
+    private Response all(HttpCall call) {
+        View view = view(call);
+        return view.snapshot().lists().get(view.key("apps"), writer -> {
+            Listing all = view.all();
+            writer.applications(WITH_DELTAS, all.hash(), all);
+        });
+    }
+
+    /** The entries go with every hash, because Node's client ignores it. */
+    private Response delta(HttpCall call) {
+        View view = view(call);
+        Snapshot snapshot = view.snapshot();
+        boolean fetchAll = !snapshot.complete() || random.getAsDouble() < REPAIR_SHARE;
+        return snapshot.deltas()
+                .get(
+                        view.key(fetchAll ? FETCH_ALL : "delta"),
+                        writer -> writer.applications(
+                                WITH_DELTAS,
+                                fetchAll ? FETCH_ALL : view.all().hash(),
+                                snapshot.changes().without(view.hidden())));
+    }
+
+    private Response vip(HttpCall call, boolean secure) {
+        View view = view(call);
+        String vip = call.variable(VIP);
+        return view.snapshot().lists().get(view.key((secure ? "svips/" : "vips/") + vip), writer -> {
+            Listing chosen = Listing.of(view.all().instances().filter(each -> each.hasVip(vip, secure)));
+            writer.applications(WITHOUT_DELTAS, chosen.hash(), chosen);
+        });
+    }
+
+    private Response application(HttpCall call) {
+        View view = view(call);
+        String name = EurekaPaths.application(call);
+        List<ListedInstance> instances = view.snapshot().all().application(name);
+        if (instances.isEmpty()) {
+            throw new RegistryException(ErrorCode.NOT_FOUND, "no such application: " + MetadataText.abbreviate(name));
+        }
+        List<ListedInstance> shown = permitted(call, instances, view.hidden());
+        return view.snapshot().lists().get(view.key("apps/" + name), writer -> writer.application(name, shown));
+    }
+
+    /** Reads the current views, so that a script sees its own change at once. */
+    private Response instance(HttpCall call) {
+        List<ServiceView> services = EurekaPaths.scope(call).services(discovery, EurekaPaths.application(call));
+        return one(call, services.stream().flatMap(service -> ListedInstance.of(service).stream()));
+    }
+
+    private Response anyInstance(HttpCall call) {
+        return one(call, snapshots.of(EurekaPaths.scope(call)).all().instances());
+    }
+
+    private Response one(HttpCall call, Stream<ListedInstance> candidates) {
+        String id = call.variable(ID);
+        List<ListedInstance> found =
+                candidates.filter(each -> each.id().equals(id)).toList();
+        if (found.isEmpty()) {
+            throw EurekaPaths.unknownInstance(call);
+        }
+        Set<ServiceKey> services = found.stream().map(ListedInstance::service).collect(Collectors.toSet());
+        ListedInstance newest =
+                permitted(call, found, permissions.hidden(call, EurekaPaths.scope(call), services)).stream()
+                        .reduce(ListedInstance::newer)
+                        .orElseThrow();
+        Encoding encoding = Encoding.of(call);
+        try (Body body = new Body(encoding, Long.MAX_VALUE)) {
+            encoding.writer(body).instance(newest);
+            return body.response();
+        }
+    }
+
+    /** Returns the instances that the caller may see, and denies the call if there is none. */
+    private List<ListedInstance> permitted(HttpCall call, List<ListedInstance> instances, Set<ServiceKey> hidden) {
+        List<ListedInstance> shown = instances.stream()
+                .filter(each -> !hidden.contains(each.service()))
+                .toList();
+        // In access mode "report" nothing is hidden, and this reports a missing permission.
+        permissions.require(
+                call,
+                Rule.DISCOVER,
+                (shown.isEmpty() ? instances : shown).get(0).service());
+        if (shown.isEmpty()) {
+            throw new RegistryException(ErrorCode.OVERLOADED, "permissions have just changed, try again");
+        }
+        return shown;
+    }
+
+    private View view(HttpCall call) {
+        Scope scope = EurekaPaths.scope(call);
+        Snapshot snapshot = snapshots.of(scope);
+        return new View(snapshot, permissions.hidden(call, scope, snapshot.services()), Encoding.of(call));
+    }
+
+    /** A snapshot as one caller gets it. */
+    private record View(Snapshot snapshot, Set<ServiceKey> hidden, Encoding encoding) {
+
+        Documents.Key key(String question) {
+            return new Documents.Key(question, hidden, encoding);
+        }
+
+        Listing all() {
+            return snapshot.all().without(hidden);
+        }
+    }
+}

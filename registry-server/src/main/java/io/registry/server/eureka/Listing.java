@@ -1,0 +1,50 @@
+package io.registry.server.eureka;
+
+import io.registry.api.model.ServiceKey;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Instances by application, in the order in which they are sent. No application is empty.
+ *
+ * <p><b>Threading</b>: never changed once it is built.
+ */
+record Listing(SortedMap<String, List<ListedInstance>> applications) {
+
+    static final Listing EMPTY = new Listing(Collections.emptySortedMap());
+
+    /** Groups instances, and keeps their order within each application. */
+    static Listing of(Stream<ListedInstance> instances) {
+        return new Listing(instances.collect(Collectors.groupingBy(
+                each -> Scope.application(each.service().name()), TreeMap::new, Collectors.toList())));
+    }
+
+    Stream<ListedInstance> instances() {
+        return applications.values().stream().flatMap(List::stream);
+    }
+
+    List<ListedInstance> application(String name) {
+        return applications.getOrDefault(name, List.of());
+    }
+
+    Listing without(Set<ServiceKey> hidden) {
+        return hidden.isEmpty() ? this : of(instances().filter(each -> !hidden.contains(each.service())));
+    }
+
+    /** Returns the counts by status, such as {@code DOWN_1_UP_3_}, which a client compares with those of its own list. */
+    String hash() {
+        Map<Status, Integer> counts = new EnumMap<>(Status.class);
+        instances().forEach(each -> counts.merge(each.status(), 1, Integer::sum));
+        StringBuilder hash = new StringBuilder();
+        counts.forEach(
+                (status, count) -> hash.append(status).append('_').append(count).append('_'));
+        return hash.toString();
+    }
+}

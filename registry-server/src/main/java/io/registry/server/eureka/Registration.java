@@ -1,0 +1,224 @@
+package io.registry.server.eureka;
+
+import io.registry.api.check.Names;
+import io.registry.api.error.RegistryException;
+import io.registry.api.model.Instance;
+import io.registry.api.model.PreservedMetadata;
+import io.registry.api.model.ServiceKey;
+import io.registry.proto.json.TruthWords;
+import io.registry.server.eureka.InstanceInfo.Lease;
+import io.registry.server.eureka.InstanceInfo.Port;
+import io.registry.server.http.Params;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A Eureka instance as it is stored. {@link ListedInstance} maps in the other direction.
+ *
+ * @param instance as registered: rewriting the instance that consumers see would make a drain permanent
+ */
+record Registration(ServiceKey service, Instance instance) {
+
+    /** Eureka's defaults. */
+    private static final int INTERVAL_SECONDS = 30;
+
+    private static final int DURATION_SECONDS = 90;
+
+    /** What cannot arrive as a segment of a path. */
+    private static final Pattern UNROUTABLE = Pattern.compile("^\\.|[/\\\\;\\p{Cntrl}]");
+
+    /**
+     * Maps what a client sent.
+     *
+     * @param application the one that the path names
+     * @throws RegistryException if a field is invalid
+     */
+    static Registration of(Scope scope, String application, InstanceInfo info) {
+        String app = required("app", info.app());
+        if (!Scope.application(app).equals(application)) {
+            throw refusal("app", app, application + ", as in the path");
+        }
+        String host = hostName(info);
+        String id = isBlank(info.instanceId()) ? host : required("instanceId", info.instanceId());
+        if (UNROUTABLE.matcher(id).find()) {
+            throw refusal("instanceId", id, "no dot at the start, and no / \\ ; or control character");
+        }
+        String name = serviceName(app, info.vipAddress());
+
+        Map<String, String> metadata = new LinkedHashMap<>(Objects.requireNonNullElse(info.metadata(), Map.of()));
+        metadata.keySet().removeIf(StoredFields::isReserved);
+        int port = putPorts(info, metadata);
+        putLease(info.leaseInfo(), metadata);
+        putDirty(info.lastDirtyTimestamp(), metadata);
+        putUnless(host, StoredFields.IP, info.ipAddr(), metadata);
+        putUnless(name, StoredFields.VIP, info.vipAddress(), metadata);
+        putUnless(name, StoredFields.SECURE_VIP, info.secureVipAddress(), metadata);
+        putUnless("", StoredFields.HOME_PAGE, info.homePageUrl(), metadata);
+        putUnless("", StoredFields.STATUS_PAGE, info.statusPageUrl(), metadata);
+        putUnless("", StoredFields.HEALTH_CHECK, info.healthCheckUrl(), metadata);
+        putUnless("", StoredFields.SECURE_HEALTH_CHECK, info.secureHealthCheckUrl(), metadata);
+        Status status = info.status() == null ? Status.UP : Status.parse("instance.status", info.status());
+        Instance instance =
+                Instance.builder(host, port).id(id).metadata(metadata).build();
+        return new Registration(scope.service(name), instance).withStatus(status, null);
+    }
+
+    Status ownStatus() {
+        return StoredFields.ownStatus(instance.metadata());
+    }
+
+    @Nullable
+    Status override() {
+        return StoredFields.override(instance.metadata());
+    }
+
+    /** Returns when the client last changed its data, or -1 if it did not say. */
+    long dirty() {
+        return StoredFields.dirty(instance.metadata());
+    }
+
+    boolean replaces(Registration other) {
+        return service.equals(other.service) && instance.address().equals(other.instance.address());
+    }
+
+    /** The status decides {@code enabled}, not the health, which the next heartbeat would restore. */
+    Registration withStatus(Status own, @Nullable Status override) {
+        Map<String, String> metadata = new LinkedHashMap<>(instance.metadata());
+        metadata.put(StoredFields.STATUS, own.name());
+        if (override == null) {
+            metadata.remove(StoredFields.OVERRIDE);
+        } else {
+            metadata.put(StoredFields.OVERRIDE, override.name());
+        }
+        return with(metadata);
+    }
+
+    /** Adds or replaces metadata, and rejects a key that is not the client's. */
+    Registration withMetadata(Map<String, String> changes) {
+        Map<String, String> metadata = new LinkedHashMap<>(instance.metadata());
+        changes.forEach((key, value) -> {
+            if (StoredFields.isReserved(key)) {
+                throw Params.refusal(key, value, "a key other than secure, @class, eureka.* and preserved.*");
+            }
+            metadata.put(key, value);
+        });
+        return with(metadata);
+    }
+
+    private Registration with(Map<String, String> metadata) {
+        boolean up = StoredFields.status(metadata) == Status.UP;
+        return new Registration(
+                service, instance.with(instance.weight(), up, metadata).withHealthy(true));
+    }
+
+    /** Spring's vip is the application's name as it is written, which is what Nacos consumers ask for. */
+    private static String serviceName(String app, @Nullable String vips) {
+        String application = Scope.application(app);
+        return Stream.concat(
+                        vips == null
+                                ? Stream.empty()
+                                : Arrays.stream(vips.split(",", -1)).map(String::trim),
+                        Stream.of(app.toLowerCase(Locale.ROOT)))
+                .filter(name -> Scope.application(name).equals(application))
+                .findFirst()
+                .orElse(app);
+    }
+
+    private static String hostName(InstanceInfo info) {
+        String host = required("hostName", info.hostName());
+        try {
+            Names.checkAddress(host);
+            return host;
+        } catch (RegistryException e) {
+            throw refusal("hostName", host, "a host name or an IP address, of up to " + Names.IP_MAX + " characters");
+        }
+    }
+
+    /** Returns the port that consumers call. */
+    private static int putPorts(InstanceInfo info, Map<String, String> metadata) {
+        Port plain = info.port();
+        Port secure = info.securePort();
+        if (secure != null && isEnabled("securePort", secure, false)) {
+            metadata.put(StoredFields.SECURE, "true");
+            if (plain != null && isEnabled("port", plain, true)) {
+                metadata.put(StoredFields.OTHER_PORT, String.valueOf(number("port", plain)));
+            }
+            return number("securePort", secure);
+        }
+        if (secure != null && secure.number() != null && secure.number() != StoredFields.USUAL_SECURE_PORT) {
+            metadata.put(StoredFields.OTHER_PORT, String.valueOf(number("securePort", secure)));
+        }
+        return number("port", plain);
+    }
+
+    private static boolean isEnabled(String field, Port port, boolean otherwise) {
+        if (port.enabled() == null) {
+            return otherwise;
+        }
+        Boolean enabled = TruthWords.read(port.enabled());
+        if (enabled == null) {
+            throw refusal(field + ".@enabled", port.enabled(), "true or false");
+        }
+        return enabled;
+    }
+
+    private static int number(String field, @Nullable Port port) {
+        Integer number = port == null ? null : port.number();
+        if (number == null || number < 0 || number > StoredFields.PORT_MAX) {
+            throw refusal(field + ".$", Objects.toString(number, "absent"), "0 to " + StoredFields.PORT_MAX);
+        }
+        return number;
+    }
+
+    /** One late heartbeat must not make an instance unhealthy. Like Eureka, we remove it after two durations. */
+    private static void putLease(@Nullable Lease lease, Map<String, String> metadata) {
+        long intervalMillis = millis(lease == null ? null : lease.renewalIntervalInSecs(), INTERVAL_SECONDS);
+        long durationMillis = millis(lease == null ? null : lease.durationInSecs(), DURATION_SECONDS);
+        long timeoutMillis = Math.max(durationMillis, 2 * intervalMillis);
+        metadata.put(PreservedMetadata.HEART_BEAT_INTERVAL, String.valueOf(intervalMillis));
+        metadata.put(PreservedMetadata.HEART_BEAT_TIMEOUT, String.valueOf(timeoutMillis));
+        metadata.put(PreservedMetadata.IP_DELETE_TIMEOUT, String.valueOf(2 * timeoutMillis));
+    }
+
+    /** To Eureka's clients a time of 0 or less means the default. */
+    private static long millis(@Nullable Integer seconds, int otherwise) {
+        return 1_000L * (seconds == null || seconds <= 0 ? otherwise : seconds);
+    }
+
+    private static void putDirty(@Nullable String timestamp, Map<String, String> metadata) {
+        if (timestamp == null) {
+            return;
+        }
+        if (StoredFields.natural(timestamp) < 0) {
+            throw refusal("lastDirtyTimestamp", timestamp, "epoch milliseconds");
+        }
+        metadata.put(StoredFields.DIRTY, timestamp);
+    }
+
+    private static void putUnless(String derived, String key, @Nullable String value, Map<String, String> metadata) {
+        if (value != null && !value.isBlank() && !value.equals(derived)) {
+            metadata.put(key, value);
+        }
+    }
+
+    private static boolean isBlank(@Nullable String text) {
+        return text == null || text.isBlank();
+    }
+
+    private static String required(String field, @Nullable String value) {
+        if (value == null || value.isBlank()) {
+            throw refusal(field, "absent", "a value");
+        }
+        return value;
+    }
+
+    private static RegistryException refusal(String field, String value, String expected) {
+        return Params.refusal("instance." + field, value, expected);
+    }
+}

@@ -1,0 +1,21 @@
+package io.registry.server.eureka;
+
+import io.registry.api.model.ServiceKey;
+import java.util.Set;
+
+/**
+ * What Eureka's clients see of one scope at one moment. A delta takes its entries and its hash from the same snapshot.
+ *
+ * @param services those of all instances in both lists
+ * @param complete whether {@code changes} has all changes of its window
+ * @param lists the encoded responses that depend on {@code all} alone
+ * @param deltas those that also depend on {@code changes}
+ */
+record Snapshot(
+        Listing all, Listing changes, Set<ServiceKey> services, boolean complete, Documents lists, Documents deltas) {
+
+    /** It counts as complete, because the hash of an empty list cannot hide a missed change. */
+    static Snapshot empty(ListLimit limit) {
+        return new Snapshot(Listing.EMPTY, Listing.EMPTY, Set.of(), true, new Documents(limit), new Documents(limit));
+    }
+}
