@@ -1,0 +1,206 @@
+package io.registry.server.eureka;
+
+import static io.registry.server.eureka.EurekaMember.instance;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.api.model.Instance;
+import io.registry.server.core.CoreFixture;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+
+/** Clients that apply deltas as Netflix's does arrive at the right list, whichever member they ask. */
+class DeltasTest {
+
+    private static final Duration POLL = Duration.ofSeconds(30);
+    private static final String FETCH_ALL = "FETCH_ALL_";
+
+    private final CoreFixture core = new CoreFixture();
+    private final EurekaMember eureka = new EurekaMember(core);
+
+    @BeforeEach
+    void start() {
+        core.start(List.of());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void deltasFromAlternatingMembersConvergeMostlyWithoutFullFetches(long seed) {
+        Random random = new Random(seed);
+        // Members differ only in when they look at the services.
+        List<EurekaMember> members = List.of(eureka, new EurekaMember(core), new EurekaMember(core));
+        members.forEach(member -> member.random = random::nextDouble);
+        register("base", "base", 1, "UP");
+        members.forEach(member -> member.get("/apps"));
+        core.time.advance(Changes.WINDOW);
+        Client client = new Client();
+
+        for (int poll = 0; poll < 60; poll++) {
+            for (int step = 0; step < 3; step++) {
+                change(random);
+                core.time.advance(POLL.dividedBy(3));
+                // Other clients poll in between.
+                members.forEach(member -> member.get("/apps/delta"));
+            }
+            client.poll(members.get(random.nextInt(members.size())));
+
+            assertThat(client.rows())
+                    .as("seed %d, poll %d", seed, poll)
+                    .containsExactlyInAnyOrderElementsOf(ListsTest.rows(eureka.get("/apps"), Client.FIELDS));
+        }
+        assertThat(client.fullFetches).isLessThan(12);
+    }
+
+    @Test
+    void aYoungHistoryAsksForAFullFetchAndStillHasItsEntries() {
+        register("orders", "a", 1, "UP");
+
+        assertThat(hash()).isEqualTo(FETCH_ALL);
+        assertThat(entries()).containsExactly("a ADDED");
+
+        core.time.advance(Changes.WINDOW.plusSeconds(1));
+        assertThat(hash()).isEqualTo("UP_1_");
+        assertThat(entries()).isEmpty();
+    }
+
+    @Test
+    void removalsComeLast() {
+        register("orders", "a", 1, "UP");
+        entries();
+        eureka.status("DELETE", "/apps/ORDERS/a");
+        core.time.advance(POLL);
+        entries();
+
+        register("orders", "b", 2, "UP");
+        core.time.advance(POLL);
+
+        assertThat(entries()).containsExactly("b ADDED", "a DELETED");
+    }
+
+    @Test
+    void aReplacementThatTheHashCannotSeeIsRepairedByChance() {
+        register("orders", "a", 1, "UP");
+        Client client = new Client();
+        client.poll(eureka);
+        register("orders", "b", 1, "UP");
+        core.time.advance(POLL);
+        entries();
+        core.time.advance(Changes.WINDOW.plus(POLL));
+
+        client.poll(eureka);
+        assertThat(client.rows()).containsExactly("ORDERS a UP");
+
+        eureka.random = () -> 0.049;
+        client.poll(eureka);
+        assertThat(client.rows()).containsExactly("ORDERS b UP");
+    }
+
+    @Test
+    void aHistoryThatOverflowsIsIncompleteForAWindow() {
+        long window = Changes.WINDOW.toNanos();
+        Changes changes = new Changes(0);
+        Listing many = Listing.of(IntStream.rangeClosed(0, Changes.COUNT_MAX)
+                .mapToObj(port -> ListedInstance.of(CoreFixture.service("orders"), Instance.of("web", port), true)));
+
+        changes.record(Listing.EMPTY, many, window);
+
+        assertThat(changes.listing().instances().count()).isEqualTo(Changes.COUNT_MAX);
+        assertThat(changes.isComplete(2 * window - 1)).isFalse();
+        assertThat(changes.isComplete(2 * window)).isTrue();
+    }
+
+    private void change(Random random) {
+        String name = List.of("cart", "Cart", "orders").get(random.nextInt(3));
+        String id = "i" + random.nextInt(3);
+        if (random.nextBoolean()) {
+            eureka.status("DELETE", "/apps/" + name + "/" + id);
+        } else {
+            register(name, id, 1 + random.nextInt(3), random.nextBoolean() ? "UP" : "DOWN");
+        }
+    }
+
+    /** The lease outlasts the test. */
+    private void register(String name, String id, int port, String status) {
+        var instance = instance(name, id, "web", port).put("status", status);
+        instance.putObject("leaseInfo").put("durationInSecs", 86_400);
+        eureka.register(instance);
+    }
+
+    private String hash() {
+        return eureka.get("/apps/delta").at("/applications/apps__hashcode").asString();
+    }
+
+    private List<String> entries() {
+        return ListsTest.rows(eureka.get("/apps/delta"), "instanceId", "actionType");
+    }
+
+    /** Keeps the status of each id by application. */
+    private static final class Client {
+
+        static final String[] FIELDS = {"app", "instanceId", "status"};
+
+        private final Map<String, Map<String, String>> applications = new TreeMap<>();
+        private int fullFetches;
+
+        void poll(EurekaMember member) {
+            JsonNode delta = member.get("/apps/delta").get("applications");
+            delta.get("application").forEach(this::apply);
+            if (!hash().equals(delta.get("apps__hashcode").asString())) {
+                fullFetches++;
+                applications.clear();
+                member.get("/apps").at("/applications/application").forEach(this::apply);
+            }
+        }
+
+        /** An application that is unknown is adopted with all instances of the element, also the removed ones. */
+        private void apply(JsonNode element) {
+            String name = element.get("name").asString();
+            for (JsonNode instance : element.get("instance")) {
+                String id = instance.get("instanceId").asString();
+                if (!instance.get("actionType").asString().equals("DELETED")) {
+                    applications
+                            .computeIfAbsent(name, any -> statuses(element))
+                            .put(id, instance.get("status").asString());
+                } else if (applications.containsKey(name)) {
+                    applications.computeIfPresent(name, (any, known) -> {
+                        known.remove(id);
+                        return known.isEmpty() ? null : known;
+                    });
+                }
+            }
+        }
+
+        private static Map<String, String> statuses(JsonNode element) {
+            Map<String, String> statuses = new TreeMap<>();
+            element.get("instance")
+                    .forEach(each -> statuses.put(
+                            each.get("instanceId").asString(),
+                            each.get("status").asString()));
+            return statuses;
+        }
+
+        private String hash() {
+            Map<String, Integer> counts = new TreeMap<>();
+            applications.values().forEach(ids -> ids.values().forEach(status -> counts.merge(status, 1, Integer::sum)));
+            return counts.entrySet().stream()
+                    .map(count -> count.getKey() + "_" + count.getValue() + "_")
+                    .collect(Collectors.joining());
+        }
+
+        List<String> rows() {
+            List<String> rows = new ArrayList<>();
+            applications.forEach((name, ids) -> ids.forEach((id, status) -> rows.add(name + " " + id + " " + status)));
+            return rows;
+        }
+    }
+}

@@ -1,0 +1,168 @@
+package io.registry.server.eureka;
+
+import static io.registry.server.core.CoreFixture.service;
+import static io.registry.server.eureka.EurekaMember.instance;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.api.model.Instance;
+import io.registry.api.model.ServiceKey;
+import io.registry.server.core.CoreFixture;
+import io.registry.server.core.persistent.Selector;
+import io.registry.server.core.persistent.ServiceMetadata;
+import io.registry.server.http.Response;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+
+/** What Eureka's clients see of the instances of all protocols. */
+@SuppressWarnings("FutureReturnValueIgnored") // on manual time every stage is complete when the call returns
+class ListsTest {
+
+    private final CoreFixture core = new CoreFixture();
+    private final EurekaMember eureka = new EurekaMember(core);
+
+    @BeforeEach
+    void start() {
+        core.start(List.of());
+    }
+
+    @Test
+    void nacosInstancesGetAnIdAndAStatus() {
+        register("orders", Instance.of("127.0.0.1", 80));
+        register("Orders", Instance.builder("127.0.0.2", 80).cluster("east").build());
+        register("orders", Instance.builder("127.0.0.3", 80).weight(0).build());
+        register("orders", Instance.builder("127.0.0.4", 80).enabled(false).build());
+        register("orders", Instance.builder("127.0.0.5", 80).healthy(false).build());
+        register("providers:org.example.Greeter::", Instance.of("127.0.0.6", 80));
+
+        JsonNode all = eureka.get("/apps").get("applications");
+
+        assertThat(all.get("application")).hasSize(1);
+        assertThat(all.get("apps__hashcode").asString()).isEqualTo("DOWN_1_OUT_OF_SERVICE_2_UP_2_");
+        assertThat(rows(all, "instanceId", "vipAddress", "status"))
+                .containsExactly(
+                        "127.0.0.2:Orders:80:east Orders UP",
+                        "127.0.0.1:orders:80 orders UP",
+                        "127.0.0.3:orders:80 orders OUT_OF_SERVICE",
+                        "127.0.0.4:orders:80 orders OUT_OF_SERVICE",
+                        "127.0.0.5:orders:80 orders DOWN");
+    }
+
+    @Test
+    void theProtectionThresholdKeepsUnhealthyInstancesUp() {
+        core.operators.services().create(service("orders"), new ServiceMetadata(true, 0.6f, Map.of(), Selector.NONE));
+        register("orders", Instance.of("127.0.0.1", 80));
+        register("orders", Instance.builder("127.0.0.2", 80).healthy(false).build());
+
+        assertThat(rows(eureka.get("/apps"), "status")).containsExactly("UP", "UP");
+    }
+
+    @Test
+    void aSecureNacosInstanceHasOnlyItsSecurePort() {
+        register(
+                "orders",
+                Instance.builder("127.0.0.1", 8443).metadata("secure", "true").build());
+
+        JsonNode shown = eureka.get("/apps/ORDERS/127.0.0.1:orders:8443").get("instance");
+
+        assertThat(shown.get("port")).hasToString("{\"$\":8443,\"@enabled\":\"false\"}");
+        assertThat(shown.get("securePort")).hasToString("{\"$\":8443,\"@enabled\":\"true\"}");
+    }
+
+    @Test
+    void twoInstancesWithOneIdCountOnce() {
+        eureka.register(instance("orders", "127.0.0.1:orders:80", "web-1", 80).put("lastDirtyTimestamp", 5));
+        register("orders", Instance.of("127.0.0.1", 80));
+
+        JsonNode all = eureka.get("/apps");
+
+        assertThat(rows(all, "hostName")).containsExactly("web-1");
+        assertThat(all.at("/applications/apps__hashcode").asString()).isEqualTo("UP_1_");
+    }
+
+    @Test
+    void aNamespaceAndAGroupInThePathSelectOtherServices() {
+        String scoped = "/ns/dev/SHOP/apps";
+        eureka.send("POST", scoped + "/ORDERS", Map.of(), EurekaMember.body(instance("orders", "a", "web-1", 80)));
+
+        assertThat(core.services.services()).containsExactly(new ServiceKey("dev", "SHOP", "orders"));
+        assertThat(rows(eureka.get(scoped), "instanceId")).containsExactly("a");
+        assertThat(rows(eureka.get("/apps"), "instanceId")).isEmpty();
+        assertThat(eureka.status("GET", "/ns/dev/*/apps")).isEqualTo(400);
+    }
+
+    @Test
+    void callersShareTheBytesOfAListUntilItChanges() throws IOException {
+        Map<String, String> gzip = Map.of("Accept", "application/json", "Accept-Encoding", "gzip,deflate");
+        eureka.register(instance("orders", "a", "web-1", 80));
+        Response first = eureka.send("GET", "/apps", gzip, "");
+        assertThat(new GZIPInputStream(new ByteArrayInputStream(first.shared())))
+                .hasContent(eureka.get("/apps").toString());
+
+        core.time.advance(Duration.ofSeconds(5));
+        eureka.status("PUT", "/apps/ORDERS/a");
+        assertThat(eureka.send("GET", "/apps", gzip, "")).isSameAs(first);
+
+        eureka.register(instance("orders", "b", "web-2", 80));
+        assertThat(eureka.send("GET", "/apps", gzip, "")).isSameAs(first);
+        core.time.advance(ScopeWatch.AGE_MAX);
+        assertThat(rows(eureka.get("/apps"), "instanceId")).containsExactly("a", "b");
+    }
+
+    @Test
+    void nothingIsKeptBeforeTheFirstListOrAfterTenIdleMinutes() {
+        register("orders", Instance.builder("127.0.0.1", 80).ephemeral(false).build());
+        eureka.get("/ns/invented/GROUP/apps");
+        assertThat(eureka.cachedBytes()).isZero();
+
+        eureka.get("/apps");
+        core.time.advance(Duration.ofMinutes(9));
+        assertThat(eureka.cachedBytes()).isPositive();
+        core.time.advance(Duration.ofMinutes(2));
+        assertThat(eureka.cachedBytes()).isZero();
+    }
+
+    @Test
+    void aListBeyondTheLimitIsRefusedAndNeverCut() {
+        EurekaMember small = new EurekaMember(core, 3_700);
+        for (int port = 1; port <= 7; port++) {
+            small.register(instance("orders", "i" + port, "web-1", port));
+            core.time.advance(ScopeWatch.AGE_MAX);
+
+            // Six instances are too large once they are encoded, and seven already by their number.
+            Response response = small.send("GET", "/apps", EurekaMember.JSON, "");
+            assertThat(response.status()).as("%d instances", port).isEqualTo(port <= 5 ? 200 : 503);
+            assertThat(response.length() == 0).isEqualTo(port > 5);
+        }
+        assertThat(small.rejections("too-large")).isEqualTo(2);
+
+        small.status("DELETE", "/apps/ORDERS/i7");
+        small.status("DELETE", "/apps/ORDERS/i6");
+        core.time.advance(ScopeWatch.AGE_MAX);
+        for (int vip = 0; vip < 50; vip++) {
+            small.get("/vips/" + vip);
+        }
+        assertThat(rows(small.get("/apps"), "instanceId")).hasSize(5);
+        assertThat(small.cachedBytes()).isLessThanOrEqualTo(3_700);
+    }
+
+    private void register(String name, Instance instance) {
+        core.operators.instances().register(CoreFixture.CALLER, service(name), instance);
+    }
+
+    static List<String> rows(JsonNode list, String... fields) {
+        return list.findParents("instanceId").stream()
+                .map(instance -> Stream.of(fields)
+                        .map(field -> instance.get(field).asString())
+                        .collect(Collectors.joining(" ")))
+                .toList();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.registry.server.eureka;
+
+import org.jspecify.annotations.NullMarked;
