@@ -28,6 +28,7 @@ import io.registry.server.diagnostics.HealthWatch;
 import io.registry.server.diagnostics.ProblemWatch;
 import io.registry.server.diagnostics.RecentChanges;
 import io.registry.server.dns.DnsFeature;
+import io.registry.server.eureka.EurekaFeature;
 import io.registry.server.feature.NodeContext;
 import io.registry.server.grpc.GrpcCounters;
 import io.registry.server.grpc.GrpcFeature;
@@ -291,6 +292,7 @@ final class RegistryNode {
                 config,
                 health,
                 new NamingFeature(context, udp.subscriptions(), subscribers),
+                new EurekaFeature(context, Math::random),
                 new MonitoringFeature(
                         context,
                         new MonitoringFeature.Config(

@@ -79,6 +79,7 @@ record RegistryProperties(
         AccessSettings access,
         @Nullable DnsConfig dns,
         Optional<ExtraPort> probes,
+        Optional<ExtraPort> eureka,
         boolean rehearsal) {
 
     static final int PORT = 8848;
@@ -132,6 +133,7 @@ record RegistryProperties(
                 AccessSettings.read(settings, address),
                 DnsSettings.read(settings, address),
                 ProbeSettings.read(settings),
+                EurekaSettings.read(settings),
                 settings.bool("registry.rehearsal", false));
         settings.refuseUnknown();
         settings.refuseEqualPorts();
@@ -470,7 +472,7 @@ record RegistryProperties(
     }
 
     List<ExtraPort> extraPorts() {
-        return Stream.of(probes).flatMap(Optional::stream).toList();
+        return Stream.of(probes, eureka).flatMap(Optional::stream).toList();
     }
 
     boolean peersOverHttp() {

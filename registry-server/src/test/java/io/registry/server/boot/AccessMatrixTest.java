@@ -221,12 +221,17 @@ class AccessMatrixTest {
 
         private static boolean isRight(HttpResponse<String> answer, Row row, @Nullable String why) {
             int status = answer.statusCode();
+            if (why != null && answer.uri().getPath().startsWith("/nacos/eureka/")) {
+                return status == 401
+                        && answer.body().isEmpty()
+                        && answer.headers().allValues("Registry-Error").equals(List.of(why));
+            }
             if (why != null) {
                 return status == 403
                         && answer.body().contains(why)
                         && answer.body().contains("\"Forbidden\"");
             }
-            return row.status() == 0 ? status < 500 && status != 403 : status == row.status();
+            return row.status() == 0 ? status < 500 && status != 401 && status != 403 : status == row.status();
         }
 
         private void findWrong(

@@ -4,6 +4,7 @@ import static org.springframework.util.StringUtils.capitalize;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.server.auth.Rule;
+import io.registry.server.eureka.EurekaFeature;
 import io.registry.server.http.Dialect;
 import io.registry.server.http.NacosDialect;
 import io.registry.server.http.Operation.Content;
@@ -196,10 +197,18 @@ final class OpenApiDocument {
     }
 
     private void addResponses(Route route, ObjectNode responses) {
-        responses
-                .putObject("200")
-                .put("description", "Success.")
-                .set("content", content(route.operation().responses()));
+        List<Content> contents = route.operation().responses();
+        ObjectNode success = responses
+                .putObject(String.valueOf(
+                        contents.isEmpty() ? 200 : contents.get(0).status()))
+                .put("description", "Success.");
+        if (contents.stream().noneMatch(each -> each.mediaType().isEmpty())) {
+            success.set("content", content(contents));
+        }
+        if (route.mount().prefix().equals(EurekaFeature.PREFIX)) {
+            responses.putObject("default").put("$ref", "#/components/responses/EurekaError");
+            return;
+        }
         if (route.access().rule().need() != Rule.Need.NOTHING && route.mount().dialect() instanceof NacosDialect) {
             responses.putObject("403").put("$ref", "#/components/responses/Denied");
         }

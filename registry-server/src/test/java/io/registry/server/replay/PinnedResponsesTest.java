@@ -78,7 +78,7 @@ class PinnedResponsesTest {
             List<Exchange> calls = exchanges.stream()
                     .filter(each -> pattern.matcher(each.route()).matches())
                     .toList();
-            String success = row.endsWith(" 501") ? "501" : "200|302";
+            String success = row.endsWith(" 501") ? "501" : "200|204|302";
             if (!NEED_A_CLUSTER.contains(route) && calls.stream().noneMatch(each -> hasStatus(each, success))) {
                 gaps.add(route + ": no successful call");
             }
