@@ -32,6 +32,7 @@ public final class HttpCall {
     private final Principal caller;
     private final byte[] body;
     private final @Nullable Route route;
+    private boolean jsonRead;
 
     @FunctionalInterface
     public interface Headers {
@@ -101,8 +102,14 @@ public final class HttpCall {
         return body;
     }
 
+    /** Returns whether the handler has called {@link #json}. */
+    public boolean wasReadAsJson() {
+        return jsonRead;
+    }
+
     /** Reads the body as a record, see {@link JsonBody}. */
     public <T> T json(Class<T> type) {
+        jsonRead = true;
         return JsonBody.read(body, type);
     }
 

@@ -149,6 +149,13 @@ class ManyEntriesTest {
         assertThat(entries.count("target")).isEqualTo(1);
     }
 
+    @Test
+    void aMissingFieldIsNotBlamedOnTheTypeOfTheBody() {
+        assertThat(new String(previewClone(api, "target", "[{}]").body(), StandardCharsets.UTF_8))
+                .contains("body[0].configId: absent")
+                .doesNotContain("was not read");
+    }
+
     private static HttpResponse<byte[]> previewClone(AdminApi user, String namespace, String body) {
         return new Entries(user)
                 .send(

@@ -277,6 +277,7 @@ public final class ApiServlet extends HttpServlet {
             auth.deniedPreflight(exchange.path, exchange.request::getHeader, exchange.request.getRemoteAddr(), why);
             return Response.bare(403, why);
         }
+        HttpCall call = null;
         try {
             Response closed = exchange.mount.gate().refusal(method, exchange.uri, exchange.path);
             if (closed != null) {
@@ -287,7 +288,7 @@ public final class ApiServlet extends HttpServlet {
                 return dialect.unknown(
                         method, exchange.uri, routes.at(exchange.path).keySet());
             }
-            HttpCall call = admitted(exchange, route, exchange.call(route, body));
+            call = admitted(exchange, route, exchange.call(route, body));
             String type = RequestBody.type(exchange.request);
             Response unread = type == null || RequestBody.isRead(exchange.request, dialect, route)
                     ? null
@@ -304,7 +305,7 @@ public final class ApiServlet extends HttpServlet {
         } catch (RegistryException e) {
             return e.code() == ErrorCode.FORBIDDEN
                     ? exchange.denied(true, String.valueOf(e.getMessage()))
-                    : dialect.error(e.code(), explained(exchange, e));
+                    : dialect.error(e.code(), explained(exchange, call, e));
         } catch (RuntimeException e) {
             log.error("request failed, answered with 500: {} {}", method, exchange.path, e);
             return dialect.error(ErrorCode.INTERNAL, "server error");
@@ -312,12 +313,12 @@ public final class ApiServlet extends HttpServlet {
     }
 
     /** Explains that a parameter may be missing because the body is not a form. */
-    private static String explained(Exchange exchange, RegistryException refusal) {
+    private static String explained(Exchange exchange, @Nullable HttpCall call, RegistryException refusal) {
         String text = String.valueOf(refusal.getMessage());
         boolean notAForm = exchange.dialect().bodyTypes().contains(Dialect.FORM) && !exchange.hasForm;
-        // A missing field of a JSON body is named by its place in it, such as body[0].configId.
-        boolean ofParameter = refusal.code() == ErrorCode.MISSING_PARAMETER && !text.startsWith("body");
-        String type = ofParameter && notAForm ? RequestBody.type(exchange.request) : null;
+        boolean unread = notAForm && (call == null || !call.wasReadAsJson());
+        String type =
+                unread && refusal.code() == ErrorCode.MISSING_PARAMETER ? RequestBody.type(exchange.request) : null;
         if (type != null && RequestBody.is(exchange.request, Dialect.FORM)) {
             return text + " The body is a binary file (expected: a form, or all of it in the address)";
         }
