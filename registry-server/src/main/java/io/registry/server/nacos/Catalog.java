@@ -23,6 +23,9 @@ public record Catalog(RemoteServer server) {
 
     public record Summary(ServiceKey key, int instances) {}
 
+    /** @param application {@code unknown} or empty if the client states none */
+    public record Subscriber(String application, String ip) {}
+
     /**
      * The settings of a service.
      *
@@ -165,6 +168,27 @@ public record Catalog(RemoteServer server) {
                                     instance -> instance));
         }
         return instances;
+    }
+
+    /** Returns the subscribers of a service on all nodes. */
+    public List<Subscriber> subscribers(ServiceKey key) throws RemoteException, InterruptedException {
+        record Row(String service, Subscriber subscriber) {}
+        boolean v3 = server.speaksV3();
+        List<Row> rows = server.list(
+                named(v3 ? "v3/admin/ns/service/subscribers" : "v1/ns/service/subscribers", key)
+                        .with("aggregation", true),
+                row -> new Row(
+                        (v3 ? Json.required(row, "groupName") + ServiceKey.SEPARATOR : "")
+                                + Json.required(row, "serviceName"),
+                        new Subscriber(Json.text(row, v3 ? "appName" : "app"), Json.text(row, "ip"))),
+                // Rows repeat for the ports and agents of one application.
+                row -> new Object());
+        // The server also lists those of every service whose name contains this one's.
+        return rows.stream()
+                .filter(row -> row.service().equals(key.groupedName()))
+                .map(Row::subscriber)
+                .distinct()
+                .toList();
     }
 
     private List<Instance> unpaged(Call call) throws RemoteException, InterruptedException {

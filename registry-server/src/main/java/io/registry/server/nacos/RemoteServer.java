@@ -35,6 +35,10 @@ public final class RemoteServer {
 
     private static final String STATE_V1 = "v1/console/server/state";
     private static final String STATE_V3 = "v3/admin/core/state";
+
+    /** What the lists call their rows. */
+    private static final List<String> ROWS = List.of("pageItems", "list", "serviceList", "subscribers");
+
     private static final int REASON_MAX = 400;
     private static final Pattern VERSION = Pattern.compile("[1-9]\\.[\\w.+-]{1,30}");
     private static final Pattern TOKEN = Pattern.compile("[!-~]{1,4096}");
@@ -287,7 +291,8 @@ public final class RemoteServer {
         int firstTotal = 0;
         for (int number = 1; ; number++) {
             JsonNode page = call(call.with("pageNo", number));
-            JsonNode rows = page.path(page.has("pageItems") ? "pageItems" : page.has("list") ? "list" : "serviceList");
+            JsonNode rows =
+                    page.path(ROWS.stream().filter(page::has).findFirst().orElse(""));
             int total =
                     page.path(page.has("totalCount") ? "totalCount" : "count").asInt(-1);
             if (total < 0 || total > ITEMS_MAX || total > 0 && !rows.isArray()) {

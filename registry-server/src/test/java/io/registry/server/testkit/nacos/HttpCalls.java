@@ -75,7 +75,7 @@ final class HttpCalls implements HttpHandler {
                 yield Map.of("count", instances.size(), "list", instances);
             }
             case "GET /v1/ns/service/subscribers" -> {
-                List<?> subscribers = subscribers(service, "app");
+                List<?> subscribers = subscribers(service, service.grouped(), "app");
                 yield Map.of("count", subscribers.size(), "subscribers", subscribers);
             }
             case "PUT /v1/ns/service" -> threshold(service, query);
@@ -102,7 +102,7 @@ final class HttpCalls implements HttpHandler {
                                 .collect(Collectors.toMap(name -> name, name -> Map.of("clusterName", name)))));
             case "GET /v3/admin/ns/instance/list" ->
                 result(clusters(service).getOrDefault(query.get("clusterName"), List.of()));
-            case "GET /v3/admin/ns/service/subscribers" -> page(subscribers(service, "appName"));
+            case "GET /v3/admin/ns/service/subscribers" -> page(subscribers(service, service.name(), "appName"));
             case "PUT /v3/admin/ns/service" -> result(threshold(service, query));
             default -> null;
         };
@@ -139,9 +139,19 @@ final class HttpCalls implements HttpHandler {
     }
 
     /** Unlike Nacos, it does not ask the other nodes. */
-    private List<Map<String, String>> subscribers(Service service, String appField) {
+    private List<Map<String, String>> subscribers(Service service, String name, String appField) {
         return node.subscribers(service).stream()
-                .map(client -> Map.of("ip", client.ip, "agent", client.agent, appField, client.app))
+                .map(client -> Map.of(
+                        "groupName",
+                        service.group(),
+                        "serviceName",
+                        name,
+                        "ip",
+                        client.ip,
+                        "agent",
+                        client.agent,
+                        appField,
+                        client.app))
                 .toList();
     }
 
