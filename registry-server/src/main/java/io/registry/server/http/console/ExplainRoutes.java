@@ -142,14 +142,11 @@ final class ExplainRoutes {
             reason = subscription == null && !unreachable.isEmpty() ? Reason.UNKNOWN : delivered(reason, subscription);
         }
         String name = reason.name().toLowerCase(Locale.ROOT).replace('_', '-');
-        return RecordJson.success(
-                new Explanation(
-                        reason.shown,
-                        name,
-                        reason.text.formatted(address.ip() + ":" + address.port()),
-                        instance,
-                        subscription),
-                unreachable);
+        String text = reason.text.formatted(address.ip() + ":" + address.port());
+        if (instance != null && instance.source() == InstanceRows.Source.MIRROR) {
+            text += " It is a copy: the instance is registered on the other side of a mirror.";
+        }
+        return RecordJson.success(new Explanation(reason.shown, name, text, instance, subscription), unreachable);
     }
 
     private Reason listed(InstanceRows.Row row, String clusters) {

@@ -4,6 +4,8 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.LocalState;
+import io.registry.server.core.client.EurekaMark;
+import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.command.ClientCatalog;
 import io.registry.server.core.persistent.InstanceOverride;
 import io.registry.server.core.persistent.OverrideTarget;
@@ -18,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,6 +47,24 @@ final class InstanceRows {
         }
     }
 
+    /** What has registered an instance, where its client id does not tell. */
+    enum Source {
+        MIRROR,
+        EUREKA;
+
+        static @Nullable Source of(Instance instance) {
+            if (MirrorIds.isCopy(instance)) {
+                return MIRROR;
+            }
+            return EurekaMark.isOn(instance) ? EUREKA : null;
+        }
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
     record Settings(double weight, boolean enabled, boolean healthy, Map<String, String> metadata) {
         static Settings of(Instance instance) {
             return new Settings(instance.weight(), instance.enabled(), instance.healthy(), instance.metadata());
@@ -62,7 +83,8 @@ final class InstanceRows {
             @Nullable Settings shown,
             @Nullable Patch override,
             @Nullable String cause,
-            @Nullable Long atMillis) {
+            @Nullable Long atMillis,
+            @Nullable Source source) {
         boolean matches(SearchTerms search) {
             return search.terms().isEmpty()
                     || search.match(
@@ -70,6 +92,7 @@ final class InstanceRows {
                             service.serviceName(),
                             clusterName,
                             state.toString(),
+                            Objects.toString(source, ""),
                             shown == null ? "" : shown.metadata().toString());
         }
     }
@@ -159,11 +182,13 @@ final class InstanceRows {
         Map<InstanceKey, RecentChanges.Departure> left = new HashMap<>();
         departures.forEach(each -> left.putIfAbsent(each.instance(), each));
         Map<InstanceKey, ClientCatalog.Published> published = new HashMap<>();
+        // While an application moves, its address has both an original and a copy.
+        Map<InstanceKey, ClientCatalog.Published> copies = new HashMap<>();
         Map<InstanceKey, Row> rows = new LinkedHashMap<>();
         for (ClientCatalog.Published each : clients.publishedIn(service)) {
             Instance instance = each.instance();
             if (wanted.test(instance.key())) {
-                published.put(instance.key(), each);
+                (MirrorIds.isCopy(instance) ? copies : published).put(instance.key(), each);
                 if (instance.ephemeral() && !view.ephemeral()) {
                     rows.put(instance.key(), row(name, instance.key(), State.HIDDEN, each, null, null));
                 }
@@ -172,7 +197,7 @@ final class InstanceRows {
         for (Instance shown : view.instances()) {
             InstanceKey key = shown.key();
             if (wanted.test(key)) {
-                ClientCatalog.Published source = published.get(key);
+                ClientCatalog.Published source = (MirrorIds.isCopy(shown) ? copies : published).get(key);
                 rows.put(
                         key,
                         row(
@@ -218,7 +243,15 @@ final class InstanceRows {
                 shown == null ? null : Settings.of(shown),
                 override(service.key(), key),
                 departure == null ? null : departure.cause(),
-                departure == null ? null : departure.atMillis());
+                departure == null ? null : departure.atMillis(),
+                source(source == null ? shown : source.instance(), departure));
+    }
+
+    private static @Nullable Source source(@Nullable Instance instance, RecentChanges.@Nullable Departure departure) {
+        if (instance != null) {
+            return Source.of(instance);
+        }
+        return departure != null && MirrorIds.isImports(departure.client()) ? Source.MIRROR : null;
     }
 
     private @Nullable Patch override(ServiceKey service, InstanceKey instance) {
