@@ -29,6 +29,15 @@ export default {
   'problem.not-recorded': 'Gaps in the audit log',
   'problem.other': 'Other problem',
 
+  'text.mirror-cut': 'The mirror has no connection to {subject}: {cause}',
+  'advice.mirror-cut': 'Check its HTTP and gRPC ports. If it is switched off for good, remove registry.mirror.servers.',
+  'text.mirror-denied': '{subject} does not admit the mirror: {cause}',
+  'advice.mirror-denied': "Check registry.mirror.username and its password, and that user's permissions there.",
+  'text.mirror-unreadable': 'The mirror works, but its report cannot read the catalog of {subject}: {cause}',
+  'advice.mirror-unreadable':
+    "Let the mirror's user read every mirrored namespace there. Move nothing until the report is back.",
+  'text.mirror-differs': 'The two sides do not list {service} alike: {addresses}.',
+  'advice.mirror-differs': 'Open Mirror for the reason of each instance.',
   'text.loading': '{subject} is starting, and loading its state.',
   'advice.loading': 'Wait; if it lasts, read its log.',
   'text.forming': '{subject} is starting. To form the cluster it is waiting for {members}.',

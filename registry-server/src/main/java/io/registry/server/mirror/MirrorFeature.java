@@ -1,16 +1,22 @@
 package io.registry.server.mirror;
 
+import io.registry.server.cluster.Problem;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.service.MassLossConfig;
 import io.registry.server.feature.Feature;
 import io.registry.server.feature.NodeContext;
+import io.registry.server.http.Routes;
+import io.registry.server.metrics.Meters;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the {@link Mirror} if it is configured. */
+/** Runs the {@link Mirror} if it is configured, and reports on it. */
 public final class MirrorFeature implements Feature {
 
     private final @Nullable Mirror mirror;
+    private final @Nullable MirrorWatch watch;
+    private final ReportRoutes report;
 
     /** {@code config} is null unless this member mirrors; {@code guard} says what a sharp drop is. */
     public MirrorFeature(NodeContext node, @Nullable MirrorConfig config, MassLossConfig guard) {
@@ -28,6 +34,35 @@ public final class MirrorFeature implements Feature {
             node.members().handleAsync(Mirror.CURRENT, query -> CompletableFuture.completedFuture(made.current()));
         }
         this.mirror = made;
+        watch = made == null
+                ? null
+                : new MirrorWatch(
+                        made.config(),
+                        made::status,
+                        node.discovery(),
+                        node.members(),
+                        node.threads(),
+                        node.clock()::wallMillis);
+        report = new ReportRoutes(node.members(), watch);
+    }
+
+    @Override
+    public void routes(Routes routes) {
+        report.addTo(routes);
+    }
+
+    @Override
+    public void meters(Meters meters) {
+        if (watch != null) {
+            watch.meters(meters);
+        }
+    }
+
+    @Override
+    public void problems(Consumer<Problem> found) {
+        if (watch != null) {
+            watch.problems(found);
+        }
     }
 
     @Override
@@ -42,10 +77,16 @@ public final class MirrorFeature implements Feature {
         if (mirror != null) {
             mirror.start();
         }
+        if (watch != null) {
+            watch.start();
+        }
     }
 
     @Override
     public void stop() {
+        if (watch != null) {
+            watch.stop();
+        }
         if (mirror != null) {
             mirror.stop();
         }

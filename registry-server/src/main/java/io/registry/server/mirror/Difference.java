@@ -1,0 +1,78 @@
+package io.registry.server.mirror;
+
+import io.registry.api.model.InstanceKey;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An instance that consumers do not see alike on both sides.
+ *
+ * @param message the words of the side that refused it, if one did
+ */
+record Difference(
+        InstanceKey instance,
+        State state,
+        Reason reason,
+        @Nullable String message) {
+
+    /** The state of a service, worst first. It is that of its worst lasting difference, if it has one. */
+    enum State {
+        MISSING_HERE,
+        MISSING_THERE,
+        NOT_EXPORTABLE,
+        DIFFERING,
+        /** An operator has changed an instance on the other side, and the change counts only there. */
+        CHANGED_THERE,
+        /** The service is not compared yet, or cannot be read. */
+        UNKNOWN,
+        /** A change is on its way. */
+        PENDING,
+        EQUAL;
+
+        boolean isDifference() {
+            return compareTo(UNKNOWN) < 0;
+        }
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    enum Reason {
+        /** There is no copy, and no refusal that explains it. */
+        NOT_COPIED,
+        /** The instance is persistent, so only an import brings it here. */
+        NOT_IMPORTED,
+        INVALID,
+        /** The service is persistent on the receiving side. */
+        PERSISTENT_SERVICE,
+        DENIED,
+        LIMIT,
+        FAILED,
+        HEALTH,
+        WEIGHT,
+        METADATA,
+        /** A copy here has no original there. */
+        LEFT_HERE,
+        LEFT_THERE,
+        COPY_DISABLED,
+        /** An instance is disabled there, and would get traffic again if it moved. */
+        ORIGINAL_DISABLED;
+
+        static Reason of(MirrorStatus.Reason refusal) {
+            return switch (refusal) {
+                case INVALID -> INVALID;
+                case PERSISTENT -> PERSISTENT_SERVICE;
+                case DENIED -> DENIED;
+                case LIMIT -> LIMIT;
+                case FAILED -> FAILED;
+            };
+        }
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+}

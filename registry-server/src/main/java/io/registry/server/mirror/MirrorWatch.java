@@ -1,0 +1,150 @@
+package io.registry.server.mirror;
+
+import io.registry.client.server.ServerAddress;
+import io.registry.server.cluster.MemberResult;
+import io.registry.server.cluster.Members;
+import io.registry.server.cluster.Membership;
+import io.registry.server.cluster.PeerCall;
+import io.registry.server.cluster.Problem;
+import io.registry.server.core.query.Discovery;
+import io.registry.server.feature.Threads;
+import io.registry.server.metrics.Meters;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Watches the mirror of this member, for the report, the problems and the metrics. Of the members that have a mirror and
+ * are ready, the one with the lowest id compares both sides.
+ *
+ * <p><b>Threading</b>: any thread; never blocks. Comparisons have a thread of their own.
+ */
+final class MirrorWatch {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MirrorWatch.class);
+
+    private record Nothing() {}
+
+    private record Candidate(boolean ready) {}
+
+    /** A member without a mirror does not know this call. */
+    private static final PeerCall<Nothing, Candidate> CANDIDATE =
+            PeerCall.json("mirror.candidate", Nothing.class, Candidate.class);
+
+    private final MirrorConfig config;
+    private final Supplier<MirrorStatus> status;
+    private final Members members;
+    private final LongSupplier wallMillis;
+    private final ScheduledExecutorService thread;
+    private final Comparer comparer;
+    private final ReportRoutes.Settings settings;
+
+    MirrorWatch(
+            MirrorConfig config,
+            Supplier<MirrorStatus> status,
+            Discovery discovery,
+            Members members,
+            Threads threads,
+            LongSupplier wallMillis) {
+        this.config = config;
+        this.status = status;
+        this.members = members;
+        this.wallMillis = wallMillis;
+        thread = threads.scheduler("registry-mirror-compare", 1);
+        OtherSide other = new OtherSide(config, threads.serial("registry-mirror-catalog"));
+        comparer = new Comparer(config, discovery, other, status, wallMillis);
+        settings = new ReportRoutes.Settings(
+                config.servers().stream().map(ServerAddress::toString).toList(),
+                config.direction().name().toLowerCase(Locale.ROOT),
+                config.namespaces());
+        members.handleAsync(CANDIDATE, any -> CompletableFuture.completedFuture(new Candidate(discovery.isReady())));
+    }
+
+    void start() {
+        long millis = config.compareInterval().toMillis();
+        var unused = thread.scheduleWithFixedDelay(this::look, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    void stop() {
+        thread.shutdownNow();
+    }
+
+    private void look() {
+        try {
+            if (isFirstCandidate()) {
+                comparer.round();
+            } else {
+                comparer.rest();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException e) {
+            // Old results must not vouch for the present.
+            comparer.rest();
+            LOG.error("mirror: the comparison failed, starting anew", e);
+        }
+    }
+
+    private boolean isFirstCandidate() {
+        for (MemberResult<Candidate> result :
+                members.askAll(CANDIDATE, new Nothing()).join()) {
+            Candidate candidate = result.value();
+            if (candidate != null && candidate.ready()) {
+                return result.member().id().equals(members.membership().self());
+            }
+        }
+        return false;
+    }
+
+    ReportRoutes.Part part(Findings.Query query) {
+        Comparer.Comparison latest = comparer.latest();
+        return new ReportRoutes.Part(
+                settings, link(query.namespace()), latest == null ? null : Findings.of(latest, query));
+    }
+
+    private MemberLink link(@Nullable String namespace) {
+        Membership membership = members.membership();
+        return MemberLink.of(membership.httpOf(membership.self()), status.get(), namespace);
+    }
+
+    private Comparer.Comparison comparison() {
+        return Objects.requireNonNullElse(comparer.latest(), Comparer.Comparison.NONE);
+    }
+
+    void problems(Consumer<Problem> found) {
+        MirrorProblems.collect(
+                String.join(", ", settings.servers()), link(null), comparison(), wallMillis.getAsLong(), found);
+    }
+
+    void meters(Meters meters) {
+        meters.gauge("registry.mirror.connected", () -> link(null).connected() ? 1 : 0);
+        meters.gauge("registry.mirror.copies", () -> link(null).importedInstances(), "direction", "import");
+        meters.gauge("registry.mirror.copies", () -> link(null).exportedInstances(), "direction", "export");
+        meters.gauge("registry.mirror.retained", () -> link(null).retainedInstances());
+        meters.counter(
+                "registry.mirror.connections", () -> status.get().counters().connections());
+        meters.counter("registry.mirror.lists", () -> status.get().counters().lists());
+        meters.counter("registry.mirror.writes", () -> status.get().counters().writes());
+        meters.counter(
+                "registry.mirror.write.failures", () -> status.get().counters().refusedWrites());
+        for (Difference.State state : Difference.State.values()) {
+            meters.gauge(
+                    "registry.mirror.services", sum(each -> each.state() == state ? 1 : 0), "state", state.toString());
+        }
+        meters.gauge("registry.mirror.instances", sum(ComparedService::here), "side", "here");
+        meters.gauge("registry.mirror.instances", sum(ComparedService::there), "side", "there");
+    }
+
+    private Supplier<Number> sum(ToIntFunction<ComparedService> count) {
+        return () -> comparison().services().stream().mapToInt(count).sum();
+    }
+}

@@ -1,0 +1,129 @@
+package io.registry.server.mirror;
+
+import io.registry.server.cluster.MemberResult;
+import io.registry.server.cluster.Members;
+import io.registry.server.cluster.PeerCall;
+import io.registry.server.core.query.Paging;
+import io.registry.server.http.Access;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Operation;
+import io.registry.server.http.PageParams;
+import io.registry.server.http.Param;
+import io.registry.server.http.ParamGroup;
+import io.registry.server.http.Params;
+import io.registry.server.http.RecordJson;
+import io.registry.server.http.Response;
+import io.registry.server.http.Routes;
+import io.registry.server.http.SearchTerms;
+import io.registry.server.http.Subject;
+import io.registry.server.mirror.Difference.State;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /v3/admin/core/mirror}: the members' connections, the latest comparison and the verdicts. It never calls the other side. */
+final class ReportRoutes {
+
+    /** @param namespaces empty for all */
+    record Settings(List<String> servers, String direction, List<String> namespaces) {}
+
+    /** What a member with a mirror contributes. Only the one that compares has findings. */
+    record Part(
+            Settings settings, MemberLink link, @Nullable Findings findings) {}
+
+    private record Reply(@Nullable Part part) {}
+
+    private record Report(
+            Verdict move,
+            Verdict switchOff,
+            @Nullable Settings settings,
+            List<MemberLink> links,
+            @Nullable Findings comparison) {}
+
+    private static final PeerCall<Findings.Query, Reply> REPORT =
+            PeerCall.json("mirror.report", Findings.Query.class, Reply.class);
+
+    private static final Param<String> NAMESPACE =
+            Param.text("namespaceId", "Only this namespace, in the verdicts too; by default all.");
+    private static final Param<State> STATE =
+            Param.choice("state", "Lists only the services in this state.", List.of(State.values()), State::toString);
+    private static final Param<Findings.Side> SIDE = Param.choice(
+            "side",
+            "Lists only the services whose ephemeral instances are registered on this side.",
+            List.of(Findings.Side.values()),
+            Findings.Side::toString);
+    private static final ParamGroup<Paging> PAGING = PageParams.of(
+            PageParams.positive(PageParams.NUMBER).orElse(1),
+            PageParams.positive(PageParams.SIZE)
+                    .where(size -> size <= Paging.SIZE_MAX, "at most " + Paging.SIZE_MAX)
+                    .orElse(50));
+
+    private final Members members;
+
+    /** {@code watch} is null on a member without a mirror, which still reports that of the others. */
+    ReportRoutes(Members members, @Nullable MirrorWatch watch) {
+        this.members = members;
+        members.handle(REPORT, query -> new Reply(watch == null ? null : watch.part(query)));
+    }
+
+    void addTo(Routes routes) {
+        routes.under("/v3/admin/core", Access.inspect(Subject.NAMESPACE_OR_ALL))
+                .get(
+                        "/mirror",
+                        Operation.of(
+                                        "Says what differs between the mirror's sides, who is on which, and whether it is safe to move.",
+                                        routes.limitedAcrossMembers(this::report))
+                                .params(NAMESPACE, STATE, SIDE, SearchTerms.PARAM, PAGING)
+                                .returns(Report.class));
+    }
+
+    private Response report(HttpCall call) {
+        Params params = call.params();
+        Findings.Query query = new Findings.Query(
+                params.get(NAMESPACE),
+                params.get(STATE),
+                params.get(SIDE),
+                params.get(SearchTerms.PARAM),
+                params.get(PAGING));
+        List<Part> parts = new ArrayList<>();
+        List<String> unreachable = new ArrayList<>();
+        for (MemberResult<Reply> result : call.await(members.askAll(REPORT, query))) {
+            Reply reply = result.value();
+            if (reply != null && reply.part() != null) {
+                parts.add(reply.part());
+            } else if (reply == null && !result.isUnknownCall()) {
+                unreachable.add(result.member().http());
+            }
+        }
+        return RecordJson.success(report(parts, query), unreachable);
+    }
+
+    private static Report report(List<Part> parts, Findings.Query query) {
+        if (parts.isEmpty()) {
+            return new Report(Verdict.NO_MIRROR, Verdict.NO_MIRROR, null, List.of(), null);
+        }
+        // The parts are in the order of the members, so every member chooses the same while two compare.
+        Part chosen = parts.stream()
+                .filter(part -> part.findings() != null)
+                .findFirst()
+                .orElse(parts.get(0));
+        Settings settings = chosen.settings();
+        List<String> covered = settings.namespaces();
+        if (query.namespace() != null && !covered.isEmpty() && !covered.contains(query.namespace())) {
+            return new Report(Verdict.NOT_MIRRORED, Verdict.NOT_MIRRORED, null, List.of(), null);
+        }
+        Findings findings =
+                Objects.requireNonNullElseGet(chosen.findings(), () -> Findings.of(Comparer.Comparison.NONE, query));
+        List<MemberLink> links = parts.stream().map(Part::link).toList();
+        return new Report(
+                Verdict.onMoving(settings.direction(), links, findings),
+                Verdict.onSwitchingOff(findings),
+                // The caller may lack the right to learn of other namespaces.
+                query.namespace() == null
+                        ? settings
+                        : new Settings(settings.servers(), settings.direction(), List.of(query.namespace())),
+                links,
+                findings);
+    }
+}

@@ -1,0 +1,77 @@
+package io.registry.server.mirror;
+
+import io.registry.server.mirror.Difference.State;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Whether a step of the move is safe now, and what stands against it. Part of the API. */
+record Verdict(boolean safe, List<Obstacle> reasons) {
+
+    static final Verdict NO_MIRROR = new Verdict(
+            false, List.of(new Obstacle("no-mirror", 1, "No member that answers has registry.mirror.servers set.")));
+
+    static final Verdict NOT_MIRRORED = new Verdict(
+            false, List.of(new Obstacle("not-mirrored", 1, "The namespace is not in registry.mirror.namespaces.")));
+
+    /** @param count of the members, services, instances or consumers that the text names */
+    record Obstacle(String reason, int count, String text) {}
+
+    /** An application may change sides if every consumer sees every instance, wherever each of them is. */
+    static Verdict onMoving(String direction, List<MemberLink> links, Findings findings) {
+        List<Obstacle> found = new ArrayList<>();
+        add(
+                found,
+                "cut",
+                links.stream().filter(link -> !link.connected()).count(),
+                "Members without a connection to the other side: %d.");
+        add(
+                found,
+                "settling",
+                links.stream()
+                        .filter(link -> link.in(MirrorStatus.State.SETTLING))
+                        .count(),
+                "Members whose connection is so new that its lists may be incomplete: %d.");
+        add(found, "one-way", direction.equals("both") ? 0 : 1, "The mirror copies in one direction only.");
+        addUnknown(found, findings);
+        addMissingHere(found, findings);
+        add(found, findings, State.MISSING_THERE, "Services with instances that consumers there do not see: %d.");
+        add(found, findings, State.NOT_EXPORTABLE, "Services with instances that the other side refuses: %d.");
+        add(found, findings, State.DIFFERING, "Services whose copies differ from their originals: %d.");
+        add(found, findings, State.CHANGED_THERE, "Services with an operator's change that counts only there: %d.");
+        return new Verdict(found.isEmpty(), found);
+    }
+
+    /** The other side may go if nobody is registered or subscribed there, and its persistent instances are here too. */
+    static Verdict onSwitchingOff(Findings findings) {
+        List<Obstacle> found = new ArrayList<>();
+        addUnknown(found, findings);
+        add(found, "instances-there", findings.instancesThere(), "Instances that are still registered there: %d.");
+        add(found, "consumers-there", findings.consumersThere(), "Consumers that are still subscribed there: %d.");
+        addMissingHere(found, findings);
+        return new Verdict(found.isEmpty(), found);
+    }
+
+    private static void addUnknown(List<Obstacle> found, Findings findings) {
+        if (findings.error() != null) {
+            add(found, "unreadable", 1, "The other side's catalog cannot be read.");
+        } else if (findings.comparedMillis() == null) {
+            add(found, "starting", 1, "The first comparison has not ended yet.");
+        } else {
+            add(found, findings, State.UNKNOWN, "Services that are not compared yet: %d.");
+        }
+    }
+
+    private static void addMissingHere(List<Obstacle> found, Findings findings) {
+        add(found, findings, State.MISSING_HERE, "Services with instances that consumers here do not see: %d.");
+    }
+
+    private static void add(List<Obstacle> found, Findings findings, State state, String text) {
+        add(found, state.toString(), findings.count(state), text);
+    }
+
+    private static void add(List<Obstacle> found, String reason, long count, String text) {
+        if (count > 0) {
+            found.add(new Obstacle(reason, (int) count, text.replace("%d", Long.toString(count))));
+        }
+    }
+}
