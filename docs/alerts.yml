@@ -74,6 +74,18 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The lists of {{ $value }} services are too large for subscribers of {{ $labels.instance }}, which get no changes"
+      - alert: RegistryMirrorLink
+        expr: registry_problems{kind="mirror-link"} > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The mirror of {{ $labels.instance }} cannot reach or read the other side: its copies will expire"
+      - alert: RegistryMirrorDiffers
+        expr: registry_problems{kind="mirror-differs"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} services have different instances on the two sides of the mirror"
       - alert: RegistrySwitchedOff
         expr: registry_problems{kind="switched-off"} > 0
         for: 15m

@@ -326,6 +326,8 @@ final class RegistryNode {
                                 state.sampler(),
                                 access,
                                 auth.denials(),
+                                dns::nameOf,
+                                properties.mirror() != null,
                                 AboutCommand.version(),
                                 info.startedMillis()),
                         info.address(),

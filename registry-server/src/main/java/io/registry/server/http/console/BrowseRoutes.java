@@ -39,12 +39,18 @@ import org.jspecify.annotations.Nullable;
 final class BrowseRoutes {
     private static final int HITS_MAX = 8;
 
-    /** {@code protectThreshold} is null while nothing is set for the service, which is like a negative one. */
+    /**
+     * One service with a page of its instances.
+     *
+     * @param protectThreshold null while nothing is set for the service, which is like a negative one
+     * @param dnsName null unless DNS answers for the service
+     */
     private record ServiceDetail(
             ServiceRow summary,
             long revision,
             @Nullable Float protectThreshold,
             boolean reachProtectionThreshold,
+            @Nullable String dnsName,
             Page<InstanceRows.Row> instances) {}
 
     private record AtAddress(Page<InstanceRows.Row> instances, Page<Consumers.Row> subscriptions) {}
@@ -92,13 +98,20 @@ final class BrowseRoutes {
     private final InstanceRows instances;
     private final Consumers consumers;
     private final AccessPolicy policy;
+    private final ConsoleFeature.DnsNames dns;
 
-    BrowseRoutes(LocalState local, InstanceRows instances, Consumers consumers, AccessPolicy policy) {
+    BrowseRoutes(
+            LocalState local,
+            InstanceRows instances,
+            Consumers consumers,
+            AccessPolicy policy,
+            ConsoleFeature.DnsNames dns) {
         this.services = local.services();
         this.store = local.store();
         this.instances = instances;
         this.consumers = consumers;
         this.policy = policy;
+        this.dns = dns;
     }
 
     void addTo(Routes routes) {
@@ -176,6 +189,7 @@ final class BrowseRoutes {
                 view.revision(),
                 settings == null ? null : settings.protectThreshold(),
                 view.payload(Selection.ALL).reachProtectionThreshold(),
+                view.revision() == 0 ? null : dns.nameOf(view.key()),
                 InstanceRows.page(instances.of(view.key()), params.get(InstanceRows.LISTING))));
     }
 

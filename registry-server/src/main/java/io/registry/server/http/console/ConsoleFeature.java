@@ -21,6 +21,7 @@ import io.registry.server.metrics.Meters;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The console's files, and the calls behind its screens. List it last: its streams follow the routes of other features. */
 public final class ConsoleFeature implements Feature {
@@ -52,9 +53,17 @@ public final class ConsoleFeature implements Feature {
             "/v3/admin/core/state/summary",
             "/v3/admin/core/state/problems",
             "/v3/admin/core/access/denials",
+            "/v3/admin/core/mirror",
             "/v3/admin/cs/config/listeners");
 
-    /** What the screens show beyond the core. */
+    /** Returns the DNS name of a service, or null if DNS does not answer for it. Any thread. */
+    @FunctionalInterface
+    public interface DnsNames {
+        @Nullable
+        String nameOf(ServiceKey service);
+    }
+
+    /** What the screens show beyond the core. {@code mirror} is whether this member has one. */
     public record Sources(
             HttpSubscriptions subscriptions,
             ConfigListeners.Polls polls,
@@ -63,6 +72,8 @@ public final class ConsoleFeature implements Feature {
             DistroSampler sampler,
             AccessConfig access,
             DenialReport denials,
+            DnsNames dns,
+            boolean mirror,
             String version,
             long startedMillis) {}
 
@@ -98,7 +109,7 @@ public final class ConsoleFeature implements Feature {
         InstanceRows instances = new InstanceRows(core.local(), core.clientCatalog(), sources.recent());
         Consumers consumers = new Consumers(core, sources.subscriptions(), cluster, node.nanos());
         new ConsoleFiles().addTo(routes);
-        new BrowseRoutes(core.local(), instances, consumers, node.policy()).addTo(routes);
+        new BrowseRoutes(core.local(), instances, consumers, node.policy(), sources.dns()).addTo(routes);
         new ExplainRoutes(services, instances, consumers, node.policy()).addTo(routes);
         new GraphRoutes(core, consumers, cluster, node.policy()).addTo(routes);
         new CheckRoutes(core.local().store(), sources.checks(), cluster).addTo(routes);

@@ -54,6 +54,8 @@ final class SummaryRoutes {
             List<MemberRow> members,
             RecentChanges.Activity activity) {}
 
+    private record Features(boolean mirror) {}
+
     private record Nothing() {}
 
     private final Core core;
@@ -83,6 +85,13 @@ final class SummaryRoutes {
                                         "Returns the counts and replication state of all members, and the changes of the last 15 minutes.",
                                         call -> summary())
                                 .returns(Summary.class))
+                .with(Access.ANY_USER)
+                .get(
+                        "/core/state/features",
+                        Operation.of(
+                                        "Says which optional features with a screen of their own this member runs.",
+                                        call -> RecordJson.success(new Features(sources.mirror())))
+                                .returns(Features.class))
                 .with(Access.operate(Subject.SERVICE))
                 .delete(
                         "/ns/hold/everywhere",
