@@ -42,6 +42,8 @@ tls:
 # Further ports; 0 for none. DNS uses UDP and TCP.
 dns:
   port: 0
+  # The namespaces that DNS answers for, or "*". DNS has no login, so they must be named where clients need one.
+  namespaces: []
 eureka:
   port: 0
 

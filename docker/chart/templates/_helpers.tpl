@@ -33,11 +33,15 @@ httpGet: {path: /nacos/actuator/health/{{ .probe }}, port: http{{ if eq (include
 {{- if and .Values.dns.port (eq (int .Values.dns.port) (int .Values.eureka.port)) }}
 {{- fail (printf "eureka.port: %v (expected: another port than dns.port)" .Values.eureka.port) }}
 {{- end }}
+{{- $clients := get .Values.settings "registry.access.clients" | default .Values.accessMode }}
+{{- if and .Values.dns.port (eq $clients "required") (not .Values.dns.namespaces) }}
+{{- fail "dns.namespaces: not set (expected: the namespaces that anybody may read through DNS, since clients must log in)" }}
+{{- end }}
 {{- range $name, $value := .Values.settings }}
 {{- if regexMatch "(secret|password|token-keys)$" $name }}
 {{- fail (printf "settings: %s (expected: in env, from a Secret; settings are visible to all who may list pods)" $name) }}
 {{- end }}
-{{- if regexMatch "^(server\\.(port|address)|registry\\.(data-dir|access\\.mode|cluster\\.(members|file|dns|expect|advertise)|tls\\.(http|grpc|cluster|client-auth)|(raft|dns|eureka)\\.port|grpc\\..*-port))$" $name }}
+{{- if regexMatch "^(server\\.(port|address)|registry\\.(data-dir|access\\.mode|cluster\\.(members|file|dns|expect|advertise)|tls\\.(http|grpc|cluster|client-auth)|(raft|dns|eureka)\\.port|dns\\.namespaces|grpc\\..*-port))$" $name }}
 {{- fail (printf "settings: %s (expected: not set; the chart sets it from its other values)" $name) }}
 {{- end }}
 {{- end }}

@@ -99,7 +99,7 @@ spec:
             - {name: REGISTRY_TLS_TRUST_CERTIFICATE, value: /tls/ca.crt}
             {{- end }}
             {{- end }}
-            {{- range $variable, $value := dict "REGISTRY_DNS_PORT" .Values.dns.port "REGISTRY_EUREKA_PORT" .Values.eureka.port "JAVA_OPTS" .Values.javaOptions }}
+            {{- range $variable, $value := dict "REGISTRY_DNS_PORT" .Values.dns.port "REGISTRY_DNS_NAMESPACES" (join "," .Values.dns.namespaces) "REGISTRY_EUREKA_PORT" .Values.eureka.port "JAVA_OPTS" .Values.javaOptions }}
             {{- if $value }}
             - {name: {{ $variable }}, value: {{ quote $value }}}
             {{- end }}

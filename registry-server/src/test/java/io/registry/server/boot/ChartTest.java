@@ -90,7 +90,7 @@ class ChartTest {
                 existingSecret: mine
                 storage: {className: fast}
                 tls: {secret: pem}
-                dns: {port: 8600}
+                dns: {port: 8600, namespaces: [public, shop]}
                 eureka: {port: 8761}
                 serviceMonitor: {enabled: true, endpoint: {interval: 15s, relabelings: [{action: keep}]}}
                 alerts: {enabled: true, labels: {team: shop}}
@@ -112,6 +112,7 @@ class ChartTest {
         assertThat(at(container, "env").toString())
                 .contains(
                         "{name=REGISTRY_DNS_PORT, value=8600}",
+                        "{name=REGISTRY_DNS_NAMESPACES, value=public,shop}",
                         "{name=REGISTRY_EUREKA_PORT, value=8761}",
                         "{name=REGISTRY_TLS_CLUSTER, value=required}",
                         "{name=mine, key=cluster-secret}",
@@ -130,6 +131,7 @@ class ChartTest {
             tls: {secret: pem, clientAuth: true}       | tls.clientAuth: true (expected:
             settings: {registry.cluster.secret: hush}  | settings: registry.cluster.secret (expected: in env
             settings: {server.port: 80}                | settings: server.port (expected: not set
+            dns: {port: 8600}                          | dns.namespaces: not set
             serviceMonitor: {enabled: true}            | metrics need a login
             """)
     void refusesValuesThatCannotWork(String values, String message) throws Exception {
