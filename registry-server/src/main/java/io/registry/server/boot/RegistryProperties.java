@@ -38,7 +38,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -90,10 +89,6 @@ record RegistryProperties(
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final Duration HOUR = Duration.ofHours(1);
-
-    static RegistryProperties of(ConfigurableEnvironment environment) {
-        return read(Settings.of(environment));
-    }
 
     /** Reads every setting and rejects unknown ones. */
     static RegistryProperties read(Settings settings) {
