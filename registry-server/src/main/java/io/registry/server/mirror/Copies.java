@@ -20,14 +20,19 @@ final class Copies {
     static List<Instance> of(ServiceKey service, Collection<Instance> instances) {
         return instances.stream()
                 .filter(each -> each.ephemeral() && each.enabled() && !MirrorIds.isCopy(each))
-                .map(each -> copy(service, each))
+                .map(each -> like(each, MirrorIds.ofCopy(each, service)))
                 .sorted(Comparator.comparing(Instance::key))
                 .toList();
     }
 
-    private static Instance copy(ServiceKey service, Instance original) {
+    /** Returns a replicated copy as it was made: decoding adds the name of its service. */
+    static Instance withoutService(Instance copy) {
+        return like(copy, copy.id());
+    }
+
+    private static Instance like(Instance original, String id) {
         return new Instance(
-                MirrorIds.ofCopy(original, service),
+                id,
                 original.ip(),
                 original.port(),
                 original.weight(),

@@ -53,7 +53,9 @@ final class GrpcRemote implements Remote {
     /** Well below the calls that a server allows a connection. */
     private static final int REQUESTS_MAX = 32;
 
-    private static final int MESSAGE_BYTES_MAX = 32 << 20;
+    /** Clients of Nacos take lists of 10 MiB. */
+    private static final int MESSAGE_BYTES_MAX = 16 << 20;
+
     private static final Duration REQUEST_MAX = Duration.ofSeconds(15);
     private static final Duration IDLE_MAX = Duration.ofSeconds(1);
     private static final Duration RETRY = Duration.ofMillis(500);

@@ -1,5 +1,6 @@
 package io.registry.server.mirror;
 
+import io.registry.api.check.Names;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,9 @@ final class Listing {
     /** Also the page size: Nacos changes the order of its services between pages. */
     static final int SERVICES_MAX = 100_000;
 
+    /** No registry accepts a longer group and name. */
+    private static final int NAME_MAX = Names.GROUP_MAX + Names.SERVICE_MAX;
+
     private static final String NAMES = "/v1/ns/service/names";
     private static final String NAMESPACES = "/v3/admin/core/namespace/list";
     private static final String SERVICES = "/v3/admin/ns/service/list";
@@ -46,6 +51,7 @@ final class Listing {
         @Nullable
         RegistryException failure;
 
+        private boolean unknownCall;
         private int count;
 
         private void add(String namespace, Set<ServiceKey> keys) {
@@ -54,10 +60,20 @@ final class Listing {
                         ErrorCode.OVER_LIMIT,
                         "too many namespaces or services (expected: at most " + NAMESPACES_MAX + " and fewer than "
                                 + SERVICES_MAX + "; choose some with registry.mirror.namespaces)");
+            } else if (namespace.length() > NAME_MAX || keys.stream().anyMatch(Result::isOverlong)) {
+                failure = new RegistryException(
+                        ErrorCode.OVER_LIMIT, "a name is too long (expected: at most " + NAME_MAX + " characters)");
+                if (namespace.length() <= NAME_MAX) {
+                    add(namespace, keys.stream().filter(key -> !isOverlong(key)).collect(Collectors.toSet()));
+                }
             } else {
                 services.put(namespace, keys);
                 count += keys.size();
             }
+        }
+
+        private static boolean isOverlong(ServiceKey key) {
+            return key.group().length() + key.name().length() > NAME_MAX;
         }
     }
 
@@ -81,9 +97,13 @@ final class Listing {
      * @param inUse the namespaces that are mirrored now; Nacos 3 does not list one that was never created
      */
     CompletableFuture<Result> read(Set<String> inUse) {
-        boolean before = v3;
-        return round(inUse)
-                .thenCompose(result -> v3 == before ? CompletableFuture.completedFuture(result) : round(inUse));
+        return round(inUse).thenCompose(result -> {
+            if (!result.unknownCall || !result.services.isEmpty()) {
+                return CompletableFuture.completedFuture(result);
+            }
+            v3 = !v3;
+            return round(inUse);
+        });
     }
 
     private CompletableFuture<Result> round(Set<String> inUse) {
@@ -129,7 +149,7 @@ final class Listing {
                         body -> result.add(namespace, ServiceLists.ofNames(body).getOrDefault(namespace, Set.of())));
     }
 
-    /** Makes one call; returns whether the round should go on. */
+    /** Makes one call; returns whether a server answered, so that the round should go on. */
     private CompletableFuture<Boolean> get(String path, Map<String, String> query, Result result, Reader reader) {
         return login.get(path, query).handle((answer, failure) -> {
             if (failure != null) {
@@ -139,10 +159,9 @@ final class Listing {
             }
             if (!answer.succeeded()) {
                 result.failure = refusal(path, answer);
-                boolean otherVersion = answer.status() == HttpURLConnection.HTTP_GONE
+                result.unknownCall |= answer.status() == HttpURLConnection.HTTP_GONE
                         || answer.status() == HttpURLConnection.HTTP_NOT_FOUND;
-                v3 ^= otherVersion;
-                return !otherVersion;
+                return true;
             }
             try {
                 reader.read(answer.body());

@@ -7,6 +7,8 @@ import io.registry.api.model.ServiceKey;
 import io.registry.client.runtime.ClientLoop;
 import io.registry.client.runtime.Outcome;
 import io.registry.distro.model.ClientId;
+import io.registry.distro.model.NodeId;
+import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.command.ImportOperator;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.core.query.Discovery;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * This member's core, reached from the client loop. It also decides how much of its state the member can vouch for: one
@@ -69,8 +72,20 @@ final class LocalMember implements Local {
         if (doubtful.isEmpty()) {
             return copies;
         }
-        Set<InstanceKey> certain = view.originalsOf(client -> !doubtful.contains(client));
+        Set<InstanceKey> certain = view.publishedBy(client -> !doubtful.contains(client)).stream()
+                .filter(each -> !MirrorIds.isCopy(each))
+                .map(Instance::key)
+                .collect(Collectors.toSet());
         return copies.stream().filter(copy -> certain.contains(copy.key())).toList();
+    }
+
+    /** Returns what some members have imported from a source, as far as this one knows. */
+    List<Instance> importedBy(List<NodeId> members, String source, ServiceKey service) {
+        ServiceView view = discovery.service(service);
+        return view == null
+                ? List.of()
+                : view.publishedBy(
+                        client -> members.stream().anyMatch(member -> MirrorIds.isImports(client, source, member)));
     }
 
     /** Checks what this member can vouch for, and calls {@code changed} if any export may differ. */

@@ -66,13 +66,12 @@ final class Login {
         });
     }
 
-    /** Returns a text of the other side as one short line. It may quote a request, so the secrets are masked. */
+    /** Returns a text of the other side as one short line. It may quote a request, so the token is masked. */
     String shown(@Nullable String message) {
         String text = String.valueOf(message);
         for (String token : tokens.parameters().values()) {
             text = text.replace(token, "***");
         }
-        text = config.password().isEmpty() ? text : text.replace(config.password(), "***");
         text = text.length() <= MESSAGE_MAX ? text : text.substring(0, MESSAGE_MAX) + "...";
         return CONTROLS.matcher(text).replaceAll(" ").strip();
     }

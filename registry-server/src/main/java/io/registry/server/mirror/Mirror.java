@@ -11,6 +11,7 @@ import io.registry.client.runtime.Outcome;
 import io.registry.client.server.ServerList;
 import io.registry.client.tls.TlsContexts;
 import io.registry.client.tls.TlsFiles;
+import io.registry.distro.model.NodeId;
 import io.registry.server.cluster.ClusterMember;
 import io.registry.server.cluster.MemberResult;
 import io.registry.server.cluster.Members;
@@ -23,6 +24,7 @@ import io.registry.server.core.service.MassLossConfig;
 import io.registry.server.mirror.MirrorStatus.Refusal;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -44,8 +46,8 @@ import org.slf4j.LoggerFactory;
  * The mirror of one member. It keeps a {@link NamespaceMirror} for each namespace in use, and feeds them the changes
  * here, the other side's lists of services, and the time.
  *
- * <p>Members cooperate in one point only. Once any of them is current, its imports are the truth: the others drop what
- * they retain, and all drop what absent members left behind.
+ * <p>Members cooperate in one point only. Once any of them is current, its imports are the truth: the others retain
+ * nothing beyond them, and all drop what absent members left behind.
  *
  * <p><b>Threading</b>: the methods that are not private on any thread; all state on the client loop.
  */
@@ -330,17 +332,20 @@ final class Mirror {
 
     private void deferTo(List<MemberResult<Current>> answers) {
         askingMembers = false;
-        Set<String> sources = new HashSet<>();
+        Map<String, List<NodeId>> bySource = new HashMap<>();
         for (MemberResult<Current> answer : answers) {
             Current other = answer.value();
-            if (other != null) {
-                sources.addAll(other.sources());
+            for (String source : other == null ? List.<String>of() : other.sources()) {
+                bySource.computeIfAbsent(source, any -> new ArrayList<>())
+                        .add(answer.member().id());
             }
         }
-        local.dropOrphans(sources);
+        local.dropOrphans(bySource.keySet());
         for (Link link : links.values()) {
-            if (!link.mirror().isCurrent() && sources.contains(link.mirror().source())) {
-                link.mirror().release();
+            NamespaceMirror mirror = link.mirror();
+            List<NodeId> better = bySource.get(mirror.source());
+            if (better != null && !mirror.isCurrent()) {
+                mirror.retainOnly(service -> local.importedBy(better, mirror.source(), service));
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.registry.server.mirror;
 
 import io.registry.api.error.RegistryException;
+import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.payload.WireService;
 import io.registry.server.core.event.LogSanitizer;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -209,9 +211,9 @@ final class NamespaceMirror implements Remote.Listener {
         return state == State.CURRENT;
     }
 
-    /** Drops the retained imports, because another member is current. */
-    void release() {
-        services.values().forEach(ServiceMirror::release);
+    /** Drops the retained imports that a current member does not have. */
+    void retainOnly(Function<ServiceKey, List<Instance>> confirmed) {
+        services.values().forEach(service -> service.retainOnly(confirmed));
     }
 
     boolean isUnused() {

@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class RemoteList {
 
-    private static final long RETRY_FIRST_MILLIS = 500;
-    private static final long RETRY_LAST_MILLIS = 15_000;
-
     interface Listener {
 
         void listed(List<Instance> instances);
@@ -45,6 +42,7 @@ final class RemoteList {
     private boolean asking;
     private boolean hasList;
     private boolean pushedSinceAsked;
+    private long passed;
     private long bytes;
 
     /** The newest list, while it calls everything healthy and the truth is awaited. */
@@ -52,7 +50,7 @@ final class RemoteList {
 
     private @Nullable RegistryException failure;
     private long retryMillis = Long.MIN_VALUE;
-    private long delayMillis = RETRY_FIRST_MILLIS;
+    private int failures;
 
     RemoteList(ServiceKey service, Remote remote, Totals totals, LongSupplier nowMillis, Listener listener) {
         this.service = service;
@@ -109,10 +107,9 @@ final class RemoteList {
     private void askHealth(List<Instance> list) {
         asking = true;
         protectedList = null;
-        pushedSinceAsked = false;
-        // While a newer protected list waits, this one is still progress.
+        long before = passed;
         Consumer<List<Instance>> pass = instances -> {
-            if (failure == null && (!pushedSinceAsked || protectedList != null)) {
+            if (failure == null && passed == before) {
                 pass(instances);
             }
             answered();
@@ -155,7 +152,7 @@ final class RemoteList {
         bytes = size;
         failure = null;
         retryMillis = Long.MIN_VALUE;
-        delayMillis = RETRY_FIRST_MILLIS;
+        failures = 0;
         protectedList = list.reachProtectionThreshold() ? list.hosts().instances() : null;
         if (protectedList == null) {
             pass(list.hosts().instances());
@@ -164,14 +161,14 @@ final class RemoteList {
 
     private void pass(List<Instance> instances) {
         hasList = true;
+        passed++;
         listener.listed(instances);
     }
 
     /** Gives up the list, and subscribes again after a while. */
     void fail(RegistryException cause) {
         failure = cause;
-        retryMillis = nowMillis.getAsLong() + delayMillis;
-        delayMillis = Math.min(RETRY_LAST_MILLIS, 2 * delayMillis);
+        retryMillis = nowMillis.getAsLong() + Backoff.millis(++failures, !cause.isRetryable());
         close();
     }
 

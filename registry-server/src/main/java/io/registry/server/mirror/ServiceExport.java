@@ -40,9 +40,6 @@ final class ServiceExport {
     /** Nacos's clients take pushes of 10 MiB, which also carry the service's other instances. */
     static final long BATCH_BYTES_MAX = 8 << 20;
 
-    private static final long RETRY_FIRST_MILLIS = 1_000;
-    private static final long RETRY_LAST_MILLIS = 15_000;
-
     /** About the JSON of an instance without its id and metadata. */
     private static final int INSTANCE_BYTES = 300;
 
@@ -56,7 +53,12 @@ final class ServiceExport {
 
     private record Rejection(Instance copy, Refusal refusal, long untilMillis) {}
 
-    private record Failure(Refusal refusal, long sinceMillis, long atMillis, long delayMillis) {}
+    private record Failure(Refusal refusal, long sinceMillis, long atMillis, int count) {
+
+        long retryMillis() {
+            return atMillis + Backoff.millis(count, refusal.reason() != Reason.FAILED);
+        }
+    }
 
     /** A write that awaits its answer. {@code tried} are the first of the {@code untried} copies. */
     private record Attempt(Map<InstanceKey, Instance> batch, List<Instance> tried, List<Instance> untried) {}
@@ -88,7 +90,7 @@ final class ServiceExport {
         Map<InstanceKey, Instance> now = new HashMap<>();
         copies.forEach(copy -> now.put(copy.key(), copy));
         if (failure != null && !now.equals(wanted)) {
-            failure = new Failure(failure.refusal(), failure.sinceMillis(), failure.atMillis(), RETRY_FIRST_MILLIS);
+            failure = new Failure(failure.refusal(), failure.sinceMillis(), failure.atMillis(), 1);
         }
         wanted = now;
     }
@@ -99,8 +101,8 @@ final class ServiceExport {
         if (attempt != null) {
             return null;
         }
-        if (failure != null && nowMillis < failure.atMillis() + failure.delayMillis()) {
-            dueMillis = failure.atMillis() + failure.delayMillis();
+        if (failure != null && nowMillis < failure.retryMillis()) {
+            dueMillis = failure.retryMillis();
             return null;
         }
         rejected.values()
@@ -219,12 +221,8 @@ final class ServiceExport {
     private void fail(Reason reason, String message, long nowMillis) {
         Refusal refusal = new Refusal(service, null, true, reason, message);
         failure = failure == null
-                ? new Failure(refusal, nowMillis, nowMillis, RETRY_FIRST_MILLIS)
-                : new Failure(
-                        refusal,
-                        failure.sinceMillis(),
-                        nowMillis,
-                        Math.min(RETRY_LAST_MILLIS, 2 * failure.delayMillis()));
+                ? new Failure(refusal, nowMillis, nowMillis, 1)
+                : new Failure(refusal, failure.sinceMillis(), nowMillis, failure.count() + 1);
     }
 
     private Attempt end() {

@@ -7,8 +7,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Times are monotonic. <b>Threading</b>: one thread.
  */
 final class ServiceImport {
+
+    /** Beyond this, a further sharp drop is believed. */
+    private static final int RETAINED_MAX = 10_000;
 
     private record Retained(Instance copy, long sinceMillis, long untilMillis) {}
 
@@ -49,7 +54,7 @@ final class ServiceImport {
         List<Instance> lost = listed.values().stream()
                 .filter(copy -> !now.containsKey(copy.key()))
                 .toList();
-        if (guard != null && guard.isSharpDrop(lost.size(), listed.size())) {
+        if (guard != null && guard.isSharpDrop(lost.size(), listed.size()) && retained.size() < RETAINED_MAX) {
             lost.forEach(copy -> retained.put(copy.key(), new Retained(copy, nowMillis, nowMillis + settleMillis)));
         }
         listed = now;
@@ -74,9 +79,13 @@ final class ServiceImport {
         return !retained.isEmpty() && retained.values().removeIf(each -> each.untilMillis() <= nowMillis);
     }
 
-    /** Drops all retained copies; returns whether there were any. */
-    boolean release() {
-        return expire(Long.MAX_VALUE);
+    /**
+     * Drops the retained copies that are not among those of a member that knows better; returns whether there were any.
+     * The others stay, because that member may be the next to fail.
+     */
+    boolean retainOnly(List<Instance> confirmed) {
+        Set<Instance> kept = confirmed.stream().map(Copies::withoutService).collect(Collectors.toSet());
+        return retained.values().removeIf(each -> !kept.contains(each.copy()));
     }
 
     /** Returns the copies in the order of their keys, so that an unchanged list causes no write. */

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
@@ -131,9 +132,9 @@ final class ServiceMirror implements RemoteList.Listener {
         wake();
     }
 
-    /** Drops the retained imports, because another member knows better. */
-    void release() {
-        if (imports.release()) {
+    /** See {@link ServiceImport#retainOnly}. */
+    void retainOnly(Function<ServiceKey, List<Instance>> confirmed) {
+        if (imports.retained() > 0 && imports.retainOnly(confirmed.apply(key))) {
             importsChanged = true;
             wake();
         }

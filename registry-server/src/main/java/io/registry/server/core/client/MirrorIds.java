@@ -42,6 +42,11 @@ public final class MirrorIds {
         return client.value().contains(ADDRESS) && !HeartbeatIds.isBeat(client);
     }
 
+    /** Returns whether a client id is that of one member's imports from a source. */
+    public static boolean isImports(ClientId client, String source, NodeId member) {
+        return client.value().startsWith(member.value() + ".") && isImports(client, source);
+    }
+
     /** Returns whether a client id is that of any member's imports from a source. */
     public static boolean isImports(ClientId client, String source) {
         return client.value().endsWith(ADDRESS + source) && !HeartbeatIds.isBeat(client);

@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -139,15 +138,13 @@ public final class ServiceView {
         return state.drains().covers(shown) ? shown.with(shown.weight(), false, shown.metadata()) : shown;
     }
 
-    /** Returns the ephemeral instances that some clients publish, without the copies of a mirror. */
-    public Set<InstanceKey> originalsOf(Predicate<ClientId> clients) {
+    /** Returns the ephemeral instances that some clients publish, as they were registered. */
+    public List<Instance> publishedBy(Predicate<ClientId> clients) {
         return state.publications().entrySet().stream()
                 .filter(each -> clients.test(each.getKey()))
                 .flatMap(each -> each.getValue().publication().instances().stream())
                 .map(InstanceBytes::instance)
-                .filter(instance -> !MirrorIds.isCopy(instance))
-                .map(Instance::key)
-                .collect(Collectors.toSet());
+                .toList();
     }
 
     /** Returns the number of instances, including disabled ones. */
