@@ -1,0 +1,311 @@
+package io.registry.server.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.api.model.Instance;
+import io.registry.api.model.ServiceKey;
+import io.registry.client.server.ServerAddress;
+import io.registry.proto.payload.HostList;
+import io.registry.proto.payload.WireService;
+import io.registry.server.core.command.ImportOperator;
+import io.registry.server.core.service.MassLossConfig;
+import io.registry.server.mirror.MirrorConfig.Direction;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** One namespace between two sides whose answers the test gives by hand, in any order. */
+class NamespaceMirrorTest {
+
+    private static final ServiceKey ORDERS = new ServiceKey("public", "G", "orders");
+    private static final Instance OURS = Instance.of("10.0.1.1", 80);
+    private static final Instance FIRST = Instance.of("10.0.2.1", 80);
+    private static final Instance SECOND = Instance.of("10.0.2.2", 80);
+    private static final Duration SETTLE = Duration.ofSeconds(5);
+    private static final int LIST_BYTES_MAX = 1_000;
+
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final Here here = new Here();
+    private final There there = new There();
+    private NamespaceMirror mirror = mirror(Direction.BOTH);
+    private long nowMillis;
+
+    @Test
+    void aResponseDoesNotReplaceAPushThatOvertookIt() {
+        connect();
+
+        push(list(false, FIRST, SECOND));
+        answer(list(false, FIRST));
+
+        assertThat(here.imported).isEqualTo(copies(FIRST, SECOND));
+    }
+
+    @Test
+    void theHealthOfAProtectedListIsAskedForAndALateAnswerIsIgnored() {
+        connect();
+
+        answer(list(true, FIRST, SECOND));
+        assertThat(here.imported).isEmpty();
+        answer(list(false, FIRST));
+        assertThat(here.imported).isEqualTo(copies(FIRST, SECOND.withHealthy(false)));
+
+        push(list(true, FIRST));
+        push(list(false, SECOND));
+        push(list(true, SECOND));
+        answer(list(false, FIRST));
+        assertThat(here.imported).isEqualTo(copies(SECOND));
+    }
+
+    @Test
+    void itIsCurrentOnlyOnceEveryListHasComeAndSettled() {
+        connect();
+        there.asked.remove().failed().accept(new RegistryException(ErrorCode.NOT_READY, "starting"));
+
+        pass(SETTLE.multipliedBy(2));
+        assertThat(mirror.isCurrent()).isFalse();
+        answer(list(false, FIRST));
+        pass(SETTLE.minusSeconds(1));
+        assertThat(mirror.isCurrent()).isFalse();
+        pass(Duration.ofSeconds(2));
+        assertThat(mirror.isCurrent()).isTrue();
+
+        nowMillis += Duration.ofMinutes(1).toMillis();
+        mirror.tick();
+        assertThat(mirror.isCurrent()).as("without a list of services").isFalse();
+    }
+
+    @Test
+    void aServiceThatARestartedSideDoesNotListYetKeepsItsCopiesUntilSettled() {
+        connect();
+        answer(list(false, FIRST));
+
+        mirror.lost();
+        there.services = Set.of();
+        connect();
+        answer(list(false));
+
+        pass(SETTLE.minusSeconds(1));
+        assertThat(here.imported).isEqualTo(copies(FIRST));
+        pass(Duration.ofSeconds(3));
+        assertThat(here.imported).isEmpty();
+        assertThat(there.subscribed).isFalse();
+        assertThat(mirror.isUnused()).isTrue();
+    }
+
+    @Test
+    void exportsAreWrittenOnceForEachConnectionWhateverComesBack() {
+        here.registered = List.of(OURS);
+        connect();
+        answer(list(false, copies(OURS).get(0).with(7, true, Map.of())));
+
+        pass(Duration.ofMinutes(10));
+        assertThat(there.written).containsExactly(copies(OURS));
+        assertThat(here.writes).isZero();
+
+        mirror.lost();
+        connect();
+        assertThat(there.written).containsExactly(copies(OURS), copies(OURS));
+    }
+
+    @Test
+    void anAddressOfBothSidesIsWithdrawnThereUntilItsProviderHasLeft() {
+        here.registered = List.of(OURS);
+        connect();
+        answer(list(false, OURS));
+
+        pass(Overlap.ALLOWED.plusSeconds(1));
+        push(list(false, OURS.withHealthy(false)));
+
+        assertThat(there.written).containsExactly(copies(OURS), List.of(), copies(OURS));
+    }
+
+    @Test
+    void importingAloneWritesNothingThere() {
+        mirror = mirror(Direction.IMPORT);
+        here.registered = List.of(OURS);
+
+        connect();
+        answer(list(false, FIRST));
+
+        assertThat(here.imported).isEqualTo(copies(FIRST));
+        assertThat(there.written).isEmpty();
+    }
+
+    @Test
+    void exportingAloneWritesNothingHere() {
+        mirror = mirror(Direction.EXPORT);
+        here.registered = List.of(OURS);
+
+        connect();
+        answer(list(false, FIRST));
+
+        assertThat(here.imported).isEmpty();
+        assertThat(there.written).containsExactly(copies(OURS));
+    }
+
+    @Test
+    void aListBeyondTheBoundIsReportedAndCountsAsACut() {
+        connect();
+        answer(list(false, FIRST));
+
+        push(list(false, Collections.nCopies(LIST_BYTES_MAX, SECOND).toArray(Instance[]::new)));
+
+        List<MirrorStatus.Refusal> refusals = new ArrayList<>();
+        assertThat(mirror.status("", "", refusals::add).retainedInstances()).isEqualTo(1);
+        assertThat(refusals).extracting(MirrorStatus.Refusal::reason).containsExactly(MirrorStatus.Reason.LIMIT);
+        assertThat(here.imported).isEqualTo(copies(FIRST));
+    }
+
+    private NamespaceMirror mirror(Direction direction) {
+        MirrorConfig config = new MirrorConfig(
+                List.of(ServerAddress.parse("127.0.0.1")),
+                "",
+                "",
+                List.of(),
+                direction,
+                Duration.ofMinutes(5),
+                SETTLE,
+                SETTLE,
+                "/nacos",
+                1000,
+                null);
+        Totals totals = new Totals(LIST_BYTES_MAX);
+        return new NamespaceMirror(
+                "public",
+                new NamespaceMirror.Shared(
+                        config, MassLossConfig.defaults(), here, totals, () -> nowMillis, () -> nowMillis, tasks::add),
+                there);
+    }
+
+    private void connect() {
+        mirror.connected();
+        mirror.listed(there.services);
+        mirror.changedHere(ORDERS);
+        run();
+    }
+
+    private void push(WireService list) {
+        mirror.pushed(ORDERS, list);
+        run();
+    }
+
+    private void answer(WireService list) {
+        there.asked.remove().list().accept(list);
+        run();
+    }
+
+    private void pass(Duration time) {
+        for (long end = nowMillis + time.toMillis(); nowMillis < end; ) {
+            nowMillis += 500;
+            mirror.listed(there.services);
+            mirror.tick();
+            run();
+        }
+    }
+
+    private void run() {
+        while (!tasks.isEmpty()) {
+            tasks.remove().run();
+        }
+    }
+
+    private static List<Instance> copies(Instance... originals) {
+        return Copies.of(ORDERS, List.of(originals));
+    }
+
+    private static WireService list(boolean atThreshold, Instance... hosts) {
+        int[] lengths = new int[hosts.length];
+        Arrays.fill(lengths, 100);
+        HostList all = new HostList(List.of(hosts), new long[hosts.length], lengths);
+        return new WireService(ORDERS.name(), ORDERS.group(), "", all, 0, 0, atThreshold, false);
+    }
+
+    private final class Here implements Local {
+
+        List<Instance> registered = List.of();
+        List<Instance> imported = List.of();
+        int writes;
+
+        @Override
+        public boolean hasInstances(ServiceKey service) {
+            return !registered.isEmpty() || !imported.isEmpty();
+        }
+
+        @Override
+        public List<Instance> exports(ServiceKey service) {
+            return Copies.of(service, registered);
+        }
+
+        @Override
+        public void publish(
+                String source,
+                ServiceKey service,
+                List<Instance> copies,
+                Consumer<ImportOperator.Imported> done,
+                Consumer<RegistryException> failed) {
+            writes++;
+            imported = copies;
+            tasks.add(() -> done.accept(new ImportOperator.Imported(copies.size(), Map.of(), null)));
+            tasks.add(() -> mirror.changedHere(service));
+        }
+    }
+
+    private record Asked(Consumer<WireService> list, Consumer<RegistryException> failed) {}
+
+    private final class There implements Remote {
+
+        final Queue<Asked> asked = new ArrayDeque<>();
+        final List<List<Instance>> written = new ArrayList<>();
+        Set<ServiceKey> services = Set.of(ORDERS);
+        boolean subscribed;
+
+        @Override
+        public boolean hasRoom() {
+            return true;
+        }
+
+        @Override
+        public boolean guardsLosses() {
+            return false;
+        }
+
+        @Override
+        public void subscribe(ServiceKey service, Consumer<WireService> list, Consumer<RegistryException> failed) {
+            subscribed = true;
+            asked.add(new Asked(list, failed));
+        }
+
+        @Override
+        public void unsubscribe(ServiceKey service, Runnable done, Consumer<RegistryException> failed) {
+            subscribed = false;
+            tasks.add(done);
+        }
+
+        @Override
+        public void healthy(ServiceKey service, Consumer<WireService> list, Consumer<RegistryException> failed) {
+            asked.add(new Asked(list, failed));
+        }
+
+        @Override
+        public void write(
+                ServiceKey service, ServiceExport.Write write, Runnable done, Consumer<RegistryException> failed) {
+            written.add(write.batch());
+            tasks.add(done);
+        }
+
+        @Override
+        public void reconnect(String cause) {
+            throw new AssertionError(cause);
+        }
+    }
+}
