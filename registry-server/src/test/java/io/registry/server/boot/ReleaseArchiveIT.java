@@ -2,6 +2,8 @@ package io.registry.server.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.Ports;
+import io.registry.server.testkit.Program;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -101,7 +103,7 @@ class ReleaseArchiveIT {
     }
 
     @Test
-    void itServesWithItsSettingsFromAnyDirectoryAndAlsoWithABrokenClassArchive() throws IOException {
+    void itServesWithItsSettingsFromAnyDirectoryAndAlsoWithABrokenClassArchive() throws Exception {
         Files.writeString(
                 unpacked("config/application.properties"), "logging.file.name=home.log\n", StandardOpenOption.APPEND);
 
@@ -111,6 +113,7 @@ class ReleaseArchiveIT {
             assertThat(classes).startsWith(BUILT_CLASSES);
             assertThat(unpacked("home.log")).isRegularFile();
             assertThat(server.log()).doesNotContain("[error]", "[warning]", "not used: REGISTRY_CLASS_CACHE");
+            assertThat(threadsOf(server)).contains("registry-loop").noneMatch(name -> name.startsWith("registry-dns"));
         }
 
         Path caches = directory.resolve("caches");
@@ -118,16 +121,39 @@ class ReleaseArchiveIT {
         Files.createDirectories(broken);
         Files.createSymbolicLink(broken.resolve("app"), classes.resolveSibling("app"));
         Files.write(broken.resolve("classes.aot"), new byte[100]);
-        try (TestServer server = serve(caches)) {
+        int dnsPort = Ports.free();
+        try (TestServer server = serve(caches, "--registry.dns.port=" + dnsPort)) {
             assertThat(classArchiveOf(server)).isEqualTo(broken.resolve("classes.aot"));
+            assertDigResolves(server, dnsPort);
         }
     }
 
-    private static TestServer serve(Path caches) {
-        return TestServer.forkBy(List.of(
-                "env",
-                "REGISTRY_CLASS_CACHE=" + caches,
-                unpacked("bin/registry").toString()));
+    private static void assertDigResolves(TestServer server, int dnsPort) throws IOException, InterruptedException {
+        Program dig = Program.assume("dig");
+        String instance = "/v1/ns/instance?serviceName=orders&ip=127.0.0.7&port=8080&ephemeral=false";
+        assertThat(run("curl", "-sS", "-X", "POST", server.url(instance).toString()))
+                .isEqualTo("ok");
+        String options = "-r @127.0.0.1 -p " + dnsPort + " +short +timeout=30 orders.registry.internal ";
+
+        assertThat(dig.output((options + "A").split(" "))).isEqualTo("127.0.0.7");
+        assertThat(dig.output((options + "SRV +tcp").split(" ")))
+                .isEqualTo("0 1 8080 7f000007.addr.registry.internal.");
+    }
+
+    private static List<String> threadsOf(TestServer server) throws IOException, InterruptedException {
+        // A thread may end between the listing and the reading.
+        return run("sh", "-c", "cat /proc/" + server.pid() + "/task/*/comm 2>/dev/null; true")
+                .lines()
+                .toList();
+    }
+
+    private static TestServer serve(Path caches, String... options) {
+        return TestServer.forkBy(
+                List.of(
+                        "env",
+                        "REGISTRY_CLASS_CACHE=" + caches,
+                        unpacked("bin/registry").toString()),
+                options);
     }
 
     private static Path classArchiveOf(TestServer server) throws IOException {
