@@ -109,6 +109,10 @@ class BoundsIT {
         rows.put("Change streams", shownBy("HttpCapacityTest"));
         rows.put("Unsent datagrams", shownBy("SenderTest"));
         rows.put("Unacknowledged datagrams", shownBy("UnacknowledgedTest"));
+        rows.put("DNS query", shownBy("DnsPortsTest"));
+        rows.put("DNS reply", shownBy("RepliesTest"));
+        rows.put("DNS connections", shownBy("DnsPortsTest"));
+        rows.put("Unread DNS replies", shownBy("DnsPortsTest"));
         rows.put("Queued commands", shownBy("OverloadTest"));
         rows.put("Names", shownBy("FormatCheckTest"));
         rows.put("Services", shownBy("NodeLimitsWireTest"));
