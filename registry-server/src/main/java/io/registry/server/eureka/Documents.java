@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The encoded responses of one snapshot, which all callers with the same question and the same rights share. Together
- * they take no more than the largest list may; a response that does not fit is encoded for each call.
+ * they take about as much as the largest list may. A response that does not fit displaces all others, so that rare
+ * questions cannot keep out the frequent ones.
  *
  * <p><b>Threading</b>: any thread. The lock lets one caller encode while the others wait for the result.
  */
@@ -91,10 +92,12 @@ final class Documents {
                 + 2L * key.question().length()
                 + (long) HIDDEN_BYTES * key.hidden().size()
                 + (document.response() == null ? 0 : document.response().length());
-        if (bytes.get() + size <= limit.bytesMax()) {
-            bytes.addAndGet(size);
-            documents.put(key, document);
+        if (bytes.get() + size > limit.bytesMax()) {
+            documents.clear();
+            bytes.set(0);
         }
+        bytes.addAndGet(size);
+        documents.put(key, document);
     }
 
     private void acquire() {

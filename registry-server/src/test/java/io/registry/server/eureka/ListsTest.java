@@ -150,8 +150,10 @@ class ListsTest {
         for (int vip = 0; vip < 50; vip++) {
             small.get("/vips/" + vip);
         }
-        assertThat(rows(small.get("/apps"), "instanceId")).hasSize(5);
         assertThat(small.cachedBytes()).isLessThanOrEqualTo(3_700);
+        assertThat(rows(small.get("/apps"), "instanceId")).hasSize(5);
+        assertThat(small.send("GET", "/apps", EurekaMember.JSON, ""))
+                .isSameAs(small.send("GET", "/apps", EurekaMember.JSON, ""));
     }
 
     private void register(String name, Instance instance) {
