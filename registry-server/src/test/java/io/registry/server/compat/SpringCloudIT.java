@@ -26,58 +26,11 @@ class SpringCloudIT {
 
     private static final Duration SOON = Duration.ofSeconds(15);
 
-    /** A release, with the Spring Boot and Spring Cloud it was built for. */
-    @SuppressWarnings("InlineFormatString")
-    private static final String DEPENDENCIES = """
-              <dependencyManagement>
-                <dependencies>
-                  <dependency>
-                    <groupId>org.springframework.boot</groupId>
-                    <artifactId>spring-boot-dependencies</artifactId>
-                    <version>%s</version>
-                    <type>pom</type>
-                    <scope>import</scope>
-                  </dependency>
-                  <dependency>
-                    <groupId>org.springframework.cloud</groupId>
-                    <artifactId>spring-cloud-dependencies</artifactId>
-                    <version>%s</version>
-                    <type>pom</type>
-                    <scope>import</scope>
-                  </dependency>
-                  <dependency>
-                    <groupId>com.alibaba.cloud</groupId>
-                    <artifactId>spring-cloud-alibaba-dependencies</artifactId>
-                    <version>%s</version>
-                    <type>pom</type>
-                    <scope>import</scope>
-                  </dependency>
-                </dependencies>
-              </dependencyManagement>
-              <dependencies>
-                <dependency>
-                  <groupId>org.springframework.boot</groupId>
-                  <artifactId>spring-boot-starter-web</artifactId>
-                </dependency>
-                <dependency>
-                  <groupId>org.springframework.cloud</groupId>
-                  <artifactId>spring-cloud-starter-loadbalancer</artifactId>
-                </dependency>
-                <dependency>
-                  <groupId>com.alibaba.cloud</groupId>
-                  <artifactId>spring-cloud-starter-alibaba-nacos-discovery</artifactId>
-                </dependency>
-                <dependency>
-                  <groupId>com.alibaba.cloud</groupId>
-                  <artifactId>spring-cloud-starter-alibaba-nacos-config</artifactId>
-                </dependency>
-              </dependencies>
-            """;
-
     private final ForeignApplication application;
 
     SpringCloudIT(String boot, String cloud, String alibaba) {
-        application = ForeignApplication.compile("spring", alibaba, DEPENDENCIES.formatted(boot, cloud, alibaba));
+        application = new SpringRelease(boot, cloud, alibaba)
+                .compile("spring", "com.alibaba.cloud:spring-cloud-starter-alibaba-nacos-config");
     }
 
     @Test

@@ -1,0 +1,32 @@
+package io.registry.server.compat;
+
+/** A release of Spring Cloud Alibaba, with the Spring Boot and Spring Cloud that it was built for. */
+record SpringRelease(String boot, String cloud, String alibaba) {
+
+    /** Compiles a web application that has a load balancer, Nacos's discovery and one more {@code group:starter}. */
+    ForeignApplication compile(String sources, String starter) {
+        return ForeignApplication.compile(
+                sources,
+                alibaba,
+                "<dependencyManagement><dependencies>\n"
+                        + bom("org.springframework.boot:spring-boot-dependencies", boot)
+                        + bom("org.springframework.cloud:spring-cloud-dependencies", cloud)
+                        + bom("com.alibaba.cloud:spring-cloud-alibaba-dependencies", alibaba)
+                        + "</dependencies></dependencyManagement><dependencies>\n"
+                        + dependency("org.springframework.boot:spring-boot-starter-web", "")
+                        + dependency("org.springframework.cloud:spring-cloud-starter-loadbalancer", "")
+                        + dependency("com.alibaba.cloud:spring-cloud-starter-alibaba-nacos-discovery", "")
+                        + dependency(starter, "")
+                        + "</dependencies>");
+    }
+
+    private static String bom(String name, String version) {
+        return dependency(name, "<version>" + version + "</version><type>pom</type><scope>import</scope>");
+    }
+
+    private static String dependency(String name, String more) {
+        String[] parts = name.split(":", 2);
+        return "<dependency><groupId>%s</groupId><artifactId>%s</artifactId>%s</dependency>\n"
+                .formatted(parts[0], parts[1], more);
+    }
+}
