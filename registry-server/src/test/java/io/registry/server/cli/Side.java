@@ -40,6 +40,11 @@ record Side(String address, String password, RemoteServer server) {
         try {
             return server.call(call);
         } catch (RemoteException | InterruptedException e) {
+            // These calls confirm a write with the text "ok".
+            if (call.path().startsWith("v1/ns/")
+                    && String.valueOf(e.getMessage()).endsWith("other than JSON")) {
+                return MissingNode.getInstance();
+            }
             throw new AssertionError(e.getMessage(), e);
         }
     }
@@ -89,7 +94,7 @@ record Side(String address, String password, RemoteServer server) {
         return to(method, "ns/" + what, "admin/ns/" + what)
                 .with("namespaceId", namespace)
                 .with("groupName", GROUP)
-                .with("serviceName", service);
+                .with("serviceName", server.speaksV3() ? service : GROUP + "@@" + service);
     }
 
     Call instance(String method, String namespace, String service, String ip) {

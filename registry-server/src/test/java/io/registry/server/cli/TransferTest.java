@@ -174,8 +174,17 @@ class TransferTest {
                 .hasMessageContaining("status 403");
         here.server().loggedIn(other, "somebody else's");
 
+        for (String action : List.of("POST /v3/auth/user/hash", "GET /v3/auth/user/hash/list")) {
+            Await.until("audit of " + action, WAIT, () -> audit().contains(action));
+        }
+        assertThat(audit()).doesNotContain("$2a$");
+
         importing("--only=users --overwrite").ends(0);
         here.server().loggedIn(other, "the old one");
+    }
+
+    private String audit() {
+        return here.call(Call.get("v3/admin/core/ops/flight")).toString();
     }
 
     private boolean binds(String user) {
@@ -307,8 +316,7 @@ class TransferTest {
         importing(namespace, "--history").ends(0);
 
         Map<String, String> key = Map.of("namespaceId", namespace, "groupName", Side.GROUP, "dataId", "a");
-        JsonNode versions =
-                here.call(Call.get("v3/admin/cs/history/list").with(key)).path("pageItems");
+        JsonNode versions = versions(here, namespace, "a");
         assertThat(versions)
                 .extracting(row -> Json.text(row, "opType").strip(), row -> Json.text(row, "srcUser"))
                 .containsExactly(tuple("U", "nacos"), tuple("I", "nacos"), tuple("D", "nacos"), tuple("I", "nacos"));
@@ -461,16 +469,26 @@ class TransferTest {
         assertEqual(namespace, here);
 
         try (TestServer third = TestServer.start()) {
-            String line = "import --only=entries,services --namespaces=" + namespace + " --from=" + there.address()
-                    + " --server=" + third.address();
+            String line = "import --history --only=entries,services --namespaces=" + namespace + " --from="
+                    + there.address() + " --server=" + third.address();
             for (String progress : List.of("copying entries: 2000 of", "copying persistent instances: 8000 of")) {
                 try (TransferRun run = new TransferRun(line, there.password())) {
                     run.awaitOutput(progress);
                 }
             }
             assertThat(new TransferRun(line, there.password()).ends(0)).contains("the target has 25502 of 25502 items");
-            assertEqual(namespace, Side.of(third));
+            Side repeated = Side.of(third);
+            assertEqual(namespace, repeated);
+            inParallel(
+                    5_000,
+                    i -> assertThat(versions(repeated, namespace, "e" + i)).hasSize(1));
         }
+    }
+
+    private static JsonNode versions(Side side, String namespace, String dataId) {
+        return side.call(Call.get("v3/admin/cs/history/list")
+                        .with(Map.of("namespaceId", namespace, "groupName", Side.GROUP, "dataId", dataId)))
+                .path("pageItems");
     }
 
     /** One service has a quarter of the instances. */
