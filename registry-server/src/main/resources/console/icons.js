@@ -10,6 +10,7 @@ const PATHS = {
   history: `${RING}M12 7v5l3 2`,
   configuration: 'M6 3h8l5 5v13H6zM14 3v5h5M10 13h5M10 17h5',
   cluster: 'M9 3h6v6H9zM3 15h6v6H3zM15 15h6v6h-6zM10 9l-3 6M14 9l3 6M9 18h6',
+  mirror: 'M12 3v18M8 7l-5 10h5zM16 7l5 10h-5z',
   access: 'M5 11h14v10H5zM8 11V7a4 4 0 0 1 8 0v4M12 15v2',
   namespace: 'M3 5h6l2 3h10v11H3z',
   user: 'M8 8a4 4 0 1 0 8 0 4 4 0 1 0-8 0M5 21a7 6 0 0 1 14 0',

@@ -1,6 +1,7 @@
 // The ways between screens: the menu and the selector of the namespace. Both offer only what the user may open.
 import {icon} from './icons.js';
 import {html, nothing, repeat} from './lit.js';
+import {once} from './live.js';
 import {namespaces} from './namespaces.js';
 import {mayOpen} from './rights.js';
 import {chosenNamespace, here, link, route} from './route.js';
@@ -14,6 +15,7 @@ const MENU = /** @type {const} */ ([
   'consumers',
   'configuration',
   'history',
+  'mirror',
   'cluster',
   'access',
 ]);
@@ -51,7 +53,8 @@ export function home() {
 
 /** @param {string} screen */
 export function menuItems(screen) {
-  return MENU.map(name => {
+  const mirrors = once('admin/core/state/features').data?.mirror;
+  return MENU.filter(name => name !== 'mirror' || mirrors).map(name => {
     const target = entrance(name);
     const current = name === section(screen) ? 'page' : nothing;
     return target && html`<a href=${target} aria-current=${current}>${icon(name)}${t(name)}</a>`;

@@ -72,6 +72,8 @@ export function mayOpen(target) {
     case 'consumers':
     case 'history':
       return may('discover', 'services', serviceName ? {namespaceId: one, groupName, serviceName} : {namespaceId});
+    case 'mirror':
+      return may('discover', 'services', {namespaceId});
     case 'configuration':
       return seesAny('configuration', one);
     case 'entry':

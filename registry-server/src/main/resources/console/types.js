@@ -44,6 +44,7 @@
  *   'admin/ns/history/service': {complete: boolean,
  *     instances: Page<{ip: string, port: number, clusterName: string, clientId: string, healthy?: boolean}>},
  *   'admin/core/state/summary': Figures & {members: Member[], activity: Activity},
+ *   'admin/core/state/features': {mirror: boolean},
  *   'admin/core/state/problems': Problem[],
  *   'admin/core/cluster/distro/service/verify': {equal: boolean, differences: number,
  *     members: {address: string, records?: number, reason?: string}[]},
@@ -55,7 +56,7 @@
  *   'auth/permission/list': Page<{role: string, resource: string, action: string}>,
  *   'auth/key': {id: string, createdAt: number, validUntil: number}[],
  * } & import('./types/naming.js').Responses & import('./types/entry.js').Responses
- *   & import('./types/entries.js').Responses} Responses
+ *   & import('./types/entries.js').Responses & import('./types/mirror.js').Responses} Responses
  */
 
 export {};

@@ -3,6 +3,7 @@ import events from './en/events.js';
 import naming from './en/naming.js';
 import entry from './en/entry.js';
 import entries from './en/entries.js';
+import mirror from './en/mirror.js';
 
 const texts = {
   // Frame
@@ -228,6 +229,7 @@ const texts = {
   ...naming,
   ...entry,
   ...entries,
+  ...mirror,
 };
 
 export default texts;

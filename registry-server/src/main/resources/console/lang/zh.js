@@ -3,6 +3,7 @@ import events from './zh/events.js';
 import naming from './zh/naming.js';
 import entry from './zh/entry.js';
 import entries from './zh/entries.js';
+import mirror from './zh/mirror.js';
 
 /** @type {import('../text.js').Texts} */
 const texts = {
@@ -221,6 +222,7 @@ const texts = {
   ...naming,
   ...entry,
   ...entries,
+  ...mirror,
 };
 
 export default texts;

@@ -86,10 +86,12 @@ function subject(event, members) {
 }
 
 /** @param {HistoryEvent} event */
-function cause({kind, cause = '', count}) {
+function cause({kind, cause = '', count, clientId = ''}) {
   const run = /^incarnation (\d+)$/.exec(cause)?.[1];
   let text = kind === 'operated' ? callName(cause) : term('cause', cause);
   if (run) text = kind === 'stopped' ? t('orderlyStop') : run === '1' ? t('firstStart') : t('restart', Number(run) - 1);
+  // The id of a member's imports; that of an HTTP client has a #.
+  if (/^[^#]+_mirror_\w+$/.test(clientId)) text = `${text} (${t('mirror')})`;
   return html`<span title=${kind === 'operated' ? cause : nothing}>${text}${count ? ` ×${count}` : ''}</span>`;
 }
 

@@ -7,7 +7,7 @@ import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {link} from '../route.js';
 import {t, term, time} from '../text.js';
-import {addressLink, badge, button, notice, pager, permission, serviceLink, table, textLink} from '../ui.js';
+import {addressLink, badge, button, icon, notice, pager, permission, serviceLink, table, textLink} from '../ui.js';
 import {checkReason} from './checks.js';
 import {editedMetadata, metadata, metadataField, metadataParam} from './metadata.js';
 import {adjust, disable, enable, weightField} from './overrides.js';
@@ -48,9 +48,12 @@ export function instanceTable(page, {withService = false, checks = [], empty}) {
 const isPersistent = row => Boolean(row.clientId?.endsWith('#false'));
 
 /** @param {Instance} row */
-function client({clientId}) {
+function client({clientId, source}) {
+  // Every member has a client that holds all copies, so its page would say nothing about this one.
+  if (source === 'mirror')
+    return html`<small class="client" title=${t('mirroredInstance')}>${icon('mirror')} ${t('mirrored')}</small>`;
   if (!clientId) return nothing;
-  const kind = term('client', clientId.split('#')[1] ?? 'gRPC');
+  const kind = term('client', source ?? clientId.split('#')[1] ?? 'gRPC');
   return html`<small class="client">${textLink(kind, link('address', {clientId}))}</small>`;
 }
 
@@ -59,6 +62,7 @@ function why(row, checks) {
   if (row.atMillis) return `${term('cause', row.cause)}, ${time(row.atMillis)}`;
   if (row.state === 'disabled') return t(row.registered?.enabled === false ? 'byClient' : 'byOperator');
   if (row.state !== 'unhealthy') return nothing;
+  if (row.source === 'mirror') return t('onOtherSide');
   if (!isPersistent(row)) return t(row.clientId?.endsWith('#true') ? 'noHeartbeat' : 'byClient');
   const last = checks.find(each => each.ip === row.ip && each.port === row.port)?.last;
   const details = link('service', {...row.service, tab: 'checks', search: `${row.ip}:${row.port}`});

@@ -10,7 +10,7 @@ import {addressLink, button, failed, notice, pager, permission, table} from '../
 import {editedMetadata, metadata, metadataField, metadataParam} from './metadata.js';
 
 /**
- * @typedef {{service: Service, ip?: string, port?: number, clusterName?: string}} Place
+ * @typedef {{service: Service, ip?: string, port?: number, clusterName?: string, source?: string}} Place
  * @typedef {Record<string, Override | undefined>} Layers By scope.
  */
 
@@ -57,6 +57,7 @@ async function proposeOverrides(place, plan) {
   const present = scope => patchParams(layers[scope]);
   propose({
     ...action,
+    effect: values => [action.effect(values), place.source === 'mirror' ? notice('warn', t('onlyThisSide')) : nothing],
     subject: [place.service.serviceName, place.ip && `${place.ip}:${place.port}`].join(' '),
     need: permission('operate', place.service),
     calls: values =>

@@ -63,6 +63,9 @@ function sentences({reason, subject, text, advice, values = {}}) {
 function target({kind, subject}) {
   const [namespaceId, groupName, serviceName] = subject.split('@@');
   if (kind === 'subscriber-behind') return link('consumers', {behind: true, namespaceId: ''});
+  if (kind.startsWith('mirror-'))
+    return link('mirror', {namespaceId: serviceName ? namespaceId : '', search: serviceName});
+  if (kind === 'dns-clash') return link('services', {namespaceId: ''});
   if (kind === 'refused') return link('access');
   return serviceName ? link('service', {namespaceId, groupName, serviceName}) : link('cluster');
 }

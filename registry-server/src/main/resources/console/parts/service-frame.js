@@ -1,7 +1,7 @@
 // What the screens of a service have in common.
 /** @import {Service} from '../types.js' */
 /** @import {ServiceRow} from '../types/naming.js' */
-import {html} from '../lit.js';
+import {html, nothing} from '../lit.js';
 import {namespaceName} from '../namespaces.js';
 import {link} from '../route.js';
 import {t, term} from '../text.js';
@@ -27,8 +27,12 @@ export const serviceHealth = row =>
 
 export const noServiceChosen = () => heading(t('service'), t('noRows'), linkButton(t('services'), link('services')));
 
-/** @param {Service} service @param {ServiceRow | undefined} summary @param {string} [tab] None for the instances. */
-export function serviceHeading(service, summary, tab) {
+/**
+ * @param {Service} service @param {{summary: ServiceRow, dnsName?: string} | undefined} detail
+ * @param {string} [tab] None for the instances.
+ */
+export function serviceHeading(service, detail, tab) {
+  const {summary, dnsName} = detail ?? {};
   /** @param {string} [tab] */
   const to = tab => (tab === 'graph' ? link('graph', service) : link('service', {...service, tab}));
   /** @type {[string, string][]} */
@@ -41,7 +45,9 @@ export function serviceHeading(service, summary, tab) {
   return [
     heading(
       service.serviceName,
-      summary && html`${serviceState(summary)} ${t(summary.ephemeral ? 'ephemeral' : 'persistent')}`,
+      summary &&
+        html`${serviceState(summary)}
+        ${t(summary.ephemeral ? 'ephemeral' : 'persistent')}${dnsName ? html`<span class="dns">${t('dnsName')} <code>${dnsName}</code></span>` : nothing}`,
       [
         linkButton([icon('consumers'), t('consumers')], link('consumers', service)),
         linkButton([icon('history'), t('history')], link('history', service)),

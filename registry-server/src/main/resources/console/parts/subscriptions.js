@@ -1,7 +1,7 @@
 // The table of consumers.
 /** @import {Consumer} from '../types/naming.js' */
 import {html} from '../lit.js';
-import {t} from '../text.js';
+import {t, term} from '../text.js';
 import {addressLink, badge, serviceLink, table} from '../ui.js';
 
 /** @param {Consumer[]} rows @param {boolean} sortable @param {string} [ip] The address that they were asked about. */
@@ -40,8 +40,9 @@ export function subscriptionTable(rows, sortable, ip) {
 }
 
 /** Adds the address that the client declares. It is unverified, so it gets no link. @param {Consumer} row */
-function address({ip, clientIp}) {
-  return html`${addressLink({ip})}<small>${clientIp && clientIp !== ip ? t('declares', clientIp) : ''}</small>`;
+function address({ip, clientIp, protocol}) {
+  return html`${addressLink({ip})}<small>${term('protocol', protocol)}</small
+    ><small>${clientIp && clientIp !== ip ? t('declares', clientIp) : ''}</small>`;
 }
 
 /** @param {Consumer} row */

@@ -61,10 +61,13 @@ export function view() {
 function explanation(params, need) {
   return loaded(
     watch('admin/ns/explain', params),
-    ({reason, text}) =>
+    ({reason, text, instance}) =>
       notice(
         reason === 'serving' ? 'good' : 'warn',
-        html`<span role="status"><strong>${params.ip}:${params.port}</strong> ${term('reason', reason, text)}</span>`,
+        html`<span role="status"
+          ><strong>${params.ip}:${params.port}</strong> ${term('reason', reason, text)}
+          ${instance?.source === 'mirror' ? t('mirroredInstance') : ''}</span
+        >`,
       ),
     need,
   );

@@ -16,10 +16,7 @@ export function view() {
   const service = chosenService();
   if (!service) return noServiceChosen();
   const graph = watch('admin/ns/graph', service);
-  return [
-    serviceHeading(service, graph.data?.summary, 'graph'),
-    loaded(graph, content, permission('discover', service)),
-  ];
+  return [serviceHeading(service, graph.data, 'graph'), loaded(graph, content, permission('discover', service))];
 }
 
 /** @param {Graph} graph */

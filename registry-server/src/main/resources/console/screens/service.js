@@ -28,7 +28,7 @@ export function view() {
     return tab === 'checks' ? checksView(data.summary.service) : settingsView(data);
   }
   return [
-    serviceHeading(service, detail.data?.revision ? detail.data.summary : undefined, tab),
+    serviceHeading(service, detail.data?.revision ? detail.data : undefined, tab),
     loaded(detail, content, permission('discover', service)),
     detail.failure && listing().search ? filters(filter('search', t('search'))) : nothing,
   ];

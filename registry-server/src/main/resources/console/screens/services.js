@@ -1,4 +1,4 @@
-import {nothing} from '../lit.js';
+import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {namespaceName} from '../namespaces.js';
 import {firstStep} from '../parts/first-step.js';
@@ -39,7 +39,11 @@ export function view() {
                   cell: row => unlessZero(row.unhealthy),
                 },
                 {title: t('outOfTraffic'), sort: 'disabled', kind: 'number', cell: row => unlessZero(row.disabled)},
-                {title: t('type'), cell: row => t(row.ephemeral ? 'ephemeral' : 'persistent')},
+                {
+                  title: t('type'),
+                  cell: row =>
+                    html`${t(row.ephemeral ? 'ephemeral' : 'persistent')}${row.mirrored ? html`<small>${t('mirroredCount', row.mirrored)}</small>` : nothing}`,
+                },
                 page.pageItems.some(row => row.metadata) && {
                   title: t('metadata'),
                   cell: row => metadata(row.metadata, 3),

@@ -6,11 +6,12 @@
  * @typedef {{weight?: number, enabled?: boolean, metadata?: Record<string, string>, expiresAtMillis?: number}} Patch
  * @typedef {Patch & Service & {scope: string, ip?: string, port?: number, clusterName?: string}} Override
  * @typedef {{service: Service, ip: string, port: number, clusterName: string, state: string, clientId?: string,
- *   registered?: Settings, shown?: Settings, override?: Patch, cause?: string, atMillis?: number}} Instance
+ *   registered?: Settings, shown?: Settings, override?: Patch, cause?: string, atMillis?: number,
+ *   source?: string}} Instance
  * @typedef {{service: Service, ephemeral: boolean, instances: number, serving: number, unhealthy: number,
- *   disabled: number, metadata?: Record<string, string>}} ServiceRow
+ *   disabled: number, mirrored?: number, metadata?: Record<string, string>}} ServiceRow
  * @typedef {{summary: ServiceRow, revision: number, protectThreshold?: number, reachProtectionThreshold: boolean,
- *   instances: Page<Instance>}} ServiceDetail
+ *   dnsName?: string, instances: Page<Instance>}} ServiceDetail
  * @typedef {{clusterName: string, healthyCheckPort: number, useInstancePortForCheck: boolean,
  *   healthChecker: {type: string, path?: string, headers?: string, expectedResponseCode?: number},
  *   metadata: Record<string, string>}} ClusterSettings
@@ -32,7 +33,7 @@
  *   'admin/ns/graph': Graph,
  *   'admin/ns/address': {instances: Page<Instance>, subscriptions: Page<Consumer>},
  *   'admin/ns/consumers': {behind: number, consumers: Page<Consumer>},
- *   'admin/ns/explain': {shown: boolean, reason: string, text: string},
+ *   'admin/ns/explain': {shown: boolean, reason: string, text: string, instance?: Instance},
  *   'admin/ns/drain/list': Page<Drain>,
  *   'admin/ns/drain/preview': {instances: number, services: number, emptiedCount: number, emptied: Service[]},
  *   'admin/ns/hold/list': Page<{held: number, endsInMillis: number}>,

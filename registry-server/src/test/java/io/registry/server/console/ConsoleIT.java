@@ -138,6 +138,7 @@ class ConsoleIT extends BrowserSuite {
                     "namespaces",
                     "history?kind=operated&fromMillis=1700000000000",
                     "history?serviceName=orders&atMillis=" + System.currentTimeMillis(),
+                    "mirror",
                     "cluster?serviceName=orders",
                     "access",
                     "access?tab=users",

@@ -1,0 +1,21 @@
+// The mirror's report, for the type checker.
+/** @import {Page, Service} from '../types.js' */
+
+/**
+ * @typedef {{safe: boolean, reasons: {reason: string, count: number, text: string}[]}} Verdict
+ * @typedef {{member: string, state: string, sinceMillis?: number, server?: string, error?: string,
+ *   importedInstances: number, exportedInstances: number, retainedInstances: number,
+ *   retainedUntilMillis?: number}} MemberLink
+ * @typedef {{ip: string, port: number, clusterName: string, state: string, reason: string, message?: string}} Difference
+ * @typedef {{service: Service, state: string, sinceMillis?: number, side: string, instancesHere: number,
+ *   instancesThere: number, consumersThere: number, differenceCount: number, differences: Difference[],
+ *   error?: string}} Compared
+ * @typedef {{comparedMillis?: number, error?: string, states: Record<string, number>,
+ *   sides: {here: number, both: number, there: number}, consumersThere: number,
+ *   consumers: {application: string, ip: string}[], services: Page<Compared>}} Comparison
+ * @typedef {{move: Verdict, switchOff: Verdict, links: MemberLink[], comparison?: Comparison,
+ *   settings?: {servers: string[], direction: string, namespaces: string[]}}} Report
+ * @typedef {{'admin/core/mirror': Report}} Responses
+ */
+
+export {};

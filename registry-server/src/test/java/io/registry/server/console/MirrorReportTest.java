@@ -1,0 +1,375 @@
+package io.registry.server.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Ports;
+import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestServer;
+import io.registry.server.testkit.nacos.Application;
+import io.registry.server.testkit.nacos.Nacos;
+import io.registry.server.testkit.nacos.StandIn;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The mirror's report, beside a second server and beside Nacos. Tests of the shared pair keep apart by namespace. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class MirrorReportTest {
+
+    static final String[] QUICK = {"--registry.mirror.settle=0s", "--registry.mirror.compare-interval=100ms"};
+
+    private static final String REPORT = "admin/core/mirror";
+
+    private AdminApi here;
+    private AdminApi there;
+
+    /** Returns the options of a server that mirrors another. */
+    static String[] beside(TestServer other, String... more) {
+        Stream<String> own = Stream.of(
+                "--registry.mirror.servers=" + other.address(),
+                "--registry.mirror.username=nacos",
+                "--registry.mirror.password=" + Administrator.PASSWORD);
+        return Stream.of(own, Stream.of(QUICK), Stream.of(more))
+                .flatMap(each -> each)
+                .toArray(String[]::new);
+    }
+
+    @BeforeAll
+    void start() {
+        there = AdminApi.of(TestServer.start("--registry.dns.port=" + Ports.free()));
+        here = AdminApi.of(TestServer.start(beside(there.server(), "--registry.access.mode=required")));
+        // The mirror looks for new services once a second, so all tests share that wait.
+        there.register("orders", "127.0.5.1", "&namespaceId=moving");
+        there.register("orders", "127.0.5.2", "&namespaceId=moving");
+        there.register("orders", "127.0.5.1", "&namespaceId=changed");
+        here.register("payments", "127.0.5.2", "&namespaceId=changed");
+        there.register("orders", "127.0.5.1", "&namespaceId=shown");
+        here.register("orders", "127.0.5.2", "&namespaceId=shown");
+        here.register("payments", "127.0.5.3", "&namespaceId=shown");
+        there.register("database", "127.0.5.1", "&namespaceId=refused&ephemeral=false");
+        here.register("database", "127.0.5.2", "&namespaceId=refused");
+    }
+
+    @AfterAll
+    void stop() {
+        here.server().close();
+        there.server().close();
+    }
+
+    @Test
+    void itFollowsAnApplicationFromThereToHere() {
+        String query = "namespaceId=moving";
+        await(here, query, "move: safe", "off: instances-there 2", "orders equal there 0/2");
+
+        move("127.0.5.1");
+        await(here, query, "move: safe", "off: instances-there 1", "orders equal both 1/1");
+
+        move("127.0.5.2");
+        await(here, query, "move: safe", "off: safe", "orders equal here 2/0");
+    }
+
+    private void move(String ip) {
+        there.call("DELETE", "admin/ns/instance?namespaceId=moving&serviceName=orders&port=80&ip=" + ip);
+        here.register("orders", ip, "&namespaceId=moving");
+    }
+
+    @Test
+    void anOperatorsChangeThereStandsAgainstAMoveButOneHereDoesNot() {
+        String query = "namespaceId=changed";
+        String override = "admin/ns/override?scope=address&port=80&" + query;
+        String orders = override + "&serviceName=orders&ip=127.0.5.1";
+        String payments = override + "&serviceName=payments&ip=127.0.5.2";
+        here.call("PUT", orders + "&weight=3");
+        await(here, query, "move: safe", "off: instances-there 1", "orders equal there 0/1", "payments equal here 1/0");
+
+        there.call("PUT", orders + "&enabled=false");
+        there.call("PUT", payments + "&weight=5");
+        await(
+                here,
+                query,
+                "move: changed-there 2",
+                "off: instances-there 1",
+                "orders changed-there there 0/1 127.0.5.1 original-disabled",
+                "payments changed-there here 1/0 127.0.5.2 weight");
+        assertThat(here.get(REPORT + "?" + query)
+                        .at("/comparison/services/pageItems/0/sinceMillis")
+                        .asLong())
+                .isPositive();
+
+        here.call("PUT", orders + "&enabled=false");
+        there.call("DELETE", payments);
+        await(here, query, "move: safe", "off: instances-there 1", "orders equal there 0/1", "payments equal here 1/0");
+    }
+
+    @Test
+    void whatIsNotCopiedHasItsReason() {
+        await(
+                here,
+                "namespaceId=refused",
+                "move: missing-here 1",
+                "off: missing-here 1",
+                "database missing-here here 1/0 127.0.5.1 not-imported 127.0.5.2 persistent-service");
+    }
+
+    @Test
+    void aCopyWithoutAnOriginalDiffers() {
+        try (Application stray = Application.at(there.server().port())) {
+            stray.register("stray", List.of(Application.instance("127.0.5.1").put("instanceId", "mirror:stray")));
+
+            await(
+                    here,
+                    "namespaceId=public",
+                    "move: differing 1",
+                    "off: safe",
+                    "stray differing none 0/0 127.0.5.1 left-there");
+        }
+    }
+
+    @Test
+    void aServiceShowsItsDnsNameAndWhatCameOverEureka() {
+        String instance = """
+                {"instance":{"instanceId":"till-1","app":"TILL","hostName":"127.0.5.1","ipAddr":"127.0.5.1",
+                "vipAddress":"till","port":{"$":80,"@enabled":"true"}}}""";
+        HttpRequest request = HttpRequest.newBuilder(there.server().url("/eureka/ns/named/DEFAULT_GROUP/apps/TILL"))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(instance))
+                .build();
+        assertThat(HttpClient.newHttpClient()
+                        .sendAsync(request, HttpResponse.BodyHandlers.discarding())
+                        .join()
+                        .statusCode())
+                .isEqualTo(204);
+        String till = "admin/ns/catalog/service?namespaceId=named&serviceName=till";
+
+        there.await(till, "dnsName", "till.default-group.named.registry.internal");
+        there.await(till, "source", "eureka");
+    }
+
+    @Test
+    void copiesAreShownAsSuch() {
+        awaitShown();
+        String orders = "?namespaceId=shown&serviceName=orders";
+
+        JsonNode service = here.get("admin/ns/catalog/service" + orders);
+        assertThat(service.at("/summary/mirrored").asInt()).isEqualTo(1);
+        assertThat(service.at("/instances/pageItems").valueStream())
+                .extracting(row ->
+                        row.path("state").asString() + " " + row.path("source").asString(""))
+                .containsExactly("serving mirror", "serving ");
+        assertThat(here.get("admin/ns/explain" + orders + "&ip=127.0.5.1&port=80")
+                        .path("text")
+                        .asString())
+                .endsWith("the instance is registered on the other side of a mirror.");
+        assertThat(there.values("admin/ns/catalog/service" + orders, "source")).containsExactly("mirror");
+        assertThat(here.get("admin/core/state/features").path("mirror").asBoolean())
+                .isTrue();
+    }
+
+    @Test
+    void filtersNarrowThePageButNotTheVerdicts() {
+        awaitShown();
+        String query = "namespaceId=shown&";
+        String[] payments = {"move: safe", "off: instances-there 1", "payments equal here 1/0"};
+
+        await(here, query + "side=here", payments);
+        await(here, query + "search=PAY", payments);
+        await(here, query + "pageSize=1&pageNo=2", payments);
+        await(here, query + "state=differing", "move: safe", "off: instances-there 1");
+        assertThat(here.exchange("GET", REPORT + "?pageSize=501").body()).contains("501 (expected: at most 500)");
+        assertThat(here.exchange("GET", REPORT + "?side=left").body()).contains("one of there, both, here, none");
+    }
+
+    @Test
+    void aUserGetsTheReportOfANamespaceThatTheyMayRead() {
+        awaitShown();
+        AdminApi team = here.reader("team", "shown:*:naming/*");
+
+        assertThat(team.get(REPORT + "?namespaceId=shown").findValuesAsString("namespaceId"))
+                .containsOnly("shown");
+        assertThat(team.exchange("GET", REPORT).statusCode()).isEqualTo(403);
+        assertThat(team.exchange("GET", REPORT + "?namespaceId=moving").statusCode())
+                .isEqualTo(403);
+    }
+
+    @Test
+    void metricsCountTheCopiesAndTheSides() {
+        for (String series : List.of(
+                "connected",
+                "copies{direction=\"export\"}",
+                "services{state=\"equal\"}",
+                "instances{side=\"there\"}",
+                "writes_total")) {
+            Pattern positive = Pattern.compile(Pattern.quote("registry_mirror_" + series) + " [1-9]");
+            Await.until(
+                    series, AdminApi.WAIT, () -> positive.matcher(metrics(here)).find());
+        }
+    }
+
+    private static String metrics(AdminApi api) {
+        return api.exchange("GET", "../actuator/prometheus").body();
+    }
+
+    @Test
+    void withoutAMirrorNothingIsSafe() {
+        await(there, "", "move: no-mirror 1", "off: no-mirror 1");
+        assertThat(metrics(there)).doesNotContain("registry_mirror_");
+    }
+
+    private void awaitShown() {
+        await(
+                here,
+                "namespaceId=shown",
+                "move: safe",
+                "off: instances-there 1",
+                "orders equal both 1/1",
+                "payments equal here 1/0");
+    }
+
+    @Test
+    void besideNacos2() {
+        besideNacos(StandIn.Version.V2);
+    }
+
+    @Test
+    @Tag("long")
+    void besideNacos3() {
+        besideNacos(StandIn.Version.V3);
+    }
+
+    private static void besideNacos(StandIn.Version version) {
+        try (Nacos nacos = Nacos.open(version, 1, Duration.ofMillis(20));
+                TestServer server = TestServer.start(nacos.mirrorOptions(1, QUICK));
+                Application moved = Application.at(server.port())) {
+            AdminApi api = AdminApi.of(server);
+            ObjectNode large = Application.instance("127.0.5.3");
+            large.putObject("metadata").put("notes", "x".repeat(2_000));
+            moved.register("orders-api", List.of(Application.instance("127.0.5.2"), large));
+            try (Application left = Application.at(nacos)) {
+                left.register("orders", "127.0.5.1");
+                left.subscribe("orders-api");
+                await(
+                        api,
+                        "",
+                        "move: not-exportable 1",
+                        "off: instances-there 1, consumers-there 1",
+                        "orders-api not-exportable here 2/0 for 1 127.0.5.3 invalid",
+                        "orders equal there 0/1");
+                moved.register("orders-api", "127.0.5.2");
+            }
+            await(api, "", "move: safe", "off: safe", "orders-api equal here 1/0");
+
+            nacos.link().get(0).cut();
+            await(api, "", "move: cut 1, unreadable 1", "off: unreadable 1", "orders-api equal here 1/0");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void everyMemberAnswersAlikeAndAnotherComparesWhenOneStops() {
+        there.register("orders", "127.0.5.1", "&namespaceId=three");
+        String[] expected = {"move: safe", "off: instances-there 1", "orders equal there 0/1"};
+        try (TestCluster cluster = TestCluster.start(3, beside(there.server(), "--registry.mirror.namespaces=three"))) {
+            List<AdminApi> members =
+                    new ArrayList<>(cluster.nodes().stream().map(AdminApi::of).toList());
+            members.forEach(member -> await(member, "", expected));
+            await(members.get(0), "namespaceId=public", "move: not-mirrored 1", "off: not-mirrored 1");
+            assertThat(members.get(0).get(REPORT).path("links")).hasSize(3);
+            Await.until(
+                    "only one compares",
+                    AdminApi.WAIT,
+                    () -> members.stream().filter(MirrorReportTest::compares).count() == 1);
+
+            AdminApi first = members.stream()
+                    .filter(MirrorReportTest::compares)
+                    .findFirst()
+                    .orElseThrow();
+            first.server().stop();
+            members.remove(first);
+
+            members.forEach(member -> await(member, "", expected));
+            assertThat(members.get(0).call("GET", REPORT).path("unreachable").toString())
+                    .contains(first.server().address());
+        }
+    }
+
+    private static boolean compares(AdminApi member) {
+        return metrics(member).contains("registry_mirror_instances{side=\"there\"} 1");
+    }
+
+    @Test
+    @Tag("long")
+    void problemsNameADifferenceARefusedLoginAndACut() {
+        String problems = "admin/core/state/problems";
+        Await.until(
+                "a difference",
+                AdminApi.WAIT,
+                () -> here.get(problems).toString().contains("(missing-here): 127.0.5.1:80"));
+        try (TestServer other = TestServer.start("--registry.access.mode=required");
+                TestServer stranger = TestServer.start(
+                        "--registry.mirror.servers=" + other.address(),
+                        "--registry.mirror.username=nobody",
+                        "--registry.mirror.password=wrong")) {
+            AdminApi api = AdminApi.of(stranger);
+            api.await(problems, "reason", "mirror-denied");
+            other.stop();
+            api.await(problems, "reason", "mirror-cut");
+        }
+    }
+
+    private static void await(AdminApi api, String query, String... expected) {
+        String path = REPORT + "?" + query;
+        try {
+            Await.until(path, AdminApi.WAIT, () -> lines(api.get(path)).equals(List.of(expected)));
+        } catch (AssertionError e) {
+            JsonNode report = api.get(path);
+            throw new AssertionError(lines(report) + " is not " + List.of(expected) + ": " + report, e);
+        }
+    }
+
+    /** Returns the verdicts, and each service with its instances here/there, its consumers there and its differences. */
+    private static List<String> lines(JsonNode report) {
+        List<String> lines = new ArrayList<>(
+                List.of("move: " + verdict(report.path("move")), "off: " + verdict(report.path("switchOff"))));
+        for (JsonNode row : report.at("/comparison/services/pageItems")) {
+            StringBuilder line = new StringBuilder("%s %s %s %s/%s"
+                    .formatted(
+                            row.at("/service/serviceName").asString(),
+                            row.path("state").asString(),
+                            row.path("side").asString(),
+                            row.path("instancesHere"),
+                            row.path("instancesThere")));
+            if (row.path("consumersThere").asInt() > 0) {
+                line.append(" for ").append(row.path("consumersThere"));
+            }
+            for (JsonNode each : row.path("differences")) {
+                line.append(" " + each.path("ip").asString() + " "
+                        + each.path("reason").asString());
+            }
+            lines.add(line.toString());
+        }
+        return lines;
+    }
+
+    private static String verdict(JsonNode verdict) {
+        List<String> reasons = verdict.path("reasons")
+                .valueStream()
+                .map(each -> each.path("reason").asString() + " " + each.path("count"))
+                .toList();
+        assertThat(verdict.path("safe").asBoolean()).isEqualTo(reasons.isEmpty());
+        return reasons.isEmpty() ? "safe" : String.join(", ", reasons);
+    }
+}
