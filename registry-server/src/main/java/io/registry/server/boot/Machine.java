@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -26,20 +25,20 @@ record Machine(
 
     enum Volume {
         NONE,
-        /** An {@code emptyDir} of Kubernetes, or an anonymous volume of the container's runtime. */
+        /** An {@code emptyDir} of Kubernetes, memory, or an anonymous volume of the container's runtime. */
         TEMPORARY,
         LASTING
     }
 
     static Machine local() {
+        Map<InetAddress, String> interfaces = new LinkedHashMap<>();
         try {
-            Map<InetAddress, String> interfaces = new LinkedHashMap<>();
             NetworkInterface.networkInterfaces()
                     .forEach(each -> each.inetAddresses().forEach(address -> interfaces.put(address, each.getName())));
             return new Machine(Path.of("/"), InetAddress.getLocalHost().getHostName(), interfaces, Machine::resolve);
         } catch (UnknownHostException e) {
             // Such a name cannot be in a list of members either.
-            return new Machine(Path.of("/"), "", Map.of(InetAddress.getLoopbackAddress(), "lo"), Machine::resolve);
+            return new Machine(Path.of("/"), "", interfaces, Machine::resolve);
         } catch (SocketException e) {
             throw new StartupException("the network interfaces cannot be listed: " + e.getMessage());
         }
@@ -73,13 +72,13 @@ record Machine(
     /** Tells what is mounted at a directory or above it, apart from the root. */
     Volume volume(String directory) {
         // The fourth field is the path within the device, the fifth the mount point.
-        Optional<String> source = read("/proc/self/mountinfo")
+        return read("/proc/self/mountinfo")
                 .lines()
-                .map(line -> line.split(" ", -1))
-                .filter(fields -> fields.length > 4 && (directory + "/").startsWith(fields[4] + "/"))
-                .map(fields -> fields[3])
-                .reduce((earlier, later) -> later);
-        return source.map(path -> path.matches(".*(kubernetes\\.io~empty-dir|/volumes/[0-9a-f]{64}).*")
+                .map(line -> List.of(line.split(" ", -1)))
+                .filter(fields -> fields.size() > 4 && (directory + "/").startsWith(fields.get(4) + "/"))
+                .reduce((earlier, later) -> later)
+                .map(fields -> fields.contains("tmpfs")
+                                || fields.get(3).matches(".*(kubernetes\\.io~empty-dir.*|/[0-9a-f]{64}(/_data)?)")
                         ? Volume.TEMPORARY
                         : Volume.LASTING)
                 .orElse(Volume.NONE);

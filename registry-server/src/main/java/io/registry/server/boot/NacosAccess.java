@@ -20,15 +20,17 @@ final class NacosAccess {
     private static final String IDENTITY_VALUE = "NACOS_AUTH_IDENTITY_VALUE";
     private static final String LIFE = "NACOS_AUTH_TOKEN_EXPIRE_SECONDS";
     private static final String REQUIRED = "required";
+    private static final String PROPERTY = "nacos.core.auth.enabled";
+    private static final List<String> OF_OPERATORS = List.of("NACOS_AUTH_ADMIN_ENABLE", "NACOS_AUTH_CONSOLE_ENABLE");
 
-    /** From the defaults, examples and chart of Nacos. */
-    private static final Set<String> PUBLIC_TOKENS = Set.of("VGhpc0lzTXlDdXN0b21TZWNyZXRLZXkwMTIzNDU2Nzg=", "nil");
+    /** From the defaults, examples and chart of Nacos; without padding, which does not change a key. */
+    private static final Set<String> PUBLIC_TOKENS = Set.of("VGhpc0lzTXlDdXN0b21TZWNyZXRLZXkwMTIzNDU2Nzg", "nil");
 
     private static final Set<String> PUBLIC_IDENTITIES = Set.of("security", "2xxx", "nil");
 
-    /** As a line of a file, a system property or an argument. */
-    private static final Pattern LOGIN_PROPERTY =
-            Pattern.compile("(?im)(^[ \\t]*|-D|--)nacos\\.core\\.auth\\.enabled\\s*[=:]\\s*true");
+    /** As a line of a file, a system property or an argument: true, or {@code ${VARIABLE:default}}. */
+    private static final Pattern LOGIN_PROPERTY = Pattern.compile(
+            "(?im)(?:^[ \\t]*|-D|--)" + Pattern.quote(PROPERTY) + "[ \\t=:\"']+(?:true|on|yes|1|\\$\\{(\\w+)(:true)?)");
 
     private final Translation nacos;
     private final Machine machine;
@@ -73,33 +75,54 @@ final class NacosAccess {
         Optional<String> demand = enabled.orElse(false) ? Optional.of(ENABLE) : loginByProperty();
         if (demand.isPresent()) {
             nacos.set(AccessSettings.MODE, REQUIRED, demand.get());
+            OF_OPERATORS.forEach(nacos::take);
         } else if (enabled.isPresent()) {
-            nacos.set(AccessSettings.MODE, "open", ENABLE);
+            withoutLogin("open", ENABLE);
         } else {
-            nacos.set(AccessSettings.MODE, "report", "the absence of " + ENABLE);
+            withoutLogin("report", "the absence of " + ENABLE);
         }
-        List<String> closedThere = Stream.of("NACOS_AUTH_ADMIN_ENABLE", "NACOS_AUTH_CONSOLE_ENABLE")
-                .filter(name -> !nacos.take(name).equalsIgnoreCase("false"))
-                .toList();
-        if (demand.isEmpty() && !closedThere.isEmpty()) {
-            nacos.warn("not used: " + String.join(", ", closedThere) + " of Nacos 3.x, on by default: here the console"
-                    + " and the admin API change services and configuration without a login (expected: " + ENABLE
-                    + "=true, or " + AccessSettings.CLIENTS + "=open where only operators log in)");
+    }
+
+    /** Clients need no login. Operators do where a variable says so; its default cannot tell 3.x from 2.x. */
+    private void withoutLogin(String mode, String origin) {
+        OF_OPERATORS.forEach(nacos::take);
+        Optional<String> closed =
+                OF_OPERATORS.stream().filter(name -> flag(name).orElse(false)).findFirst();
+        if (closed.isPresent()) {
+            nacos.set(AccessSettings.CLIENTS, mode, closed.get() + " and " + origin);
+            return;
+        }
+        nacos.set(AccessSettings.MODE, mode, origin);
+        List<String> unset =
+                OF_OPERATORS.stream().filter(name -> !nacos.has(name)).toList();
+        if (!unset.isEmpty()) {
+            nacos.warn(String.join(", ", unset) + ": not set, so unlike in Nacos 3.x the console and the admin API"
+                    + " change services and configuration without a login (expected: true, or " + ENABLE + "=true)");
         }
     }
 
     /** Nacos's properties are not applied, but a server that they closed must not come up open. */
     private Optional<String> loginByProperty() {
+        Optional<String> given = nacos.spellings(PROPERTY)
+                .filter(name -> flag(name).orElse(false))
+                .findFirst();
+        if (given.isPresent()) {
+            nacos.take(given.get());
+            return given;
+        }
         return Stream.concat(
-                        Stream.of("JAVA_OPT", "JAVA_OPT_EXT")
-                                .filter(name ->
-                                        LOGIN_PROPERTY.matcher(nacos.peek(name)).find()),
-                        NacosVariables.PROPERTY_FILES.stream()
-                                .filter(file -> LOGIN_PROPERTY
-                                        .matcher(machine.read(file))
-                                        .find()))
+                        Stream.of("JAVA_OPT", "JAVA_OPT_EXT").filter(name -> demandsLogin(nacos.peek(name))),
+                        NacosVariables.PROPERTY_FILES.stream().filter(file -> demandsLogin(machine.read(file))))
                 .findFirst()
-                .map(source -> "nacos.core.auth.enabled in " + source);
+                .map(source -> PROPERTY + " in " + source);
+    }
+
+    private boolean demandsLogin(String text) {
+        return LOGIN_PROPERTY
+                .matcher(text)
+                .results()
+                .anyMatch(
+                        match -> match.group(1) == null || flag(match.group(1)).orElse(match.group(2) != null));
     }
 
     /** Takes the spellings that Spring takes in Nacos. */
@@ -117,7 +140,7 @@ final class NacosAccess {
         // Whole groups of three bytes, whose Base64 does not depend on what follows.
         String encodedSample = Base64.getEncoder()
                 .encodeToString(AccessSettings.SAMPLE.substring(0, 18).getBytes(StandardCharsets.US_ASCII));
-        if (PUBLIC_TOKENS.contains(token)
+        if (PUBLIC_TOKENS.contains(token.replace("=", ""))
                 || token.startsWith(AccessSettings.SAMPLE)
                 || token.startsWith(encodedSample)) {
             throw publicValue(TOKEN, "sign a login");
@@ -127,7 +150,7 @@ final class NacosAccess {
 
     private void secret(boolean cluster) {
         String identity = nacos.peek(IDENTITY_VALUE);
-        if (PUBLIC_IDENTITIES.contains(identity)) {
+        if (PUBLIC_IDENTITIES.contains(identity) || identity.startsWith("${")) {
             throw publicValue(IDENTITY_VALUE, "pose as a member");
         }
         String key = nacos.take(IDENTITY_KEY);

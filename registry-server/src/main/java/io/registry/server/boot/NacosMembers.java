@@ -6,6 +6,7 @@ import io.registry.server.cluster.MemberFile;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -36,10 +37,9 @@ final class NacosMembers {
      * @param certain whether a variable is set that only a server of Nacos reads
      */
     boolean translate(boolean certain) {
-        String data = nacos.value("registry.data-dir");
         if (Stream.of(ClusterSettings.MEMBERS, ClusterSettings.FILE, ClusterSettings.DNS)
                         .anyMatch(setting -> !nacos.value(setting).isEmpty())
-                || machine.has((data.isEmpty() ? "data" : data) + "/cluster.conf")) {
+                || hasData("cluster.conf")) {
             return true;
         }
         nacos.take("PREFER_HOST_MODE");
@@ -60,7 +60,32 @@ final class NacosMembers {
                 .anyMatch(line -> !line.isBlank() && !line.strip().startsWith("#"))) {
             return filed();
         }
-        return nacos.has("MEMBER_LIST") && listed("MEMBER_LIST");
+        if (nacos.has("MEMBER_LIST")) {
+            return listed("MEMBER_LIST");
+        }
+        if (nacos.peek("MODE").equals("cluster") || wantsReplicas() || machine.has(FILE)) {
+            tooFew(SERVERS + ", " + FILE + ": no members");
+        }
+        return false;
+    }
+
+    private boolean wantsReplicas() {
+        return !nacos.peek(REPLICAS).matches("|1");
+    }
+
+    /** Each server of such a deployment would keep data of its own. One that already does so goes on. */
+    private void tooFew(String found) {
+        String line = found + " (expected: all members of the cluster, with blanks or commas between them, or"
+                + " MODE=standalone)";
+        if (!hasData("raft")) {
+            throw new StartupException(line);
+        }
+        nacos.warn(line);
+    }
+
+    private boolean hasData(String file) {
+        String directory = nacos.value("registry.data-dir");
+        return machine.has((directory.isEmpty() ? "data" : directory) + "/" + file);
     }
 
     /** A pod keeps its name, but not its IP address. */
@@ -93,6 +118,7 @@ final class NacosMembers {
         List<String> members;
         try {
             members = Arrays.stream(nacos.take(variable).split("[\\s,]+"))
+                    .filter(entry -> !entry.isEmpty())
                     .map(entry -> MemberAddress.read(entry.replaceFirst("\\?.*", ""), port()))
                     .distinct()
                     .toList();
@@ -115,12 +141,16 @@ final class NacosMembers {
         // The list has the number.
         nacos.take(REPLICAS);
         if (members.size() < 2) {
-            nacos.warn(origin + ": one member, so this server is standalone");
+            if (wantsReplicas() || self(members).isEmpty()) {
+                tooFew(origin + ": only " + members);
+            } else {
+                nacos.warn(origin + ": one member, so this server is standalone");
+            }
             return false;
         }
         nacos.set(setting, value, origin);
         if (!nacos.isOurs(ClusterSettings.ADVERTISE)) {
-            nacos.set(ClusterSettings.ADVERTISE, self(members, origin), origin);
+            nacos.set(ClusterSettings.ADVERTISE, self(members).orElseThrow(() -> notListed(members, origin)), origin);
         }
         listen(origin);
         return true;
@@ -135,7 +165,7 @@ final class NacosMembers {
     }
 
     /** Names are compared before they are resolved: that of a new pod may not be in DNS yet. */
-    private String self(List<String> members, String origin) {
+    private Optional<String> self(List<String> members) {
         String ip = nacos.take(OWN_IP);
         Predicate<InetAddress> preferred = preferred();
         List<Predicate<String>> tests = ip.isEmpty()
@@ -150,10 +180,15 @@ final class NacosMembers {
                             && test.test(HostPort.of(member).bareHost()))
                     .toList();
             if (own.size() == 1) {
-                return own.get(0);
+                return Optional.of(own.get(0));
             }
         }
-        throw new StartupException(origin + ": " + members + " (expected: exactly one entry with port " + port()
+        return Optional.empty();
+    }
+
+    private StartupException notListed(List<String> members, String origin) {
+        String ip = nacos.peek(OWN_IP);
+        return new StartupException(origin + ": " + members + " (expected: exactly one entry with port " + port()
                 + " for " + (ip.isEmpty() ? "this machine, " + machine.hostName() : OWN_IP + "=" + Settings.shown(ip))
                 + "; " + OWN_IP + " or " + ClusterSettings.ADVERTISE + " names it)");
     }

@@ -51,6 +51,7 @@ final class NacosVariables {
     private static final String DATA_DIR = "registry.data-dir";
     private static final String OUR_DATA = "/data";
     private static final String THEIR_DATA = HOME + "/data";
+    private static final String BESIDE_THEIRS = THEIR_DATA + "/registry";
     private static final String CONSOLE_PORT = "8080";
 
     private NacosVariables() {}
@@ -74,6 +75,10 @@ final class NacosVariables {
                 && OF_THE_IMAGE.stream().noneMatch(nacos::has)
                 && !nacos.peek("MODE").matches("standalone|cluster")
                 && !machine.has(NacosMembers.FILE)) {
+            // The data stays where it is when the last variable of Nacos is replaced by a setting.
+            if (machine.has(BESIDE_THEIRS)) {
+                data(nacos, machine);
+            }
             return nacos;
         }
         checkFunctions(nacos);
@@ -121,23 +126,23 @@ final class NacosVariables {
         if (!nacos.value(DATA_DIR).equals(OUR_DATA)) {
             return;
         }
-        String own = THEIR_DATA + "/registry";
         Machine.Volume theirs = machine.volume(THEIR_DATA);
         Machine.Volume ours = machine.volume(OUR_DATA);
         boolean moves = theirs != Machine.Volume.NONE
                 && !machine.has(OUR_DATA + "/raft")
-                && (ours != Machine.Volume.LASTING || machine.has(own));
+                && (ours != Machine.Volume.LASTING || machine.has(BESIDE_THEIRS));
         if (moves) {
-            String needed = machine.has(own) ? own : THEIR_DATA;
+            String needed = machine.has(BESIDE_THEIRS) ? BESIDE_THEIRS : THEIR_DATA;
             if (!Files.isWritable(machine.path(needed))) {
-                throw new StartupException(needed + ": cannot be written (expected: a directory " + own
+                throw new StartupException(needed + ": cannot be written (expected: a directory " + BESIDE_THEIRS
                         + " that belongs to user 10001; in Kubernetes, fsGroup: 10001)");
             }
-            nacos.set(DATA_DIR, machine.path(own).toString(), "the volume " + THEIR_DATA);
+            nacos.set(DATA_DIR, machine.path(BESIDE_THEIRS).toString(), "the volume " + THEIR_DATA);
         }
         if ((moves ? theirs : ours) != Machine.Volume.LASTING) {
-            nacos.warn("the data in " + (moves ? own : OUR_DATA) + " ends with this container or pod, and no database"
-                    + " keeps it (expected: a lasting volume at " + (moves ? THEIR_DATA : OUR_DATA) + ")");
+            nacos.warn("the data in " + (moves ? BESIDE_THEIRS : OUR_DATA)
+                    + " ends with this container or pod, and no database" + " keeps it (expected: a lasting volume at "
+                    + (moves ? THEIR_DATA : OUR_DATA) + ")");
         }
     }
 }

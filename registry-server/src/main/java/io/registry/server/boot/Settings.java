@@ -190,7 +190,7 @@ final class Settings {
 
     private void add(Given given, boolean variable) {
         String lower = given.name().toLowerCase(Locale.ROOT);
-        if (variable) {
+        if (variable || lower.startsWith("nacos.")) {
             variables.putIfAbsent(given.name(), given.value());
         }
         // Nacos's own MYSQL_SERVICE_HOST has the form of a service link.

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,13 @@ final class Translation {
     String peek(String variable) {
         String value = Settings.strip(variables.getOrDefault(variable, ""));
         return Settings.isServiceLink(variable, value) ? "" : value;
+    }
+
+    /** Returns the variables and properties that Spring in Nacos would take for a property. */
+    Stream<String> spellings(String property) {
+        return variables.keySet().stream()
+                .filter(name -> name.replace('_', '.').equalsIgnoreCase(property))
+                .sorted();
     }
 
     boolean has(String variable) {

@@ -81,7 +81,7 @@ class NacosVariablesTest {
         assertThat(start.properties().extraPorts()).extracting(ExtraPort::port).containsExactly(8080);
         assertThat(start.warnings())
                 .anyMatch(line -> line.startsWith("the data in /data ends with this container"))
-                .anyMatch(line -> line.startsWith("not used: NACOS_AUTH_ADMIN_ENABLE, NACOS_AUTH_CONSOLE_ENABLE"));
+                .anyMatch(line -> line.startsWith("NACOS_AUTH_ADMIN_ENABLE, NACOS_AUTH_CONSOLE_ENABLE: not set"));
     }
 
     @Test
@@ -129,12 +129,25 @@ class NacosVariablesTest {
         "NACOS_AUTH_ENABLE=true, REQUIRED",
         "NACOS_AUTH_ENABLE=YES, REQUIRED",
         "NACOS_AUTH_ENABLE=false, OPEN",
-        "NACOS_AUTH_ADMIN_ENABLE=true, REPORT",
+        "NACOS_REPLICAS=1;NACOS_CORE_AUTH_ENABLED=true, REQUIRED",
+        "NACOS_AUTH_ENABLE=false;nacos.core.auth.enabled=on, REQUIRED",
+        "NACOS_REPLICAS=1;JAVA_OPT=-Dnacos.core.auth.enabled=${A:true}, REQUIRED",
+        "NACOS_REPLICAS=1;JAVA_OPT=-Dnacos.core.auth.enabled=${A:false};A=true, REQUIRED",
+        "NACOS_REPLICAS=1;JAVA_OPT=-Dnacos.core.auth.enabled=${A:true};A=false, REPORT",
         "NACOS_AUTH_ENABLE=true;REGISTRY_ACCESS_CLIENTS=required, REQUIRED",
         "NACOS_REPLICAS=1;JAVA_OPT=-Da=b -Dnacos.core.auth.enabled=true, REQUIRED"
     })
     void loginFollowsNacos(String variables, Login expected) {
         assertThat(start(variables).login()).isEqualTo(expected);
+    }
+
+    @Test
+    void operatorsLogInWhereAVariableSaysSo() {
+        Start start = start("NACOS_AUTH_ENABLE=false;NACOS_AUTH_ADMIN_ENABLE=true");
+
+        assertThat(start.login()).isEqualTo(Login.OPEN);
+        assertThat(start.properties().access().config().operators()).isEqualTo(Login.REQUIRED);
+        assertThat(start.warnings()).isEmpty();
     }
 
     @Test
@@ -158,6 +171,8 @@ class NacosVariablesTest {
             NACOS_AUTH_TOKEN=SecretKey01234567890123456789012     | NACOS_AUTH_TOKEN: a public example
             NACOS_AUTH_TOKEN=U2VjcmV0S2V5MDEyMzQ1Njc4OTAx         | NACOS_AUTH_TOKEN: a public example
             NACOS_AUTH_TOKEN=VGhpc0lzTXlDdXN0b21TZWNyZXRLZXkwMTIzNDU2Nzg= | NACOS_AUTH_TOKEN: a public example
+            NACOS_AUTH_TOKEN=VGhpc0lzTXlDdXN0b21TZWNyZXRLZXkwMTIzNDU2Nzg | NACOS_AUTH_TOKEN: a public example
+            NACOS_AUTH_IDENTITY_VALUE=${your_identity_value}      | NACOS_AUTH_IDENTITY_VALUE: a public example
             NACOS_AUTH_IDENTITY_VALUE=security                    | NACOS_AUTH_IDENTITY_VALUE: a public example
             NACOS_AUTH_IDENTITY_VALUE=2xxx                        | NACOS_AUTH_IDENTITY_VALUE: a public example
             NACOS_AUTH_TOKEN=hush                                 | 32 bytes; from NACOS_AUTH_TOKEN)
@@ -173,6 +188,10 @@ class NacosVariablesTest {
             NACOS_SERVERS=a b;NACOS_AUTH_IDENTITY_VALUE=hush      | REGISTRY_CLUSTER_SECRET, with at least 16
             NACOS_SERVERS=a b:x                                   | NACOS_SERVERS: b:x (expected: host or host:port)
             NACOS_SERVERS=a b:8850                                | exactly one entry with port 8848 for this machine, nacos-1
+            NACOS_AUTH_ENABLE=true;MODE=cluster                   | cluster.conf: no members (expected: all members
+            NACOS_REPLICAS=3                                      | cluster.conf: no members
+            NACOS_REPLICAS=3;NACOS_SERVERS=b                      | NACOS_SERVERS: only [b:8848] (expected: all members
+            NACOS_SERVERS=a                                       | NACOS_SERVERS: only [a:8848]
             NACOS_SERVERS=b c                                     | exactly one entry
             NACOS_SERVERS=a b;NACOS_SERVER_IP=10.0.0.7            | for NACOS_SERVER_IP=10.0.0.7
             NACOS_SERVERS=a b;IGNORED_INTERFACES=(                | IGNORED_INTERFACES: (
@@ -212,6 +231,16 @@ class NacosVariablesTest {
     }
 
     @Test
+    void anEmptyFileOfMembersStopsOnlyANewServer() {
+        write(NacosMembers.FILE, "");
+        assertThatThrownBy(() -> start(IMAGE)).hasMessageContaining("cluster.conf: no members");
+
+        write("/data/raft/log", "");
+
+        assertThat(start(IMAGE).warnings()).anyMatch(line -> line.contains("cluster.conf: no members"));
+    }
+
+    @Test
     void theFileComesBetweenTheTwoLists() {
         Path file = write(NacosMembers.FILE, "# members\na,b\n");
 
@@ -245,7 +274,7 @@ class NacosVariablesTest {
 
     @Test
     void theImageKeepsItsDataBesideThatOfNacosUnlessItHasItsOwn() {
-        String anonymous = "1 0 8:1 / / rw\n2 1 8:1 /docker/volumes/" + "a".repeat(64) + "/_data /data rw\n";
+        String anonymous = "1 0 8:1 / / rw\n2 1 8:1 /" + "a".repeat(64) + "/_data /data rw\n";
         Path theirs = write("/home/nacos/data/protocol", "").resolveSibling("registry");
 
         write("/proc/self/mountinfo", anonymous);
@@ -257,6 +286,10 @@ class NacosVariablesTest {
         write("/proc/self/mountinfo", anonymous + "3 1 8:2 / /home/nacos/data rw\n");
         assertThat(start(IMAGE, KEYS).properties().dataDir()).isEqualTo(theirs);
         assertThat(start(IMAGE, KEYS).warnings()).noneMatch(line -> line.startsWith("the data"));
+
+        write("/home/nacos/data/registry/raft/log", "");
+        assertThat(start(IMAGE, "REGISTRY_ACCESS_MODE=open").properties().dataDir())
+                .isEqualTo(theirs);
 
         write("/data/raft/log", "");
         assertThat(start(IMAGE, KEYS).properties().dataDir()).isEqualTo(Path.of("/data"));
