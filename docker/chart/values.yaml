@@ -36,7 +36,7 @@ tls:
   grpc: required
   # "off", optional, preferred or required; a running cluster takes these steps one by one.
   cluster: required
-  # Whether clients need a certificate. Probes have none, so http must be "off".
+  # Whether gRPC clients need a certificate. Probes have none, so http must be "off".
   clientAuth: false
 
 # Further ports; 0 for none. DNS uses UDP and TCP.
@@ -47,7 +47,8 @@ dns:
 eureka:
   port: 0
 
-# For clients.
+# For clients. NodePort and LoadBalancer also publish the further ports, and hide the callers' addresses: registry.dns.networks
+# then keeps nobody out.
 service:
   type: ClusterIP
   annotations: {}

@@ -27,8 +27,8 @@ httpGet: {path: /nacos/actuator/health/{{ .probe }}, port: http{{ if eq (include
 {{- if not (regexMatch "^[a-z][a-z0-9-]{0,51}$" .Release.Name) }}
 {{- fail (printf "release: %s (expected: a letter, then up to 51 letters, digits or dashes)" .Release.Name) }}
 {{- end }}
-{{- if and .Values.tls.clientAuth (or (not .Values.tls.secret) (eq .Values.tls.http "required")) }}
-{{- fail "tls.clientAuth: true (expected: with tls.secret and tls.http=off, because probes have no certificate)" }}
+{{- if and .Values.tls.clientAuth (or (not .Values.tls.secret) (eq .Values.tls.http "required") (eq .Values.tls.grpc "off")) }}
+{{- fail "tls.clientAuth: true (expected: with tls.secret, TLS for gRPC, and tls.http=off, because probes have no certificate)" }}
 {{- end }}
 {{- if and .Values.dns.port (eq (int .Values.dns.port) (int .Values.eureka.port)) }}
 {{- fail (printf "eureka.port: %v (expected: another port than dns.port)" .Values.eureka.port) }}
@@ -38,7 +38,7 @@ httpGet: {path: /nacos/actuator/health/{{ .probe }}, port: http{{ if eq (include
 {{- fail "dns.namespaces: not set (expected: the namespaces that anybody may read through DNS, since clients must log in)" }}
 {{- end }}
 {{- range $name, $value := .Values.settings }}
-{{- if regexMatch "(secret|password|token-keys)$" $name }}
+{{- if regexMatch "(?i)(secret|password|token.?keys)$" $name }}
 {{- fail (printf "settings: %s (expected: in env, from a Secret; settings are visible to all who may list pods)" $name) }}
 {{- end }}
 {{- if regexMatch "^(server\\.(port|address)|registry\\.(data-dir|access\\.mode|cluster\\.(members|file|dns|expect|advertise)|tls\\.(http|grpc|cluster|client-auth)|(raft|dns|eureka)\\.port|dns\\.namespaces|grpc\\..*-port))$" $name }}

@@ -129,7 +129,7 @@ class ChartTest {
             replicas: 2                                | replicas
             replicaCount: 3                            | replicaCount
             tls: {secret: pem, clientAuth: true}       | tls.clientAuth: true (expected:
-            settings: {registry.cluster.secret: hush}  | settings: registry.cluster.secret (expected: in env
+            settings: {registry.access.tokenKeys: a}   | settings: registry.access.tokenKeys (expected: in env
             settings: {server.port: 80}                | settings: server.port (expected: not set
             dns: {port: 8600}                          | dns.namespaces: not set
             serviceMonitor: {enabled: true}            | metrics need a login
