@@ -2,14 +2,13 @@ package io.registry.server.dns;
 
 import io.registry.api.model.Instance;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import org.xbill.DNS.Name;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.xbill.DNS.Record;
-import org.xbill.DNS.Type;
 
 /**
  * The records of a list of instances. Their order depends only on addresses and ports, so it is the same on every
@@ -24,55 +23,65 @@ record InstanceRecords(
     /** HAProxy divides SRV weights by 256, so this gives it ten steps. */
     private static final int WEIGHT_MAX = 2_560;
 
-    private record Endpoint(Name target, int port) {
+    /** See {@link RecordFactory#target}. */
+    private record Endpoint(String target, int port, double weight) {
+
         static final Comparator<Endpoint> ORDER =
                 Comparator.comparing(Endpoint::target).thenComparingInt(Endpoint::port);
     }
 
-    /** A record may occur only once in a set, so instances that give the same one add their weights. */
     static InstanceRecords of(List<Instance> instances, RecordFactory records) {
-        Map<Name, Record> addresses = new TreeMap<>();
-        Map<Name, Double> byTarget = new TreeMap<>();
-        Map<Endpoint, Double> byEndpoint = new TreeMap<>(Endpoint.ORDER);
+        List<Endpoint> all = new ArrayList<>(instances.size());
         for (Instance instance : instances) {
-            // An address with a zone means something only on its own host.
-            Record address = instance.ip().contains("%") ? null : records.address(instance.ip());
-            Name target = address == null ? RecordFactory.host(instance.ip()) : address.getName();
-            if (target == null) {
-                continue;
+            String target = RecordFactory.target(instance.ip());
+            if (target != null) {
+                all.add(new Endpoint(target, instance.port(), instance.weight()));
             }
-            if (address != null) {
-                addresses.put(target, address);
-            }
-            byTarget.merge(target, instance.weight(), Double::sum);
-            byEndpoint.merge(new Endpoint(target, instance.port()), instance.weight(), Double::sum);
         }
-        WeightedRecords.Builder ipv4 = new WeightedRecords.Builder();
-        WeightedRecords.Builder ipv6 = new WeightedRecords.Builder();
-        WeightedRecords.Builder hosts = new WeightedRecords.Builder();
-        byTarget.forEach((target, weight) -> {
-            Record address = addresses.get(target);
-            if (address != null) {
-                (address.getType() == Type.A ? ipv4 : ipv6).add(address, weight);
-            } else if (addresses.isEmpty()) {
-                hosts.add(records.cname(target), weight);
-            }
-        });
+        all.sort(Endpoint.ORDER);
+        List<Endpoint> endpoints = merged(all, (a, b) -> Endpoint.ORDER.compare(a, b) == 0);
+        List<Endpoint> targets = merged(endpoints, (a, b) -> a.target().equals(b.target()));
+        List<Endpoint> addresses = having(targets, target -> !RecordFactory.isHost(target));
         return new InstanceRecords(
-                ipv4.build(), ipv6.build(), hosts.build(), srv(byEndpoint, records), List.copyOf(addresses.values()));
+                weighted(having(addresses, RecordFactory::isIpv4), records::spelled),
+                weighted(having(addresses, target -> !RecordFactory.isIpv4(target)), records::spelled),
+                weighted(addresses.isEmpty() ? targets : List.of(), records::cname),
+                srv(endpoints, records),
+                new LazyRecords<>(addresses, address -> records.address(address.target())));
     }
 
-    private static List<Record> srv(Map<Endpoint, Double> weights, RecordFactory records) {
-        if (weights.isEmpty()) {
-            return List.of();
+    /** A record may occur only once in a set, so neighbors that give the same one add their weights. */
+    private static List<Endpoint> merged(List<Endpoint> sorted, BiPredicate<Endpoint, Endpoint> same) {
+        List<Endpoint> merged = new ArrayList<>(sorted.size());
+        for (Endpoint next : sorted) {
+            int last = merged.size() - 1;
+            if (last >= 0 && same.test(merged.get(last), next)) {
+                double weight = merged.get(last).weight() + next.weight();
+                merged.set(last, new Endpoint(next.target(), next.port(), weight));
+            } else {
+                merged.add(next);
+            }
         }
-        double largest = Collections.max(weights.values());
-        boolean equal = Collections.min(weights.values()) == largest;
-        List<Record> srv = new ArrayList<>(weights.size());
-        weights.forEach((endpoint, weight) -> {
-            int scaled = equal ? 1 : (int) Math.max(1, Math.round(weight / largest * WEIGHT_MAX));
-            srv.add(records.srv(scaled, endpoint.port(), endpoint.target()));
+        return merged;
+    }
+
+    private static List<Endpoint> having(List<Endpoint> endpoints, Predicate<String> target) {
+        return endpoints.stream().filter(each -> target.test(each.target())).toList();
+    }
+
+    private static WeightedRecords weighted(List<Endpoint> targets, Function<String, Record> make) {
+        return new WeightedRecords(
+                new LazyRecords<>(targets, each -> make.apply(each.target())),
+                targets.stream().mapToDouble(Endpoint::weight));
+    }
+
+    private static List<Record> srv(List<Endpoint> endpoints, RecordFactory records) {
+        DoubleSummaryStatistics weights = endpoints.stream().mapToDouble(Endpoint::weight).summaryStatistics();
+        double largest = weights.getMax();
+        boolean equal = weights.getMin() == largest;
+        return new LazyRecords<>(endpoints, endpoint -> {
+            int scaled = equal ? 1 : (int) Math.max(1, Math.round(endpoint.weight() / largest * WEIGHT_MAX));
+            return records.srv(scaled, endpoint.port(), endpoint.target());
         });
-        return srv;
     }
 }

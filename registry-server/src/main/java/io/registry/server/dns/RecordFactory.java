@@ -54,15 +54,40 @@ final class RecordFactory {
         return Name.fromConstantString(labels + "." + domain);
     }
 
-    /** Returns the A or AAAA record of an IP address under its {@code addr} name, or null for any other text. */
-    @Nullable
-    Record address(String ip) {
-        InetAddress address = IpAddresses.literal(ip);
-        if (address == null) {
-            return null;
+    /**
+     * Returns where an instance's address leads: an IP address in hex digits, or a host name with a final dot. Null for
+     * any other text, and for an address with a zone, which means something only on its own host.
+     */
+    static @Nullable String target(String ip) {
+        String hex = ip.contains("%") ? null : hex(ip);
+        if (hex != null) {
+            return hex;
         }
-        byte[] bytes = address.getAddress();
-        return address(below(HexFormat.of().formatHex(bytes) + "." + ADDR), bytes);
+        String host = ip.toLowerCase(Locale.ROOT) + (ip.endsWith(".") ? "" : ".");
+        return host.length() <= 254 && HOST.matcher(host).matches() ? host : null;
+    }
+
+    /** Returns null unless the text is an IP address. */
+    static @Nullable String hex(String ip) {
+        InetAddress address = IpAddresses.literal(ip);
+        return address == null ? null : HexFormat.of().formatHex(address.getAddress());
+    }
+
+    static boolean isHost(String target) {
+        return target.endsWith(".");
+    }
+
+    static boolean isIpv4(String hex) {
+        return hex.length() == 8;
+    }
+
+    private Name name(String target) {
+        return isHost(target) ? Name.fromConstantString(target) : below(target + "." + ADDR);
+    }
+
+    /** Returns the A or AAAA record of an address under its {@code addr} name. */
+    Record address(String hex) {
+        return address(name(hex), HexFormat.of().parseHex(hex));
     }
 
     private Record address(Name owner, byte[] bytes) {
@@ -80,18 +105,12 @@ final class RecordFactory {
         return address(domain, HexFormat.of().parseHex(label));
     }
 
-    /** Returns null unless the text is a valid host name. */
-    static @Nullable Name host(String text) {
-        String absolute = text.toLowerCase(Locale.ROOT) + (text.endsWith(".") ? "" : ".");
-        return absolute.length() <= 254 && HOST.matcher(absolute).matches() ? Name.fromConstantString(absolute) : null;
+    Record cname(String host) {
+        return new CNAMERecord(domain, DClass.IN, ttl, name(host));
     }
 
-    Record cname(Name host) {
-        return new CNAMERecord(domain, DClass.IN, ttl, host);
-    }
-
-    Record srv(int weight, int port, Name target) {
-        return new SRVRecord(domain, DClass.IN, ttl, 0, weight, port, target);
+    Record srv(int weight, int port, String target) {
+        return new SRVRecord(domain, DClass.IN, ttl, 0, weight, port, name(target));
     }
 
     /** The answer to ANY (RFC 8482). */

@@ -1,7 +1,6 @@
 package io.registry.server.dns;
 
 import java.util.AbstractList;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.DoubleStream;
@@ -15,9 +14,12 @@ final class WeightedRecords {
     /** For each record, the sum of the weights up to and including its own. */
     private final double[] sums;
 
-    private WeightedRecords(List<Record> records, double[] sums) {
+    WeightedRecords(List<Record> records, DoubleStream weights) {
         this.records = records;
-        this.sums = sums;
+        sums = weights.toArray();
+        for (int i = 1; i < sums.length; i++) {
+            sums[i] += sums[i - 1];
+        }
     }
 
     boolean isEmpty() {
@@ -43,21 +45,5 @@ final class WeightedRecords {
                 return size;
             }
         };
-    }
-
-    static final class Builder {
-        private final List<Record> records = new ArrayList<>();
-        private final DoubleStream.Builder sums = DoubleStream.builder();
-        private double sum;
-
-        void add(Record record, double weight) {
-            records.add(record);
-            sum += weight;
-            sums.add(sum);
-        }
-
-        WeightedRecords build() {
-            return new WeightedRecords(List.copyOf(records), sums.build().toArray());
-        }
     }
 }

@@ -47,7 +47,7 @@ final class Zone {
     Zone(ServiceIndex index, RecordFactory records, String ip, LongSupplier wallMillis) {
         this.index = index;
         this.records = records;
-        this.self = Objects.requireNonNull(records.address(ip), ip);
+        this.self = records.address(Objects.requireNonNull(RecordFactory.hex(ip), ip));
         this.wallMillis = wallMillis;
     }
 
