@@ -63,9 +63,12 @@ public final class Replication implements DistroListener<ServiceKey, ClientData>
         return started;
     }
 
-    /** Blocks until the initial load is complete. */
+    /** Blocks until the initial load is complete, and its events have reached the indexes that follow them. */
     public void awaitReady() {
         ready.join();
+        CompletableFuture<@Nullable Void> nextTurn = new CompletableFuture<>();
+        loop.post(() -> nextTurn.complete(null));
+        nextTurn.join();
     }
 
     /** Completes on the loop, in the turn that finishes the initial load. */
