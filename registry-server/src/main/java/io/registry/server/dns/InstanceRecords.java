@@ -76,7 +76,8 @@ record InstanceRecords(
     }
 
     private static List<Record> srv(List<Endpoint> endpoints, RecordFactory records) {
-        DoubleSummaryStatistics weights = endpoints.stream().mapToDouble(Endpoint::weight).summaryStatistics();
+        DoubleSummaryStatistics weights =
+                endpoints.stream().mapToDouble(Endpoint::weight).summaryStatistics();
         double largest = weights.getMax();
         boolean equal = weights.getMin() == largest;
         return new LazyRecords<>(endpoints, endpoint -> {

@@ -48,6 +48,10 @@ final class Responder {
         this.failures = failures;
     }
 
+    boolean mayAsk(InetAddress from) {
+        return networks.contains(from);
+    }
+
     /** Returns null if there is no reply. */
     byte @Nullable [] respond(byte[] bytes, InetAddress from, Transport transport) {
         Query query = Query.parse(bytes);
@@ -68,7 +72,7 @@ final class Responder {
     private byte[] respond(Query query, InetAddress from, Transport transport) {
         Record question = query.question();
         OPTRecord opt = query.opt();
-        if (!networks.contains(from)) {
+        if (!mayAsk(from)) {
             return error(query, Result.REFUSED);
         }
         if (query.header().getOpcode() != Opcode.QUERY) {

@@ -24,6 +24,9 @@ final class ServiceIndex {
     static final String DEFAULT_NAMESPACE = Labels.fold(ServiceKey.DEFAULT_NAMESPACE);
     static final String DEFAULT_GROUP = Labels.fold(ServiceKey.DEFAULT_GROUP);
 
+    /** Two namespaces that fold alike can make all their services clash, and the loop waits for the search. */
+    private static final int CLASHES_MAX = 40;
+
     private static final ServiceKey LOWEST = new ServiceKey("", "", "");
 
     /** A service, with the records of its latest revision once somebody has asked for them. */
@@ -144,7 +147,7 @@ final class ServiceIndex {
         return entry != null && entry.path.startsWith(prefix);
     }
 
-    /** Returns, for each path that several services with instances have, those services; the first has the name. */
+    /** Returns, for some paths that several services with instances have, those services; the first has the name. */
     List<List<ServiceKey>> clashes() {
         List<List<ServiceKey>> clashes = new ArrayList<>();
         for (String path : shared) {
@@ -157,6 +160,9 @@ final class ServiceIndex {
             }
             if (services.size() > 1) {
                 clashes.add(services);
+            }
+            if (clashes.size() == CLASHES_MAX) {
+                break;
             }
         }
         return clashes;

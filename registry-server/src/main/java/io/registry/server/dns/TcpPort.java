@@ -46,6 +46,9 @@ final class TcpPort implements AutoCloseable {
     private static final long SWEEP_MILLIS = 1_000;
     private static final int LENGTH_BYTES = 2;
 
+    /** Those who only get REFUSED may fill a tenth of the connections, so that they cannot lock out the others. */
+    private static final int REFUSED_SHARE = 10;
+
     /** Holds the longest reply. The kernel would otherwise grow it to megabytes for a client that does not read. */
     private static final int SEND_BUFFER_BYTES = 128 << 10;
 
@@ -129,7 +132,8 @@ final class TcpPort implements AutoCloseable {
         if (channel == null) {
             return;
         }
-        if (connections.size() >= limits.connections()) {
+        int share = responder.mayAsk(channel.socket().getInetAddress()) ? 1 : REFUSED_SHARE;
+        if (connections.size() >= limits.connections() / share) {
             rejected.increment();
             channel.close();
             return;

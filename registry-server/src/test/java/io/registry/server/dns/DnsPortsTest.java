@@ -12,6 +12,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -27,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Message;
+import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
@@ -150,6 +152,18 @@ class DnsPortsTest {
     }
 
     @Test
+    void otherNetworksAreRefusedAndCannotTakeAllConnections() throws IOException {
+        InetAddress other = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
+        open(new TcpPort.Limits(10, 0, IDLE));
+        Socket first = connect(other);
+        first.getOutputStream().write(frames("orders", Type.A, 1));
+
+        assertThat(read(first).getRcode()).isEqualTo(Rcode.REFUSED);
+        assertThat(connect(other).getInputStream().read()).isEqualTo(-1);
+        ask(connect());
+    }
+
+    @Test
     void aConnectionIsNotReadWhileItsAnswersAreNotTaken() throws IOException {
         dns.publish("hosts", 500, DnsFixture::longHost);
         open(TcpPort.Limits.DEFAULTS);
@@ -183,11 +197,16 @@ class DnsPortsTest {
     }
 
     private Socket connect() throws IOException {
+        return connect(LOOPBACK);
+    }
+
+    private Socket connect(InetAddress from) throws IOException {
         Socket socket = new Socket();
         sockets.add(socket);
         socket.setReceiveBufferSize(64 << 10);
         socket.setTcpNoDelay(true);
         socket.setSoTimeout((int) PATIENCE.toMillis());
+        socket.bind(new InetSocketAddress(from, 0));
         socket.connect(new InetSocketAddress(LOOPBACK, port));
         return socket;
     }

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.api.check.Names;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
+import io.registry.distro.model.ClientId;
 import io.registry.server.cluster.Problem;
+import io.registry.server.core.CoreFixture;
 import io.registry.server.core.persistent.ServiceMetadata;
 import java.util.ArrayList;
 import java.util.List;
@@ -194,6 +196,19 @@ class NamesTest {
         dns.publish("A.B");
         assertThat(dns.addresses("a-b")).containsExactly("10.0.0.1");
         assertThat(clashes()).isEmpty();
+    }
+
+    @Test
+    void theSearchForClashesIsBounded() {
+        for (int i = 0; i <= 40; i++) {
+            for (String name : List.of("a-" + i, "a_" + i)) {
+                ClientId client = dns.core.connect(name).client;
+                assertThat(dns.core.operators.connections().register(CoreFixture.CALLER, client, service(name), at(1)))
+                        .isCompleted();
+            }
+        }
+
+        assertThat(clashes()).hasSize(40);
     }
 
     @Test
