@@ -459,7 +459,7 @@
         <excludedGroups/>
         <error-prone.checks>-XepDisableAllChecks</error-prone.checks>
         <test.jit/>
-        <test.bounds>-Dtests.seeds.seconds=90 -Dtests.fault.minutes=4 -Dtests.fault.client-minutes=3 -Dtests.kill.minutes=3 -Dtests.persistent.minutes=3 -Dtests.estate.minutes=3 -Dtests.token.minutes=4</test.bounds>
+        <test.bounds>-Dtests.seeds.seconds=90 -Dtests.fault.minutes=4 -Dtests.fault.client-minutes=3 -Dtests.kill.minutes=3 -Dtests.persistent.minutes=3 -Dtests.estate.minutes=3 -Dtests.mirror.minutes=3 -Dtests.token.minutes=4</test.bounds>
       </properties>
     </profile>
     <profile>
