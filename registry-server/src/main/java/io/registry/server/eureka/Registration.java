@@ -6,6 +6,7 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.PreservedMetadata;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.TruthWords;
+import io.registry.server.core.client.MirrorIds;
 import io.registry.server.eureka.InstanceInfo.Lease;
 import io.registry.server.eureka.InstanceInfo.Port;
 import io.registry.server.http.Params;
@@ -66,6 +67,9 @@ record Registration(ServiceKey service, Instance instance) {
         Status status = info.status() == null ? Status.UP : Status.parse("instance.status", info.status());
         Instance instance =
                 Instance.builder(host, port).id(id).metadata(metadata).build();
+        if (MirrorIds.isCopy(instance)) {
+            throw refusal("instanceId", id, "another start than mirror:, which marks the copies of a mirror");
+        }
         return new Registration(scope.service(name), instance).withStatus(status, null);
     }
 

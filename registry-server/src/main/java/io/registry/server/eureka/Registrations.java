@@ -73,7 +73,7 @@ final class Registrations {
     private Map<String, List<Registration>> index(ServiceView view) {
         Index index = indexes.get(view.key());
         if (index == null || index.revision() != view.revision()) {
-            Map<String, List<Registration>> byId = view.registered().stream()
+            Map<String, List<Registration>> byId = view.heartbeatInstances().stream()
                     .filter(EurekaMark::isOn)
                     .map(instance -> new Registration(view.key(), instance))
                     .collect(Collectors.groupingBy(each -> each.instance().id()));

@@ -125,6 +125,38 @@ class RegistrationsTest {
     }
 
     @Test
+    void theMarkOnAConnectionsInstanceOrACopyMakesNoRegistration() {
+        connect(Instance.builder("web-1", 80)
+                .id("a")
+                .metadata("eureka.status", "UP")
+                .build());
+        core.operators
+                .instances()
+                .register(
+                        CoreFixture.CALLER,
+                        ORDERS,
+                        Instance.builder("web-2", 80)
+                                .id("mirror:b")
+                                .metadata("eureka.status", "UP")
+                                .build());
+
+        assertThat(eureka.status("PUT", A + "/status?value=DOWN")).isEqualTo(404);
+        assertThat(eureka.status("DELETE", "/apps/ORDERS/mirror:b")).isEqualTo(404);
+        assertThat(consumersSee()).containsExactlyInAnyOrder("web-1:80", "web-2:80");
+    }
+
+    @Test
+    void anApplicationThatAlsoRegistersOverAConnectionKeepsItsLease() {
+        eureka.register(a());
+        core.time.advance(Duration.ofSeconds(1));
+        connect(Instance.of("web-1", 80));
+
+        assertThat(eureka.status("PUT", A)).isEqualTo(200);
+        assertThat(eureka.status("DELETE", A)).isEqualTo(200);
+        assertThat(core.services.instanceCount()).isOne();
+    }
+
+    @Test
     void aRewriteDoesNotMakeADrainPermanent() {
         eureka.register(a());
         DrainOperator.Target host = new DrainOperator.OfAddress(new Drain.Address("web-1", Drain.Address.ALL_PORTS));
@@ -144,7 +176,8 @@ class RegistrationsTest {
 
         eureka.status("PUT", A + "/metadata?colour=blue&accessToken=secret");
 
-        Instance registered = core.services.viewOrAbsent(ORDERS).registered().get(0);
+        Instance registered =
+                core.services.viewOrAbsent(ORDERS).heartbeatInstances().get(0);
         assertThat(registered.weight()).isOne();
         assertThat(registered.metadata()).containsKey("colour").doesNotContainKeys("canary", "accessToken");
     }
@@ -166,10 +199,7 @@ class RegistrationsTest {
     @Test
     void aLeaseOutlastsSilenceWhenItsMemberDies() {
         Trio trio = new Trio();
-        int port = IntStream.range(1, 1_000)
-                .filter(each -> trio.node(1).distro.isResponsibleFor("web-1:" + each))
-                .findFirst()
-                .orElseThrow();
+        int port = portOfFirstMember(trio);
         new EurekaMember(trio, 1).register(instance("Orders", "a", "web-1", port));
         trio.time.advance(Duration.ofMillis(100));
 
@@ -185,6 +215,20 @@ class RegistrationsTest {
         assertThat(adopter.status("PUT", A)).isEqualTo(404);
         adopter.register(instance("Orders", "a", "web-1", port));
         assertThat(adopter.status("PUT", A)).isEqualTo(200);
+    }
+
+    @Test
+    void anOrphanThatStaysSilentEndsOnTime() {
+        Trio trio = new Trio();
+        new EurekaMember(trio, 1).register(instance("Orders", "a", "web-1", portOfFirstMember(trio)));
+        trio.time.advance(Duration.ofMillis(100));
+        trio.cutOff.add(trio.node(1).id);
+        EurekaMember survivor = new EurekaMember(trio, 2);
+
+        trio.time.advance(Duration.ofMinutes(2));
+        assertThat(survivor.get(A).at("/instance/status").asString()).isEqualTo("DOWN");
+        trio.time.advance(Duration.ofSeconds(90));
+        assertThat(survivor.status("GET", A)).isEqualTo(404);
     }
 
     @Test
@@ -215,6 +259,7 @@ class RegistrationsTest {
             instanceId         | "a/b"                     | instance.instanceId': a/b
             instanceId         | "a;b"                     | instance.instanceId': a;b
             instanceId         | ".a"                      | instance.instanceId': .a
+            instanceId         | "mirror:a"                | instance.instanceId': mirror:a
             instanceId         | ["a"]                     | body.instance.instanceId
             app                | "OTHER"                   | instance.app': OTHER (expected: ORDERS
             hostName           | null                      | instance.hostName': absent
@@ -247,6 +292,17 @@ class RegistrationsTest {
         assertThat(response.status()).isEqualTo(400);
         assertThat(response.length()).isZero();
         assertThat(response.headers().get("Registry-Error")).contains("expected:");
+    }
+
+    private static int portOfFirstMember(Trio trio) {
+        return IntStream.range(1, 1_000)
+                .filter(each -> trio.node(1).distro.isResponsibleFor("web-1:" + each))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void connect(Instance instance) {
+        core.operators.connections().register(CoreFixture.CALLER, core.connect("sdk").client, ORDERS, instance);
     }
 
     private static ObjectNode a() {

@@ -13,6 +13,7 @@ public final class EurekaMark {
     public static boolean isOn(Instance instance) {
         return instance.ephemeral()
                 && !instance.id().isEmpty()
+                && !MirrorIds.isCopy(instance)
                 && instance.metadata().containsKey(KEY);
     }
 }

@@ -5,6 +5,7 @@ import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.Version;
+import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.client.Published;
@@ -127,9 +128,9 @@ public final class ServiceView {
         return list;
     }
 
-    /** Returns all instances as they were registered, without overrides and drains. Builds the list on each call. */
-    public List<Instance> registered() {
-        return published().stream().map(InstanceBytes::instance).toList();
+    /** Returns the instances that HTTP heartbeats keep, as registered; also those that a connection's instance hides. */
+    public List<Instance> heartbeatInstances() {
+        return instancesOf(state.held().plusAll(state.publications()), HeartbeatIds::isBeat);
     }
 
     /** Applies this service's overrides, and then the drains, to an instance. */
@@ -140,7 +141,11 @@ public final class ServiceView {
 
     /** Returns the ephemeral instances that some clients publish, as they were registered. */
     public List<Instance> publishedBy(Predicate<ClientId> clients) {
-        return state.publications().entrySet().stream()
+        return instancesOf(state.publications(), clients);
+    }
+
+    private static List<Instance> instancesOf(Map<ClientId, Published> publications, Predicate<ClientId> clients) {
+        return publications.entrySet().stream()
                 .filter(each -> clients.test(each.getKey()))
                 .flatMap(each -> each.getValue().publication().instances().stream())
                 .map(InstanceBytes::instance)
