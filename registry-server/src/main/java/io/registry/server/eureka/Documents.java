@@ -13,12 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.LongConsumer;
 
 /**
- * The encoded responses of one snapshot, which all callers with the same question and the same rights share. Together
- * they take about as much as the largest list may. A response that does not fit displaces all others, so that rare
- * questions cannot keep out the frequent ones.
+ * The encoded responses of one scope, which all callers with the same question and the same rights share. That of an
+ * older snapshot is not served, but lends its unchanged sections to the next.
  *
  * <p><b>Threading</b>: any thread. The lock lets one caller encode while the others wait for the result.
  */
@@ -32,6 +31,9 @@ final class Documents {
 
     private static final int HIDDEN_BYTES = 48;
 
+    /** An older response holds on to instances that are gone, and would save little. */
+    private static final int VERSIONS_KEPT = 10;
+
     /**
      * All that a response depends on.
      *
@@ -40,64 +42,82 @@ final class Documents {
      */
     record Key(String question, Set<ServiceKey> hidden, Encoding encoding) {}
 
-    /** {@code response} is null if {@code plainBytes} is beyond the limit. */
-    private record Document(@Nullable Response response, long plainBytes) {}
+    private record Document(long version, Body.Edition edition, long size) {}
 
     private final ListLimit limit;
+    private final LongConsumer makeRoom;
     private final Map<Key, Document> documents = new ConcurrentHashMap<>();
     private final ReentrantLock lock = new ReentrantLock();
     private final AtomicLong bytes = new AtomicLong();
 
-    Documents(ListLimit limit) {
+    /** {@code makeRoom} gets the size of each response before that is kept. */
+    Documents(ListLimit limit, LongConsumer makeRoom) {
         this.limit = limit;
+        this.makeRoom = makeRoom;
     }
 
-    /** Returns the shared response; {@code content} writes it if there is none yet. */
-    Response get(Key key, Consumer<BodyWriter> content) {
+    /** Returns the shared response for a snapshot's version; {@code content} writes it if there is none yet. */
+    Response get(Key key, long version, Consumer<BodyWriter> content) {
         Document document = documents.get(key);
-        if (document == null) {
-            document = encodeOnce(key, content);
+        if (document == null || document.version() != version) {
+            document = encodeOnce(key, version, content);
         }
-        limit.check(document.plainBytes());
-        return Objects.requireNonNull(document.response());
+        limit.check(document.edition().plainBytes());
+        return Objects.requireNonNull(document.edition().response());
     }
 
     long bytes() {
         return bytes.get();
     }
 
-    private Document encodeOnce(Key key, Consumer<BodyWriter> content) {
+    void clear() {
+        documents.keySet().forEach(this::remove);
+    }
+
+    /** Forgets the responses that are far behind a new version. */
+    void age(long version) {
+        documents.forEach((key, document) -> {
+            if (version - document.version() > VERSIONS_KEPT) {
+                remove(key);
+            }
+        });
+    }
+
+    private Document encodeOnce(Key key, long version, Consumer<BodyWriter> content) {
         acquire();
         try {
-            Document document = documents.get(key);
-            if (document == null) {
-                document = encode(key.encoding(), content);
-                keep(key, document);
+            Document known = documents.get(key);
+            if (known != null && known.version() == version) {
+                return known;
             }
-            return document;
+            Body.Edition earlier = known == null ? Body.Edition.NONE : known.edition();
+            try (Body body = new Body(key.encoding(), limit.bytesMax(), earlier)) {
+                content.accept(key.encoding().writer(body));
+                return keep(key, version, body.finish());
+            }
         } finally {
             lock.unlock();
         }
     }
 
-    private Document encode(Encoding encoding, Consumer<BodyWriter> content) {
-        try (Body body = new Body(encoding, limit.bytesMax())) {
-            content.accept(encoding.writer(body));
-            return new Document(body.isTooLarge() ? null : body.response(), body.plainBytes());
-        }
-    }
-
-    private void keep(Key key, Document document) {
+    private Document keep(Key key, long version, Body.Edition edition) {
         long size = ENTRY_BYTES
                 + 2L * key.question().length()
                 + (long) HIDDEN_BYTES * key.hidden().size()
-                + (document.response() == null ? 0 : document.response().length());
-        if (bytes.get() + size > limit.bytesMax()) {
-            documents.clear();
-            bytes.set(0);
-        }
+                + (edition.response() == null ? 0 : edition.response().length());
+        Document document = new Document(version, edition, size);
+        remove(key);
+        makeRoom.accept(size);
         bytes.addAndGet(size);
         documents.put(key, document);
+        return document;
+    }
+
+    private void remove(Key key) {
+        Document removed = documents.remove(key);
+        if (removed != null) {
+            bytes.addAndGet(-removed.size());
+        }
     }
 
     private void acquire() {

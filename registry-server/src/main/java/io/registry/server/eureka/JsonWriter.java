@@ -12,10 +12,9 @@ record JsonWriter(Body body) implements BodyWriter {
         body.write("{\"applications\":{\"versions__delta\":\"" + version + "\",\"apps__hashcode\":\"" + hash
                 + "\",\"application\":[");
         String separator = "";
-        for (Map.Entry<String, List<ListedInstance>> each :
-                listing.applications().entrySet()) {
+        for (Listing section : listing.sections()) {
             body.write(separator);
-            element(each.getKey(), each.getValue());
+            body.section(section, () -> elements(section));
             separator = ",";
         }
         body.write("]}}");
@@ -31,6 +30,16 @@ record JsonWriter(Body body) implements BodyWriter {
     @Override
     public void instance(ListedInstance instance) {
         body.write(RecordJson.bytes(new EurekaBodies.InstanceBody(instance.info())));
+    }
+
+    private void elements(Listing listing) {
+        String separator = "";
+        for (Map.Entry<String, List<ListedInstance>> each :
+                listing.applications().entrySet()) {
+            body.write(separator);
+            element(each.getKey(), each.getValue());
+            separator = ",";
+        }
     }
 
     private void element(String name, List<ListedInstance> instances) {

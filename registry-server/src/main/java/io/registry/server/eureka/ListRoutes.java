@@ -18,7 +18,9 @@ import io.registry.server.http.Param;
 import io.registry.server.http.Response;
 import io.registry.server.http.RouteGroup;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -116,7 +118,7 @@ final class ListRoutes {
 
     private Response all(HttpCall call) {
         View view = view(call);
-        return view.snapshot().lists().get(view.key("apps"), writer -> {
+        return view.document("apps", writer -> {
             Listing all = view.all();
             writer.applications(WITH_DELTAS, all.hash(), all);
         });
@@ -127,19 +129,18 @@ final class ListRoutes {
         View view = view(call);
         Snapshot snapshot = view.snapshot();
         boolean fetchAll = !snapshot.complete() || random.getAsDouble() < REPAIR_SHARE;
-        return snapshot.deltas()
-                .get(
-                        view.key(fetchAll ? FETCH_ALL : "delta"),
-                        writer -> writer.applications(
-                                WITH_DELTAS,
-                                fetchAll ? FETCH_ALL : view.all().hash(),
-                                snapshot.changes().without(view.hidden())));
+        return view.document(
+                fetchAll ? FETCH_ALL : "delta",
+                writer -> writer.applications(
+                        WITH_DELTAS,
+                        fetchAll ? FETCH_ALL : view.all().hash(),
+                        snapshot.changes().without(view.hidden())));
     }
 
     private Response vip(HttpCall call, boolean secure) {
         View view = view(call);
         String vip = call.variable(VIP);
-        return view.snapshot().lists().get(view.key((secure ? "svips/" : "vips/") + vip), writer -> {
+        return view.document((secure ? "svips/" : "vips/") + vip, writer -> {
             Listing chosen = Listing.of(view.all().instances().filter(each -> each.hasVip(vip, secure)));
             writer.applications(WITHOUT_DELTAS, chosen.hash(), chosen);
         });
@@ -153,7 +154,7 @@ final class ListRoutes {
             throw new RegistryException(ErrorCode.NOT_FOUND, "no such application: " + MetadataText.abbreviate(name));
         }
         List<ListedInstance> shown = permitted(call, instances, view.hidden());
-        return view.snapshot().lists().get(view.key("apps/" + name), writer -> writer.application(name, shown));
+        return view.document("apps/" + name, writer -> writer.application(name, shown));
     }
 
     /** Reads the current views, so that a script sees its own change at once. */
@@ -179,9 +180,9 @@ final class ListRoutes {
                         .reduce(ListedInstance::newer)
                         .orElseThrow();
         Encoding encoding = Encoding.of(call);
-        try (Body body = new Body(encoding, Long.MAX_VALUE)) {
+        try (Body body = new Body(encoding, Long.MAX_VALUE, Body.Edition.NONE)) {
             encoding.writer(body).instance(newest);
-            return body.response();
+            return Objects.requireNonNull(body.finish().response());
         }
     }
 
@@ -210,8 +211,8 @@ final class ListRoutes {
     /** A snapshot as one caller gets it. */
     private record View(Snapshot snapshot, Set<ServiceKey> hidden, Encoding encoding) {
 
-        Documents.Key key(String question) {
-            return new Documents.Key(question, hidden, encoding);
+        Response document(String question, Consumer<BodyWriter> content) {
+            return snapshot.documents().get(new Documents.Key(question, hidden, encoding), snapshot.version(), content);
         }
 
         Listing all() {

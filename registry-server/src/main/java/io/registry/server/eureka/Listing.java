@@ -1,12 +1,14 @@
 package io.registry.server.eureka;
 
 import io.registry.api.model.ServiceKey;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,6 +21,9 @@ import java.util.stream.Stream;
 record Listing(SortedMap<String, List<ListedInstance>> applications) {
 
     static final Listing EMPTY = new Listing(Collections.emptySortedMap());
+
+    /** Smaller sections compress worse, and larger ones make a change more expensive. */
+    private static final int SECTION_INSTANCES = 128;
 
     /** Groups instances, and keeps their order within each application. */
     static Listing of(Stream<ListedInstance> instances) {
@@ -36,6 +41,25 @@ record Listing(SortedMap<String, List<ListedInstance>> applications) {
 
     Listing without(Set<ServiceKey> hidden) {
         return hidden.isEmpty() ? this : of(instances().filter(each -> !hidden.contains(each.service())));
+    }
+
+    /**
+     * Divides the applications into runs of roughly {@link #SECTION_INSTANCES}. Whether a run ends with an application
+     * depends on that one alone, so a change leaves the other runs as they are.
+     */
+    List<Listing> sections() {
+        List<Listing> sections = new ArrayList<>();
+        SortedMap<String, List<ListedInstance>> run = new TreeMap<>();
+        for (Map.Entry<String, List<ListedInstance>> each : applications.entrySet()) {
+            run.put(each.getKey(), each.getValue());
+            // The generator spreads the hashes of similar names.
+            int draw = new SplittableRandom(each.getKey().hashCode()).nextInt(SECTION_INSTANCES);
+            if (draw < each.getValue().size() || each.getKey().equals(applications.lastKey())) {
+                sections.add(new Listing(run));
+                run = new TreeMap<>();
+            }
+        }
+        return sections;
     }
 
     /** Returns the counts by status, such as {@code DOWN_1_UP_3_}, which a client compares with those of its own list. */

@@ -41,17 +41,19 @@ final class ScopeWatch {
     private final Discovery discovery;
     private final LongSupplier nanos;
     private final ListLimit limit;
+    private final Documents documents;
     private final ReentrantLock lock = new ReentrantLock();
     private final Changes changes;
     private Map<ServiceKey, Service> services = Map.of();
     private volatile @Nullable Taken latest;
     private volatile long usedNanos;
 
-    ScopeWatch(Scope scope, Discovery discovery, LongSupplier nanos, ListLimit limit) {
+    ScopeWatch(Scope scope, Discovery discovery, LongSupplier nanos, ListLimit limit, Documents documents) {
         this.scope = scope;
         this.discovery = discovery;
         this.nanos = nanos;
         this.limit = limit;
+        this.documents = documents;
         this.usedNanos = nanos.getAsLong();
         this.changes = new Changes(usedNanos);
     }
@@ -71,11 +73,8 @@ final class ScopeWatch {
         return nanos.getAsLong() - usedNanos >= IDLE_MAX.toNanos();
     }
 
-    long cachedBytes() {
-        Taken taken = latest;
-        return taken == null
-                ? 0
-                : taken.snapshot().lists().bytes() + taken.snapshot().deltas().bytes();
+    Documents documents() {
+        return documents;
     }
 
     private boolean isRecent(Taken taken) {
@@ -87,7 +86,7 @@ final class ScopeWatch {
         try {
             Taken taken = latest;
             if (taken == null || !isRecent(taken)) {
-                taken = take(taken == null ? Snapshot.empty(limit) : taken.snapshot(), nanos.getAsLong());
+                taken = take(taken == null ? Snapshot.empty(documents) : taken.snapshot(), nanos.getAsLong());
                 latest = taken;
             }
             return taken;
@@ -130,25 +129,26 @@ final class ScopeWatch {
         if (changed) {
             Listing all = all();
             changes.record(before.all(), all, nowNanos);
-            return snapshot(all, new Documents(limit), nowNanos);
+            return snapshot(all, before.version() + 1, nowNanos);
         }
         if (expired) {
-            return snapshot(before.all(), before.lists(), nowNanos);
+            return snapshot(before.all(), before.version() + 1, nowNanos);
         }
         return new Snapshot(
                 before.all(),
                 before.changes(),
                 before.services(),
                 changes.isComplete(nowNanos),
-                before.lists(),
-                before.deltas());
+                before.version(),
+                documents);
     }
 
-    private Snapshot snapshot(Listing all, Documents lists, long nowNanos) {
+    private Snapshot snapshot(Listing all, long version, long nowNanos) {
         Listing recent = changes.listing();
         Set<ServiceKey> keys = new HashSet<>(services.keySet());
         recent.instances().forEach(each -> keys.add(each.service()));
-        return new Snapshot(all, recent, keys, changes.isComplete(nowNanos), lists, new Documents(limit));
+        documents.age(version);
+        return new Snapshot(all, recent, keys, changes.isComplete(nowNanos), version, documents);
     }
 
     private Listing all() {

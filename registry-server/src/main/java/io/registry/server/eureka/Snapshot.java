@@ -8,14 +8,14 @@ import java.util.Set;
  *
  * @param services those of all instances in both lists
  * @param complete whether {@code changes} has all changes of its window
- * @param lists the encoded responses that depend on {@code all} alone
- * @param deltas those that also depend on {@code changes}
+ * @param version changes with either list
+ * @param documents those of the scope
  */
 record Snapshot(
-        Listing all, Listing changes, Set<ServiceKey> services, boolean complete, Documents lists, Documents deltas) {
+        Listing all, Listing changes, Set<ServiceKey> services, boolean complete, long version, Documents documents) {
 
     /** It counts as complete, because the hash of an empty list cannot hide a missed change. */
-    static Snapshot empty(ListLimit limit) {
-        return new Snapshot(Listing.EMPTY, Listing.EMPTY, Set.of(), true, new Documents(limit), new Documents(limit));
+    static Snapshot empty(Documents documents) {
+        return new Snapshot(Listing.EMPTY, Listing.EMPTY, Set.of(), true, 0, documents);
     }
 }

@@ -33,14 +33,27 @@ final class Snapshots {
             return watch.snapshot();
         }
         if (discovery.keys(scope.namespace(), scope.group()).isEmpty()) {
-            return Snapshot.empty(limit);
+            return Snapshot.empty(new Documents(limit, size -> {}));
         }
-        watch = watches.computeIfAbsent(scope, any -> new ScopeWatch(scope, discovery, nanos, limit));
+        watch = watches.computeIfAbsent(
+                scope, any -> new ScopeWatch(scope, discovery, nanos, limit, new Documents(limit, this::makeRoom)));
         sweep.schedule();
         return watch.snapshot();
     }
 
     long cachedBytes() {
-        return watches.values().stream().mapToLong(ScopeWatch::cachedBytes).sum();
+        return watches.values().stream()
+                .mapToLong(watch -> watch.documents().bytes())
+                .sum();
+    }
+
+    /**
+     * All scopes together keep as much as the largest list and its delta may take. A response that does not fit displaces
+     * all others, so that rare questions cannot keep out the frequent ones.
+     */
+    private void makeRoom(long bytes) {
+        if (cachedBytes() + bytes > 2 * limit.bytesMax()) {
+            watches.values().forEach(watch -> watch.documents().clear());
+        }
     }
 }

@@ -23,7 +23,10 @@ final class XmlWriter implements BodyWriter {
         xml.append("<applications>");
         element("versions__delta", version);
         element("apps__hashcode", hash);
-        listing.applications().forEach(this::application);
+        flush();
+        for (Listing section : listing.sections()) {
+            body.section(section, () -> section.applications().forEach(this::application));
+        }
         end("applications");
     }
 
@@ -90,7 +93,12 @@ final class XmlWriter implements BodyWriter {
     }
 
     private void end(String name) {
-        body.write(xml.append("</").append(name).append(">\n").toString());
+        xml.append("</").append(name).append(">\n");
+        flush();
+    }
+
+    private void flush() {
+        body.write(xml.toString());
         xml.setLength(0);
     }
 

@@ -12,14 +12,20 @@ import io.registry.server.core.persistent.ServiceMetadata;
 import io.registry.server.http.Response;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /** What Eureka's clients see of the instances of all protocols. */
@@ -150,10 +156,66 @@ class ListsTest {
         for (int vip = 0; vip < 50; vip++) {
             small.get("/vips/" + vip);
         }
-        assertThat(small.cachedBytes()).isLessThanOrEqualTo(3_700);
+        assertThat(small.cachedBytes()).isLessThanOrEqualTo(2 * 3_700);
         assertThat(rows(small.get("/apps"), "instanceId")).hasSize(5);
         assertThat(small.send("GET", "/apps", EurekaMember.JSON, ""))
                 .isSameAs(small.send("GET", "/apps", EurekaMember.JSON, ""));
+    }
+
+    @Test
+    void allGroupsShareOneBudget() {
+        EurekaMember small = new EurekaMember(core, 3_700);
+        for (int group = 0; group < 20; group++) {
+            core.operators
+                    .instances()
+                    .register(CoreFixture.CALLER, new ServiceKey("dev", "G" + group, "orders"), Instance.of("web", 80));
+            small.get("/ns/dev/G" + group + "/apps");
+        }
+
+        assertThat(small.cachedBytes()).isBetween(1.0, 2.0 * 3_700);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"json, gzip", "xml, gzip", "json, identity"})
+    void aListWithCopiedSectionsEqualsOneThatIsWrittenAnew(String format, String coding) throws IOException {
+        Map<String, String> headers = Map.of("Accept", format, "Accept-Encoding", coding);
+        Random random = new Random(1);
+        for (int round = 0; round < 8; round++) {
+            for (int change = 0; change < (round == 0 ? 150 : 2); change++) {
+                register("app-" + random.nextInt(40), Instance.of("web", 1 + random.nextInt(1_000)));
+            }
+            core.time.advance(ScopeWatch.AGE_MAX);
+
+            byte[] sent = eureka.send("GET", "/apps", headers, "").shared();
+
+            InputStream in = new ByteArrayInputStream(sent);
+            assertThat((coding.equals("gzip") ? new GZIPInputStream(in) : in).readAllBytes())
+                    .isEqualTo(new EurekaMember(core)
+                            .send("GET", "/apps", Map.of("Accept", format), "")
+                            .shared());
+        }
+    }
+
+    @Test
+    void aChangeRewritesOnlyItsOwnSection() {
+        List<ListedInstance> instances = IntStream.range(0, 2_000)
+                .mapToObj(each -> ListedInstance.of(service("app-" + each % 200), Instance.of("web", each), true))
+                .toList();
+        List<Listing> written = new ArrayList<>();
+        Body.Edition edition = Body.Edition.NONE;
+        for (int removed = 0; removed < 2; removed++) {
+            written.clear();
+            try (Body body = new Body(new Encoding(true, true), Long.MAX_VALUE, edition)) {
+                for (Listing section :
+                        Listing.of(instances.stream().skip(removed)).sections()) {
+                    body.section(section, () -> written.add(section));
+                }
+                edition = body.finish();
+            }
+        }
+
+        assertThat(edition.sections()).hasSizeGreaterThan(5);
+        assertThat(written).hasSize(1);
     }
 
     private void register(String name, Instance instance) {

@@ -112,9 +112,9 @@ class MappingTest {
 
     private static String encode(Listing listing, boolean json) {
         Encoding encoding = new Encoding(json, false);
-        try (Body body = new Body(encoding, Long.MAX_VALUE)) {
+        try (Body body = new Body(encoding, Long.MAX_VALUE, Body.Edition.NONE)) {
             encoding.writer(body).applications("1", listing.hash(), listing);
-            return body.response().body();
+            return Objects.requireNonNull(body.finish().response()).body();
         }
     }
 
