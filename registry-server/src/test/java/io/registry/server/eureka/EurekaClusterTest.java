@@ -1,0 +1,97 @@
+package io.registry.server.eureka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.http.RecordJson;
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestServer;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Any member takes any call, whichever member is responsible for the instance. */
+@Tag("long")
+class EurekaClusterTest {
+
+    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final List<Integer> PORTS =
+            IntStream.rangeClosed(1, 12).boxed().toList();
+
+    private final HttpClient http = HttpClient.newHttpClient();
+
+    @Test
+    void leasesAndOverridesWorkThroughEveryMemberAndOutlastOne() {
+        try (TestCluster cluster = TestCluster.start(3)) {
+            TestServer first = cluster.node(0);
+            TestServer second = cluster.node(1);
+            TestServer third = cluster.node(2);
+            PORTS.forEach(port -> assertThat(register(first, port)).isEqualTo(204));
+            for (TestServer member : cluster.nodes()) {
+                awaitHash(member, "UP_12_");
+                assertThat(PORTS).allMatch(port -> status(member, "PUT", port, "") == 200);
+            }
+
+            assertThat(PORTS).allMatch(port -> status(second, "PUT", port, "/status?value=OUT_OF_SERVICE") == 200);
+            awaitHash(third, "OUT_OF_SERVICE_12_");
+            awaitHash(first, "OUT_OF_SERVICE_12_");
+            assertThat(ListsTest.rows(
+                            RecordJson.MAPPER.readTree(
+                                    send(third, "GET", "/delta", "").body()),
+                            "status",
+                            "actionType"))
+                    .hasSize(12)
+                    .containsOnly("OUT_OF_SERVICE MODIFIED");
+
+            third.stop();
+            for (int port : PORTS) {
+                Await.until("a heartbeat for " + port, SOON, () -> {
+                    int status = status(first, "PUT", port, "");
+                    assertThat(status).isIn(200, 404, 503);
+                    if (status == 404) {
+                        assertThat(register(first, port)).isIn(204, 503);
+                    }
+                    return status == 200;
+                });
+            }
+            awaitHash(second, "OUT_OF_SERVICE_12_");
+            assertThat(PORTS).allMatch(port -> status(second, "DELETE", port, "/status") == 200);
+            awaitHash(first, "UP_12_");
+
+            assertThat(PORTS).allMatch(port -> status(first, "DELETE", port, "") == 200);
+            awaitHash(second, "");
+        }
+    }
+
+    private void awaitHash(TestServer member, String hash) {
+        Await.until(
+                hash + " on " + member.address(),
+                SOON,
+                () -> send(member, "GET", "", "").body().contains("\"apps__hashcode\":\"" + hash + "\""));
+    }
+
+    private int register(TestServer member, int port) {
+        var instance = EurekaMember.instance("orders", "i" + port, "web", port);
+        instance.putObject("leaseInfo").put("durationInSecs", 3_600);
+        return send(member, "POST", "/ORDERS", EurekaMember.body(instance)).statusCode();
+    }
+
+    private int status(TestServer member, String method, int port, String rest) {
+        return send(member, method, "/ORDERS/i" + port + rest, "").statusCode();
+    }
+
+    private HttpResponse<String> send(TestServer member, String method, String path, String body) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + member.address() + "/eureka/apps" + path))
+                .headers("Accept", "application/json", "Content-Type", "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
+                .timeout(SOON)
+                .build();
+        return http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
+    }
+}
