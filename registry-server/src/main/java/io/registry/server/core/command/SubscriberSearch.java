@@ -101,9 +101,9 @@ public final class SubscriberSearch {
             }
         }
         clients.connections()
-                .forEach((client, details) -> pushes.subscriptions(client).forEach((service, filters) -> {
-                    if (filter.matches(client.value(), service)) {
-                        filters.forEach(clusters -> first.add(new Subscription(
+                .forEach((client, details) -> pushes.subscriptions(
+                                client, service -> filter.matches(client.value(), service))
+                        .forEach((service, filters) -> filters.forEach(clusters -> first.add(new Subscription(
                                 client.value(),
                                 true,
                                 service,
@@ -111,9 +111,7 @@ public final class SubscriberSearch {
                                 details.remoteIp(),
                                 details.remotePort(),
                                 details.version(),
-                                details.appName())));
-                    }
-                }));
+                                details.appName())))));
         return first.toSubscriptions();
     }
 

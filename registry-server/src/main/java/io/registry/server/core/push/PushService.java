@@ -28,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -364,12 +365,23 @@ public final class PushService implements Consumer<RegistryEvent> {
 
     /** Returns the services that a client subscribes to, with the filters. From any thread. */
     public Map<ServiceKey, List<String>> subscriptions(ClientId client) {
+        return subscriptions(client, any -> true);
+    }
+
+    /** Returns those of a client's {@link #subscriptions(ClientId) subscriptions} whose service is wanted. */
+    public Map<ServiceKey, List<String>> subscriptions(ClientId client, Predicate<ServiceKey> wanted) {
         Subscriber subscriber = subscribers.get(client);
         Map<ServiceKey, List<String>> found = new LinkedHashMap<>();
         if (subscriber != null) {
-            subscriber.slots.forEach((service, ofService) -> found.put(
-                    service,
-                    ofService.stream().map(slot -> slot.selection.clusters()).toList()));
+            subscriber.slots.forEach((service, ofService) -> {
+                if (wanted.test(service)) {
+                    found.put(
+                            service,
+                            ofService.stream()
+                                    .map(slot -> slot.selection.clusters())
+                                    .toList());
+                }
+            });
         }
         return found;
     }
