@@ -10,6 +10,7 @@ import io.registry.server.nacos.Reasons;
 import io.registry.server.nacos.RemoteException;
 import io.registry.server.nacos.ServiceLists;
 import java.net.HttpURLConnection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,6 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +53,7 @@ final class Listing {
         @Nullable
         RegistryException failure;
 
+        private final Map<String, Decoded> decoded = new HashMap<>();
         private boolean unknownCall;
         private int count;
 
@@ -82,9 +85,20 @@ final class Listing {
         void read(byte[] body) throws RemoteException;
     }
 
+    @FunctionalInterface
+    private interface Decoder {
+        Map<String, Set<ServiceKey>> decode(byte[] body) throws RemoteException;
+    }
+
+    /** The services of a response, by namespace. */
+    private record Decoded(int length, long checksum, Map<String, Set<ServiceKey>> services) {}
+
     private final Login login;
     private final List<String> configured;
     private boolean v3;
+
+    /** The responses of the last round, by the namespace that was asked for. Most rounds get the same again. */
+    private Map<String, Decoded> last = Map.of();
 
     Listing(Login login, List<String> configured) {
         this.login = login;
@@ -117,13 +131,16 @@ final class Listing {
                     .thenCompose(more -> more ? each(namespaces, result) : CompletableFuture.completedFuture(false));
         } else {
             done = get(NAMES, Map.of(), result, body -> {
-                Map<String, Set<ServiceKey>> all = new TreeMap<>(ServiceLists.ofNames(body));
+                Map<String, Set<ServiceKey>> all = new TreeMap<>(decode("", body, result, ServiceLists::ofNames));
                 namespaces.forEach(namespace -> result.add(namespace, all.getOrDefault(namespace, Set.of())));
                 all.keySet().removeAll(namespaces);
                 all.forEach(result::add);
             });
         }
-        return done.thenApply(more -> result);
+        return done.thenApply(more -> {
+            last = result.decoded;
+            return result;
+        });
     }
 
     private CompletableFuture<Boolean> each(Set<String> namespaces, Result result) {
@@ -136,17 +153,31 @@ final class Listing {
     }
 
     private CompletableFuture<Boolean> one(String namespace, Result result) {
-        return v3
-                ? get(
-                        SERVICES,
-                        Map.of("namespaceId", namespace, "pageNo", "1", "pageSize", Integer.toString(SERVICES_MAX)),
-                        result,
-                        body -> result.add(namespace, ServiceLists.ofPage(namespace, body)))
-                : get(
-                        NAMES,
-                        Map.of("namespaceId", namespace),
-                        result,
-                        body -> result.add(namespace, ServiceLists.ofNames(body).getOrDefault(namespace, Set.of())));
+        Map<String, String> query = v3
+                ? Map.of("namespaceId", namespace, "pageNo", "1", "pageSize", Integer.toString(SERVICES_MAX))
+                : Map.of("namespaceId", namespace);
+        Decoder decoder = v3 ? body -> Map.of(namespace, ServiceLists.ofPage(namespace, body)) : ServiceLists::ofNames;
+        return get(
+                v3 ? SERVICES : NAMES,
+                query,
+                result,
+                body -> result.add(
+                        namespace, decode(namespace, body, result, decoder).getOrDefault(namespace, Set.of())));
+    }
+
+    private Map<String, Set<ServiceKey>> decode(String asked, byte[] body, Result result, Decoder decoder)
+            throws RemoteException {
+        CRC32C checksum = new CRC32C();
+        checksum.update(body);
+        Decoded decoded = last.get(asked);
+        if (decoded == null || decoded.length() != body.length || decoded.checksum() != checksum.getValue()) {
+            decoded = new Decoded(body.length, checksum.getValue(), decoder.decode(body));
+        }
+        // What exceeds the limits is not kept.
+        if (result.failure == null) {
+            result.decoded.put(asked, decoded);
+        }
+        return decoded.services();
     }
 
     /** Makes one call; returns whether a server answered, so that the round should go on. */

@@ -66,6 +66,7 @@ final class NamespaceMirror implements Remote.Listener {
 
     private State state = State.CONNECTING;
     private long sinceWallMillis;
+    private Set<ServiceKey> listed = Set.of();
     private long listedMillis = NEVER;
 
     /** When every service first had a list on this connection. */
@@ -95,8 +96,11 @@ final class NamespaceMirror implements Remote.Listener {
 
     /** Takes the other side's list of services. */
     void listed(Set<ServiceKey> there) {
-        there.forEach(this::service);
-        services.forEach((key, service) -> service.listedThere(there.contains(key)));
+        if (!there.equals(listed)) {
+            listed = there;
+            there.forEach(this::service);
+            services.forEach((key, service) -> service.listedThere(there.contains(key)));
+        }
         listedMillis = shared.nowMillis().getAsLong();
     }
 

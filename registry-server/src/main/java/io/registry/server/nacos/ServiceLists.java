@@ -18,16 +18,11 @@ import tools.jackson.databind.json.JsonMapper;
 /** Decodes the responses that say which services exist. They are read every second, so only the names are kept. */
 public final class ServiceLists {
 
-    /** Enough for 100,000 services in the longest form. */
-    private static final long TOKENS_MAX = 2_000_000;
+    /** Enough for 100,000 services with all their fields. */
+    private static final JsonMapper ROWS = mapper(2_000_000);
 
-    private static final JsonMapper JSON = JsonMapper.builder(JsonFactory.builder()
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxTokenCount(TOKENS_MAX)
-                            .build())
-                    .build())
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .build();
+    /** Enough for 100,000 names under both keys. Each of these tokens becomes several objects. */
+    private static final JsonMapper NAMES = mapper(250_000);
 
     /** The versions of Nacos differ in the key. */
     private record Names(
@@ -47,9 +42,19 @@ public final class ServiceLists {
 
     private ServiceLists() {}
 
+    private static JsonMapper mapper(long tokensMax) {
+        return JsonMapper.builder(JsonFactory.builder()
+                        .streamReadConstraints(StreamReadConstraints.builder()
+                                .maxTokenCount(tokensMax)
+                                .build())
+                        .build())
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .build();
+    }
+
     /** Decodes {@code v1/ns/service/names} of Nacos 2; returns the services by namespace. */
     public static Map<String, Set<ServiceKey>> ofNames(byte[] body) throws RemoteException {
-        Names names = parse(body, Names.class);
+        Names names = parse(NAMES, body, Names.class);
         var byNamespace = given(names.services() == null ? names.relocated() : names.services());
         Map<String, Set<ServiceKey>> services = new HashMap<>();
         for (var each : byNamespace.entrySet()) {
@@ -74,7 +79,7 @@ public final class ServiceLists {
     /** Decodes {@code v3/admin/core/namespace/list}. */
     public static List<String> ofNamespaces(byte[] body) throws RemoteException {
         List<String> namespaces = new ArrayList<>();
-        for (Namespace row : given(parse(body, Namespaces.class).data())) {
+        for (Namespace row : given(parse(ROWS, body, Namespaces.class).data())) {
             namespaces.add(orDefault(given(row).namespace()));
         }
         return namespaces;
@@ -83,7 +88,8 @@ public final class ServiceLists {
     /** Decodes a page of {@code v3/admin/ns/service/list}. */
     public static Set<ServiceKey> ofPage(String namespace, byte[] body) throws RemoteException {
         Set<ServiceKey> services = new HashSet<>();
-        for (Service each : given(given(parse(body, Services.class).data()).pageItems())) {
+        for (Service each :
+                given(given(parse(ROWS, body, Services.class).data()).pageItems())) {
             Service row = given(each);
             services.add(new ServiceKey(namespace, given(row.groupName()), given(row.name())));
         }
@@ -94,9 +100,9 @@ public final class ServiceLists {
         return namespace == null || namespace.isEmpty() ? ServiceKey.DEFAULT_NAMESPACE : namespace;
     }
 
-    private static <T> T parse(byte[] body, Class<T> type) throws RemoteException {
+    private static <T> T parse(JsonMapper json, byte[] body, Class<T> type) throws RemoteException {
         try {
-            return given(JSON.readValue(body, type));
+            return given(json.readValue(body, type));
         } catch (JacksonException e) {
             throw noList();
         }

@@ -51,6 +51,13 @@ class ServiceListsTest {
         assertThatThrownBy(() -> ServiceLists.ofPage("dev", body)).isInstanceOf(RemoteException.class);
     }
 
+    @Test
+    void farMoreNamesThanCanBeMirroredAreNotDecoded() {
+        byte[] body = bytes("{'services':{'dev':[" + "'G@@s',".repeat(300_000) + "'G@@s']}}");
+
+        assertThatThrownBy(() -> ServiceLists.ofNames(body)).hasMessageContaining("too long");
+    }
+
     private static byte[] bytes(String json) {
         return json.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
     }
