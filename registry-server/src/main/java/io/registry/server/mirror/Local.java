@@ -17,6 +17,9 @@ interface Local {
     /** Returns whether a service has instances here, of any kind. */
     boolean hasInstances(ServiceKey service);
 
+    /** Returns whether this member is catching up after a pause, and may list instances that have left meanwhile. */
+    boolean isBehind();
+
     /** Returns the copies that the other side should have. */
     List<Instance> exports(ServiceKey service);
 

@@ -52,6 +52,11 @@ final class LocalMember implements Local {
         return readiness.isServing();
     }
 
+    @Override
+    public boolean isBehind() {
+        return readiness.isBehind();
+    }
+
     List<ServiceKey> services() {
         return discovery.services(null).stream().map(ServiceView::key).toList();
     }

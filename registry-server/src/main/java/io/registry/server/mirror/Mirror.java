@@ -136,9 +136,9 @@ final class Mirror {
         return status;
     }
 
-    /** A member that is leaving vouches for nothing: its imports are about to become orphans. */
+    /** A member vouches for nothing while it leaves, as its imports will be orphans, or right after a pause. */
     Current current() {
-        return new Current(local.isServing() ? current : List.of());
+        return new Current(local.isServing() && !local.isBehind() ? current : List.of());
     }
 
     /** Begins as soon as the member serves clients. */

@@ -197,7 +197,7 @@ final class ServiceMirror implements RemoteList.Listener {
         if (exports.isWriting()) {
             return;
         }
-        if (exportsChanged) {
+        if (exportsChanged && !shared.local().isBehind()) {
             exportsChanged = false;
             exports.want(overlap.filter(shared.local().exports(key), healthyThere, now()));
         }

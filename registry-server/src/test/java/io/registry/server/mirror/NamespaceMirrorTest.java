@@ -118,6 +118,20 @@ class NamespaceMirrorTest {
     }
 
     @Test
+    void afterAPauseNothingIsExportedUntilTheMemberHasCaughtUp() {
+        here.registered = List.of(OURS, FIRST);
+        here.behind = true;
+        connect();
+        pass(SETTLE);
+
+        here.registered = List.of(OURS);
+        here.behind = false;
+        pass(Duration.ofSeconds(1));
+
+        assertThat(there.written).containsExactly(copies(OURS));
+    }
+
+    @Test
     void anAddressOfBothSidesIsWithdrawnThereUntilItsProviderHasLeft() {
         here.registered = List.of(OURS);
         connect();
@@ -235,6 +249,12 @@ class NamespaceMirrorTest {
         List<Instance> registered = List.of();
         List<Instance> imported = List.of();
         int writes;
+        boolean behind;
+
+        @Override
+        public boolean isBehind() {
+            return behind;
+        }
 
         @Override
         public boolean hasInstances(ServiceKey service) {
