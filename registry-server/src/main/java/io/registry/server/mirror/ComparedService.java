@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The latest comparison of one service. Immutable.
  *
- * @param basis what was compared; null if nothing was
+ * @param basis what was compared; null if the service is due in any case
  * @param here the ephemeral instances that are registered here, without copies
  * @param differences worst first
  * @param error why the service could not be read
@@ -83,7 +83,8 @@ record ComparedService(
             return seen.get(0).difference.state();
         }
         // Nothing says that a difference is new if the service was never seen without it.
-        return state == State.UNKNOWN ? State.UNKNOWN : State.PENDING;
+        boolean allNew = !differences.isEmpty() && seen.stream().allMatch(each -> each.times == 1);
+        return state == State.UNKNOWN && !allNew ? State.UNKNOWN : State.PENDING;
     }
 
     private static int originals(List<Instance> instances) {
@@ -97,14 +98,31 @@ record ComparedService(
                 key, State.UNKNOWN, tried, nowMillis, here, there, consumersThere, List.of(), message);
     }
 
+    ComparedService withoutBasis() {
+        return new ComparedService(key, state, null, comparedMillis, here, there, consumersThere, differences, error);
+    }
+
+    /** Returns how often a difference has been seen that does not count yet; 0 if there is none. */
+    int suspicion() {
+        return differences.stream()
+                .filter(each -> !each.lasts())
+                .mapToInt(Seen::times)
+                .max()
+                .orElse(0);
+    }
+
+    boolean isUsedThere() {
+        return there > 0 || !consumersThere.isEmpty();
+    }
+
     /** Returns whether a difference may yet go away, or a failure be over, so that it is worth looking again at once. */
     boolean isOpen() {
-        return error != null || differences.stream().anyMatch(each -> !each.lasts());
+        return error != null || suspicion() > 0;
     }
 
     /** Returns false for a service that nobody uses, and for one whose persistent instances are all here. */
     boolean matters() {
-        return state != State.EQUAL || here > 0 || there > 0 || !consumersThere.isEmpty();
+        return state != State.EQUAL || here > 0 || isUsedThere();
     }
 
     List<Seen> lasting() {

@@ -7,35 +7,26 @@ import io.registry.server.mirror.ComparedService.Basis;
 import io.registry.server.nacos.RemoteException;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares both sides in rounds. A round lists the services and reads those that have changed. It also reads a few of the
- * others in turn, since an operator's change or a consumer's leaving shows in no list.
+ * Compares both sides in rounds. A round lists the services, and reads those that {@link ComparedServices} chooses.
  *
  * <p><b>Threading</b>: {@link #latest} from any thread; the rest from one, which blocks.
  */
 final class Comparer {
 
     private static final Logger LOG = LoggerFactory.getLogger(Comparer.class);
-
-    /** The services that a round reads at most. Each takes three calls, or more with several clusters. */
-    private static final int CHANGED_MAX = 500;
-
-    private static final int IN_TURN_MAX = 25;
 
     /** A slow other side delays the services that are not reached, but not the result. */
     private static final Duration ROUND_MAX = Duration.ofSeconds(10);
@@ -45,9 +36,25 @@ final class Comparer {
      *
      * @param comparedMillis when the services were last listed; 0 if never
      * @param error why the round failed, which leaves the services as they were
+     * @param namespaces those that were listed
+     * @param outdated by namespace, the services that must be read again to know who is on the other side
      */
-    record Comparison(long comparedMillis, @Nullable String error, List<ComparedService> services) {
-        static final Comparison NONE = new Comparison(0, null, List.of());
+    record Comparison(
+            long comparedMillis,
+            @Nullable String error,
+            List<ComparedService> services,
+            Set<String> namespaces,
+            Map<String, Integer> outdated) {
+        static final Comparison NONE = new Comparison(0, null, List.of(), Set.of(), Map.of());
+
+        Comparison failed(String message) {
+            return new Comparison(comparedMillis, message, services, namespaces, outdated);
+        }
+
+        /** Returns whether a namespace was left out because neither side is known to have it. */
+        boolean omits(String namespace) {
+            return comparedMillis != 0 && error == null && !namespaces.contains(namespace);
+        }
     }
 
     private final MirrorConfig config;
@@ -56,7 +63,7 @@ final class Comparer {
     private final Supplier<MirrorStatus> status;
     private final LongSupplier wallMillis;
 
-    private final Map<ServiceKey, ComparedService> services = new TreeMap<>();
+    private ComparedServices services = new ComparedServices();
     private volatile @Nullable Comparison latest;
 
     Comparer(
@@ -81,72 +88,52 @@ final class Comparer {
     /** Forgets the results, because another member compares. */
     void rest() {
         latest = null;
-        services.clear();
+        services = new ComparedServices();
     }
 
     void round() throws InterruptedException {
         Comparison before = latest == null ? Comparison.NONE : latest;
         try {
-            Map<ServiceKey, Basis> listed = list();
+            Map<ServiceKey, Basis> listed = listHere();
+            OtherSide.Services there = other.services(
+                    listed.keySet().stream().map(ServiceKey::namespace).collect(Collectors.toSet()));
+            there.sizes()
+                    .forEach((key, size) -> listed.put(key, new Basis(here(key).revision(), size)));
             long listedMillis = wallMillis.getAsLong();
-            services.keySet().retainAll(listed.keySet());
-            listed.keySet().forEach(key -> services.computeIfAbsent(key, ComparedService::unread));
             Map<ServiceKey, List<MirrorStatus.Refusal>> refusals =
                     status.get().refusals().stream().collect(Collectors.groupingBy(MirrorStatus.Refusal::service));
-            for (ComparedService due : due(listed)) {
+            for (ComparedService due : services.beginRound(listed)) {
                 if (wallMillis.getAsLong() - listedMillis > ROUND_MAX.toMillis()) {
                     break;
                 }
                 ServiceKey key = due.key();
                 int size = Objects.requireNonNull(listed.get(key)).sizeThere();
-                services.put(key, compare(due, size, refusals.getOrDefault(key, List.of())));
+                services.put(compare(due, size, refusals.getOrDefault(key, List.of())));
             }
-            latest = new Comparison(
-                    listedMillis,
-                    null,
-                    services.values().stream().filter(ComparedService::matters).toList());
+            services.endRound(status.get().links().stream()
+                    .filter(link -> link.state() != MirrorStatus.State.CURRENT)
+                    .map(MirrorStatus.Link::namespace)
+                    .collect(Collectors.toSet()));
+            latest = new Comparison(listedMillis, null, services.thatMatter(), there.namespaces(), services.outdated());
             if (before.error() != null) {
                 LOG.info("mirror: comparing again");
             }
         } catch (IOException e) {
-            latest = new Comparison(before.comparedMillis(), String.valueOf(e.getMessage()), before.services());
+            latest = before.failed(String.valueOf(e.getMessage()));
             if (before.error() == null) {
                 LOG.warn("mirror: cannot compare the two sides, will try again: {}", e.getMessage());
             }
         }
     }
 
-    private Map<ServiceKey, Basis> list() throws IOException, InterruptedException {
+    private Map<ServiceKey, Basis> listHere() {
         Map<ServiceKey, Basis> listed = new HashMap<>();
         for (ServiceView view : discovery.services(null)) {
             if (config.covers(view.key().namespace())) {
                 listed.put(view.key(), new Basis(view.revision(), -1));
             }
         }
-        List<String> namespaces =
-                listed.keySet().stream().map(ServiceKey::namespace).distinct().toList();
-        other.services(namespaces)
-                .forEach((key, size) -> listed.put(key, new Basis(here(key).revision(), size)));
         return listed;
-    }
-
-    /** Returns the services to read, those that have waited longest first. */
-    private List<ComparedService> due(Map<ServiceKey, Basis> listed) {
-        List<ComparedService> changed = new ArrayList<>();
-        List<ComparedService> differing = new ArrayList<>();
-        List<ComparedService> equal = new ArrayList<>();
-        services.values().stream()
-                .sorted(Comparator.comparingLong(ComparedService::comparedMillis))
-                .forEach(each -> {
-                    boolean same = Objects.equals(each.basis(), listed.get(each.key())) && !each.isOpen();
-                    (!same ? changed : each.differences().isEmpty() ? equal : differing).add(each);
-                });
-        return Stream.of(
-                        changed.stream().limit(CHANGED_MAX),
-                        differing.stream().limit(IN_TURN_MAX),
-                        equal.stream().limit(IN_TURN_MAX))
-                .flatMap(each -> each)
-                .toList();
     }
 
     private ComparedService compare(ComparedService before, int sizeThere, List<MirrorStatus.Refusal> refusals)
@@ -155,7 +142,7 @@ final class Comparer {
         Basis basis = new Basis(view.revision(), sizeThere);
         try {
             OtherSide.Service there = sizeThere < 0 ? OtherSide.Service.ABSENT : other.service(before.key());
-            List<Difference> found = Differences.between(config, view, there.instances(), refusals);
+            List<Difference> found = Differences.between(config, view, there, refusals);
             return before.next(basis, view, there, found, wallMillis.getAsLong());
         } catch (RemoteException e) {
             if (e.isOutage()) {

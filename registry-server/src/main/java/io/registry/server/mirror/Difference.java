@@ -44,6 +44,8 @@ record Difference(
         NOT_COPIED,
         /** The instance is persistent, so only an import brings it here. */
         NOT_IMPORTED,
+        /** The instance is persistent here, and its service has consumers there. */
+        NOT_EXPORTED,
         INVALID,
         /** The service is persistent on the receiving side. */
         PERSISTENT_SERVICE,

@@ -31,21 +31,23 @@ final class Differences {
     private final ServiceView view;
     private final Side here;
     private final Side there;
+    private final boolean consumedThere;
     private final List<MirrorStatus.Refusal> refusals;
     private final List<Difference> found = new ArrayList<>();
 
     private Differences(
-            MirrorConfig config, ServiceView view, List<Instance> there, List<MirrorStatus.Refusal> refusals) {
+            MirrorConfig config, ServiceView view, OtherSide.Service there, List<MirrorStatus.Refusal> refusals) {
         this.config = config;
         this.view = view;
         this.here = Side.of(view.instances());
-        this.there = Side.of(there);
+        this.there = Side.of(there.instances());
+        this.consumedThere = !there.consumers().isEmpty();
         this.refusals = refusals;
     }
 
     /** Returns at most one for each instance, in the order of their keys. {@code refusals} are those of this service. */
     static List<Difference> between(
-            MirrorConfig config, ServiceView here, List<Instance> there, List<MirrorStatus.Refusal> refusals) {
+            MirrorConfig config, ServiceView here, OtherSide.Service there, List<MirrorStatus.Refusal> refusals) {
         return new Differences(config, here, there, refusals).find();
     }
 
@@ -90,7 +92,9 @@ final class Differences {
 
     private void compareExport(Instance original, @Nullable Instance copy) {
         InstanceKey key = original.key();
-        if (Copies.of(view.key(), List.of(original)).isEmpty()) {
+        if (!original.ephemeral() && original.enabled() && copy == null && consumedThere) {
+            add(key, State.MISSING_THERE, Reason.NOT_EXPORTED);
+        } else if (Copies.of(view.key(), List.of(original)).isEmpty()) {
             leftOver(key);
         } else if (copy == null) {
             if (config.exports()) {

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param states the number of services in each
  * @param sides the number of services by where their instances are registered
  * @param consumers the first of the {@code consumersThere}
+ * @param outdatedServices those that must be read again to know who is there
  */
 record Findings(
         @Nullable Long comparedMillis,
@@ -34,6 +35,7 @@ record Findings(
         int instancesThere,
         int consumersThere,
         List<Catalog.Subscriber> consumers,
+        int outdatedServices,
         Page<Row> services) {
 
     private static final int CONSUMERS_MAX = 100;
@@ -66,6 +68,10 @@ record Findings(
             @Nullable Side side,
             SearchTerms search,
             Paging paging) {
+
+        private boolean covers(String id) {
+            return namespace == null || namespace.equals(id);
+        }
 
         private boolean lists(ComparedService service) {
             ServiceKey key = service.key();
@@ -140,8 +146,7 @@ record Findings(
 
     static Findings of(Comparer.Comparison comparison, Query query) {
         List<ComparedService> all = comparison.services().stream()
-                .filter(each -> query.namespace() == null
-                        || query.namespace().equals(each.key().namespace()))
+                .filter(each -> query.covers(each.key().namespace()))
                 .toList();
         List<Catalog.Subscriber> consumers = all.stream()
                 .flatMap(each -> each.consumersThere().stream())
@@ -164,6 +169,10 @@ record Findings(
                 all.stream().mapToInt(ComparedService::there).sum(),
                 consumers.size(),
                 consumers.stream().limit(CONSUMERS_MAX).toList(),
+                comparison.outdated().entrySet().stream()
+                        .filter(each -> query.covers(each.getKey()))
+                        .mapToInt(Map.Entry::getValue)
+                        .sum(),
                 query.paging().of(listed).map(Row::of));
     }
 

@@ -39,7 +39,9 @@ record MemberLink(
                 .toList();
         Link worst = links.isEmpty() ? null : links.get(0);
         MirrorStatus.Failure listing = status.listing();
-        State state = worst == null ? State.CURRENT : worst.state();
+        // A mirror that has started has a link, if only for another namespace.
+        State idle = status.links().isEmpty() ? State.CONNECTING : State.CURRENT;
+        State state = worst == null ? idle : worst.state();
         Long since = worst == null ? null : worst.sinceMillis();
         String error = worst == null || worst.error().isEmpty() ? null : worst.error();
         if (listing != null && (listing.denied() || state != State.CUT)) {

@@ -23,7 +23,7 @@ final class MirrorProblems {
     static void collect(
             String servers, MemberLink link, Comparer.Comparison comparison, long nowMillis, Consumer<Problem> found) {
         if (!link.connected()) {
-            long since = Objects.requireNonNullElse(link.sinceMillis(), 0L);
+            long since = Objects.requireNonNullElse(link.sinceMillis(), nowMillis);
             if (link.denied() || nowMillis - since >= CUT_AFTER.toMillis()) {
                 found.accept(cut(servers, link).since(since));
             }

@@ -79,18 +79,21 @@ final class MirrorWatch {
     }
 
     private void look() {
+        boolean compared = false;
         try {
             if (isFirstCandidate()) {
                 comparer.round();
-            } else {
-                comparer.rest();
+                compared = true;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            // Old results must not vouch for the present.
-            comparer.rest();
             LOG.error("mirror: the comparison failed, starting anew", e);
+        } finally {
+            // Old results must not vouch for the present, least of all after an error that ends this timer.
+            if (!compared) {
+                comparer.rest();
+            }
         }
     }
 
@@ -107,8 +110,12 @@ final class MirrorWatch {
 
     ReportRoutes.Part part(Findings.Query query) {
         Comparer.Comparison latest = comparer.latest();
+        String namespace = query.namespace();
         return new ReportRoutes.Part(
-                settings, link(query.namespace()), latest == null ? null : Findings.of(latest, query));
+                settings,
+                link(namespace),
+                latest == null ? null : Findings.of(latest, query),
+                latest != null && namespace != null && latest.omits(namespace));
     }
 
     private MemberLink link(@Nullable String namespace) {

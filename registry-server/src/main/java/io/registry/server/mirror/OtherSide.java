@@ -33,6 +33,9 @@ final class OtherSide {
     /** A service whose list fills a gRPC message fits. */
     private static final int BODY_BYTES_MAX = 16 << 20;
 
+    /** The size of each service in the namespaces that were read. */
+    record Services(Set<String> namespaces, Map<ServiceKey, Integer> sizes) {}
+
     /** The consumers do not include mirrors. */
     record Service(List<Instance> instances, List<Catalog.Subscriber> consumers) {
         static final Service ABSENT = new Service(List.of(), List.of());
@@ -50,15 +53,16 @@ final class OtherSide {
         this.executor = executor;
     }
 
-    /** Returns the size of each service, from the first server that answers. */
-    Map<ServiceKey, Integer> services(Collection<String> namespacesHere) throws IOException, InterruptedException {
+    /** Asks the first server that answers. */
+    Services services(Collection<String> namespacesHere) throws IOException, InterruptedException {
         for (int left = config.servers().size(); ; left--) {
             try {
                 Map<ServiceKey, Integer> sizes = new HashMap<>();
-                for (String namespace : namespaces(namespacesHere)) {
+                Collection<String> namespaces = namespaces(namespacesHere);
+                for (String namespace : namespaces) {
                     catalog().services(namespace).forEach(each -> sizes.put(each.key(), each.instances()));
                 }
-                return sizes;
+                return new Services(Set.copyOf(namespaces), sizes);
             } catch (RemoteException e) {
                 catalog = null;
                 if (left == 1 || !e.isOutage()) {

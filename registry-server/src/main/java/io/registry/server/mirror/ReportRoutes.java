@@ -28,9 +28,13 @@ final class ReportRoutes {
     /** @param namespaces empty for all */
     record Settings(List<String> servers, String direction, List<String> namespaces) {}
 
-    /** What a member with a mirror contributes. Only the one that compares has findings. */
+    /**
+     * What a member with a mirror contributes. Only the one that compares has findings.
+     *
+     * @param omitted whether the comparison has left out the query's namespace
+     */
     record Part(
-            Settings settings, MemberLink link, @Nullable Findings findings) {}
+            Settings settings, MemberLink link, @Nullable Findings findings, boolean omitted) {}
 
     private record Reply(@Nullable Part part) {}
 
@@ -113,12 +117,15 @@ final class ReportRoutes {
         if (query.namespace() != null && !covered.isEmpty() && !covered.contains(query.namespace())) {
             return new Report(Verdict.NOT_MIRRORED, Verdict.NOT_MIRRORED, null, List.of(), null);
         }
+        if (chosen.omitted()) {
+            return new Report(Verdict.NO_NAMESPACE, Verdict.NO_NAMESPACE, null, List.of(), null);
+        }
         Findings findings =
                 Objects.requireNonNullElseGet(chosen.findings(), () -> Findings.of(Comparer.Comparison.NONE, query));
         List<MemberLink> links = parts.stream().map(Part::link).toList();
         return new Report(
                 Verdict.onMoving(settings.direction(), links, findings),
-                Verdict.onSwitchingOff(findings),
+                Verdict.onSwitchingOff(query.namespace() == null && !covered.isEmpty(), links, findings),
                 // The caller may lack the right to learn of other namespaces.
                 query.namespace() == null
                         ? settings

@@ -13,12 +13,51 @@ record Verdict(boolean safe, List<Obstacle> reasons) {
     static final Verdict NOT_MIRRORED = new Verdict(
             false, List.of(new Obstacle("not-mirrored", 1, "The namespace is not in registry.mirror.namespaces.")));
 
+    static final Verdict NO_NAMESPACE = new Verdict(
+            false, List.of(new Obstacle("no-namespace", 1, "No namespace with this id is listed there or used here.")));
+
     /** @param count of the members, services, instances or consumers that the text names */
     record Obstacle(String reason, int count, String text) {}
 
     /** An application may change sides if every consumer sees every instance, wherever each of them is. */
     static Verdict onMoving(String direction, List<MemberLink> links, Findings findings) {
         List<Obstacle> found = new ArrayList<>();
+        addLinks(found, links);
+        add(found, "one-way", direction.equals("both") ? 0 : 1, "The mirror copies in one direction only.");
+        addUnknown(found, findings);
+        addMissingHere(found, findings);
+        add(found, findings, State.MISSING_THERE, "Services with instances that consumers there do not see: %d.");
+        add(found, findings, State.NOT_EXPORTABLE, "Services with instances that the other side refuses: %d.");
+        add(found, findings, State.DIFFERING, "Services whose copies differ from their originals: %d.");
+        add(found, findings, State.CHANGED_THERE, "Services with an operator's change that counts only there: %d.");
+        return new Verdict(found.isEmpty(), found);
+    }
+
+    /**
+     * The other side may go if nobody is registered or subscribed there, and its persistent instances are here too. The
+     * links count because it looks just as empty after a restart.
+     *
+     * @param partial whether the question covers namespaces that are not mirrored
+     */
+    static Verdict onSwitchingOff(boolean partial, List<MemberLink> links, Findings findings) {
+        List<Obstacle> found = new ArrayList<>();
+        add(
+                found,
+                "some-namespaces",
+                partial ? 1 : 0,
+                "Only some namespaces are compared. Ask for each by namespaceId.");
+        addLinks(found, links);
+        addUnknown(found, findings);
+        add(found, "instances-there", findings.instancesThere(), "Instances that are still registered there: %d.");
+        add(found, "consumers-there", findings.consumersThere(), "Consumers that are still subscribed there: %d.");
+        addMissingHere(found, findings);
+        if (found.isEmpty()) {
+            add(found, "rechecking", findings.outdatedServices(), "Services that are being read once more: %d.");
+        }
+        return new Verdict(found.isEmpty(), found);
+    }
+
+    private static void addLinks(List<Obstacle> found, List<MemberLink> links) {
         add(
                 found,
                 "cut",
@@ -31,24 +70,6 @@ record Verdict(boolean safe, List<Obstacle> reasons) {
                         .filter(link -> link.in(MirrorStatus.State.SETTLING))
                         .count(),
                 "Members whose connection is so new that its lists may be incomplete: %d.");
-        add(found, "one-way", direction.equals("both") ? 0 : 1, "The mirror copies in one direction only.");
-        addUnknown(found, findings);
-        addMissingHere(found, findings);
-        add(found, findings, State.MISSING_THERE, "Services with instances that consumers there do not see: %d.");
-        add(found, findings, State.NOT_EXPORTABLE, "Services with instances that the other side refuses: %d.");
-        add(found, findings, State.DIFFERING, "Services whose copies differ from their originals: %d.");
-        add(found, findings, State.CHANGED_THERE, "Services with an operator's change that counts only there: %d.");
-        return new Verdict(found.isEmpty(), found);
-    }
-
-    /** The other side may go if nobody is registered or subscribed there, and its persistent instances are here too. */
-    static Verdict onSwitchingOff(Findings findings) {
-        List<Obstacle> found = new ArrayList<>();
-        addUnknown(found, findings);
-        add(found, "instances-there", findings.instancesThere(), "Instances that are still registered there: %d.");
-        add(found, "consumers-there", findings.consumersThere(), "Consumers that are still subscribed there: %d.");
-        addMissingHere(found, findings);
-        return new Verdict(found.isEmpty(), found);
     }
 
     private static void addUnknown(List<Obstacle> found, Findings findings) {

@@ -126,6 +126,28 @@ class MirrorReportTest {
     }
 
     @Test
+    void aNamespaceThatNobodyHasIsNotSafe() {
+        await(here, "namespaceId=typo", "move: no-namespace 1", "off: no-namespace 1");
+    }
+
+    @Test
+    void aPersistentInstanceHereIsMissingForAConsumerThere() {
+        here.register("ledger", "127.0.5.1", "&ephemeral=false");
+        there.register("ledger", "127.0.5.1", "&ephemeral=false");
+        here.register("ledger", "127.0.5.2", "&ephemeral=false");
+        await(here, "namespaceId=public", "move: safe", "off: safe");
+        try (Application consumer = Application.at(there.server().port())) {
+            consumer.subscribe("ledger");
+            await(
+                    here,
+                    "namespaceId=public",
+                    "move: missing-there 1",
+                    "off: consumers-there 1",
+                    "ledger missing-there none 0/0 for 1 127.0.5.2 not-exported");
+        }
+    }
+
+    @Test
     void aCopyWithoutAnOriginalDiffers() {
         try (Application stray = Application.at(there.server().port())) {
             stray.register("stray", List.of(Application.instance("127.0.5.1").put("instanceId", "mirror:stray")));
@@ -201,6 +223,7 @@ class MirrorReportTest {
         assertThat(team.get(REPORT + "?namespaceId=shown").findValuesAsString("namespaceId"))
                 .containsOnly("shown");
         assertThat(team.exchange("GET", REPORT).statusCode()).isEqualTo(403);
+        assertThat(team.exchange("GET", REPORT + "?namespaceId=").statusCode()).isEqualTo(403);
         assertThat(team.exchange("GET", REPORT + "?namespaceId=moving").statusCode())
                 .isEqualTo(403);
     }
@@ -273,7 +296,9 @@ class MirrorReportTest {
             await(api, "", "move: safe", "off: safe", "orders-api equal here 1/0");
 
             nacos.link().get(0).cut();
-            await(api, "", "move: cut 1, unreadable 1", "off: unreadable 1", "orders-api equal here 1/0");
+            // The ports close one after the other, so the last comparison may have missed the copy.
+            Await.until("the cut", AdminApi.WAIT, () -> lines(api.get(REPORT)).contains("off: cut 1, unreadable 1"));
+            assertThat(lines(api.get(REPORT)).get(0)).startsWith("move: cut 1, unreadable 1");
         }
     }
 
@@ -285,7 +310,8 @@ class MirrorReportTest {
         try (TestCluster cluster = TestCluster.start(3, beside(there.server(), "--registry.mirror.namespaces=three"))) {
             List<AdminApi> members =
                     new ArrayList<>(cluster.nodes().stream().map(AdminApi::of).toList());
-            members.forEach(member -> await(member, "", expected));
+            members.forEach(member -> await(member, "namespaceId=three", expected));
+            await(members.get(0), "", "move: safe", "off: some-namespaces 1, instances-there 1", expected[2]);
             await(members.get(0), "namespaceId=public", "move: not-mirrored 1", "off: not-mirrored 1");
             assertThat(members.get(0).get(REPORT).path("links")).hasSize(3);
             Await.until(
@@ -300,7 +326,7 @@ class MirrorReportTest {
             first.server().stop();
             members.remove(first);
 
-            members.forEach(member -> await(member, "", expected));
+            members.forEach(member -> await(member, "namespaceId=three", expected));
             assertThat(members.get(0).call("GET", REPORT).path("unreachable").toString())
                     .contains(first.server().address());
         }
