@@ -171,7 +171,7 @@ class RegistryPropertiesTest {
         Settings settings = Settings.of(Map.of());
         RegistryProperties.read(settings);
 
-        List<MatchResult> named = Pattern.compile("(?m)^  --([a-z.-]+)=(\\S*)  ")
+        List<MatchResult> named = Pattern.compile("(?m)^  --([a-z]+\\.[a-z.-]+)=(\\S*)  ")
                 .matcher(AboutCommand.answer(new String[] {"--help"}))
                 .results()
                 .toList();
