@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 record Entries(EntryApi source, EntryApi target, Options options, Map<ConfigKey, String> agreed) {
 
+    static final String NOT_RETURNED = "the source lists it, but does not return it";
+
     /** How many of a namespace's entries that only the target has are named. */
     private static final int NAMED_MAX = 20;
 
@@ -72,7 +74,7 @@ record Entries(EntryApi source, EntryApi target, Options options, Map<ConfigKey,
         ConfigKey key = pair.theirs().key();
         Entry wanted = source.read(pair.theirs());
         if (wanted == null) {
-            pass.leave(item, "the source lists it, but does not return it");
+            pass.leave(item, NOT_RETURNED);
             return;
         }
         Listed place = pair.ours() == null ? target.place(key) : pair.ours();

@@ -44,7 +44,10 @@ final class Follower {
 
     void round() throws InterruptedException {
         try {
-            attempt("new namespaces", namespaces::createNew);
+            attempt("new namespaces", namespaces::findNew);
+            for (String namespace : namespaces.pending()) {
+                attempt("namespace " + namespace, () -> namespaces.create(namespace));
+            }
             for (String namespace : namespaces.ids()) {
                 attempt("entries in " + namespace, () -> follow(namespace));
             }
@@ -90,18 +93,16 @@ final class Follower {
         for (ConfigKey key : keys) {
             Listed from = theirs.getOrDefault(key, entries.source().place(key));
             Listed to = ours.getOrDefault(key, entries.target().place(key));
-            String marks = from.mark() + "\n" + to.mark();
             if (from.mark().equals(to.mark())) {
                 agree(key, from.mark());
-            } else if (!marks.equals(handled.get(key))) {
+            } else if (!marks(from, to).equals(handled.get(key))) {
                 String name = EntryApi.item(key).toString();
                 attempt(name, () -> {
                     handled.remove(key);
-                    String said = reconcile(from, to);
+                    String said = reconcile(from, to, theirs.isEmpty());
                     if (!said.isEmpty()) {
                         log.accept(name + ": " + said);
                     }
-                    handled.put(key, marks);
                 });
             }
         }
@@ -113,9 +114,27 @@ final class Follower {
         entries.agreed().compute(key, (same, before) -> mark.isEmpty() ? null : mark);
     }
 
-    /** Reads both sides again, because a list may be incomplete or outdated. Returns what is to be said. */
-    private String reconcile(Listed from, Listed to) throws RemoteException, InterruptedException {
+    /** Leaves an entry alone until a list shows another change. */
+    private String keep(Listed from, Listed to, String reason) {
+        handled.put(from.key(), marks(from, to));
+        return reason;
+    }
+
+    private static String marks(Listed from, Listed to) {
+        return from.mark() + "\n" + to.mark();
+    }
+
+    /**
+     * Reads both sides again, because a list may be incomplete or outdated. Returns what is to be said.
+     *
+     * @param emptied whether the source lists no entry in the namespace, as after a start without its data
+     */
+    private String reconcile(Listed from, Listed to, boolean emptied) throws RemoteException, InterruptedException {
         Entry wanted = entries.source().read(from);
+        if (wanted == null && !from.mark().isEmpty()) {
+            // The 404 may be a proxy's. The next list shows whether it was deleted.
+            throw RemoteException.unusable(Entries.NOT_RETURNED);
+        }
         Entry present = entries.target().read(to);
         String agreed = Objects.requireNonNullElse(entries.agreed().get(from.key()), "");
         if (mark(wanted).equals(mark(present))) {
@@ -123,23 +142,33 @@ final class Follower {
             return "";
         }
         if (mark(wanted).equals(agreed)) {
-            return (present == null ? "deleted" : "edited") + " at the target; it stays so, and the sides differ";
+            return keep(
+                    from,
+                    to,
+                    (present == null ? "deleted" : "edited") + " at the target; it stays so, and the sides differ");
         }
         boolean untouched = mark(present).equals(agreed);
         if (wanted == null) {
+            String stays = "deleted at the source; it stays at the target, ";
             if (!options.overwrite()) {
-                return "deleted at the source; it stays at the target, since only --overwrite deletes";
+                return keep(from, to, stays + "since only --overwrite deletes");
             }
             if (!untouched) {
-                return "deleted at the source; it stays at the target, where it was edited";
+                return keep(from, to, stays + "where it was edited");
+            }
+            if (emptied) {
+                return keep(from, to, stays + "since the source has no entry left there and may have lost its data");
             }
             entries.target().delete(to, Objects.requireNonNull(present));
             agree(from.key(), "");
             return "deleted at the source, and so at the target";
         }
         if (!untouched && (!options.overwrite() || present != null && entries.keepsNewer(wanted, present))) {
-            return "changed on both sides; the target's stays"
-                    + (options.overwrite() ? ", since it is newer" : ", since only --overwrite replaces it");
+            return keep(
+                    from,
+                    to,
+                    "changed on both sides; the target's stays"
+                            + (options.overwrite() ? ", since it is newer" : ", since only --overwrite replaces it"));
         }
         entries.target().write(to, wanted, present);
         agree(from.key(), wanted.mark());

@@ -9,7 +9,9 @@ import io.registry.server.nacos.RemoteException;
 import io.registry.server.nacos.RemoteServer;
 import io.registry.server.nacos.RemoteServer.Product;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -26,6 +28,8 @@ final class Namespaces {
 
     /** Those that the source is known to have. */
     private final Set<String> ids = new TreeSet<>();
+
+    private final Map<String, Namespace> pending = new TreeMap<>();
 
     Namespaces(RemoteServer source, RemoteServer target, Options options) {
         this.source = source;
@@ -81,18 +85,27 @@ final class Namespaces {
         return ids;
     }
 
-    /** Creates the namespaces that the source has got since the last call. */
-    void createNew() throws RemoteException, InterruptedException {
+    /** Notes the namespaces that the source has got since the last call. */
+    void findNew() throws RemoteException, InterruptedException {
         if (options.namespaces().isEmpty()) {
             for (Namespace namespace : listed(source).values()) {
-                String id = namespace.id();
-                if (ids.add(id)
-                        && isCreated(source, id)
-                        && !(listed(target).containsKey(id) && isCreated(target, id))) {
-                    write(id, fields(source, namespace), false);
+                if (ids.add(namespace.id())) {
+                    pending.put(namespace.id(), namespace);
                 }
             }
         }
+    }
+
+    /** Returns the new namespaces for which {@link #create} has not yet succeeded. */
+    List<String> pending() {
+        return List.copyOf(pending.keySet());
+    }
+
+    void create(String id) throws RemoteException, InterruptedException {
+        if (isCreated(source, id) && !(listed(target).containsKey(id) && isCreated(target, id))) {
+            write(id, fields(source, Objects.requireNonNull(pending.get(id))), false);
+        }
+        pending.remove(id);
     }
 
     /** Returns the chosen namespaces by id, without the default one. */

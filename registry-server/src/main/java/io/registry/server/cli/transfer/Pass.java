@@ -71,6 +71,10 @@ final class Pass {
         return writes;
     }
 
+    boolean overwrites() {
+        return overwrite;
+    }
+
     SortedMap<Item, Outcome> outcomes() {
         return outcomes;
     }
@@ -162,13 +166,15 @@ final class Pass {
     /** Runs a task for many items at once, and shows the progress. */
     <T> void each(Item.Kind kind, Collection<T> items, int threads, Workers.Task<T> task)
             throws IOException, InterruptedException {
-        int step = Math.max(PROGRESS_MIN, items.size() / 10);
+        // A concurrent queue counts its items anew for each call.
+        int total = items.size();
+        int step = Math.max(PROGRESS_MIN, total / 10);
         AtomicInteger count = new AtomicInteger();
         workers.each(items, threads, item -> {
             task.run(item);
             int done = count.incrementAndGet();
-            if (done % step == 0 || done == items.size()) {
-                out.accept((writes ? "copying " : "comparing ") + kind.many + ": " + done + " of " + items.size());
+            if (done % step == 0 || done == total) {
+                out.accept((writes ? "copying " : "comparing ") + kind.many + ": " + done + " of " + total);
             }
         });
     }

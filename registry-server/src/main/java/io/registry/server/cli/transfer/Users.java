@@ -20,12 +20,16 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
     /** The target computes a hash for each user, and logins wait for the same processors. */
     private static final int USER_THREADS = 2;
 
+    private static final String FOREIGN =
+            "at the target, other users have a role of this name; --overwrite joins the two roles";
+
     void settle() throws IOException, InterruptedException {
         Set<String> taken = ConcurrentHashMap.newKeySet();
         taken.add(Account.ADMINISTRATOR);
+        Set<String> foreign = new HashSet<>();
         if (pass.attempt(new Item(Item.Kind.LIST, "users, and so their roles"), () -> settleUsers(taken))
-                && pass.attempt(new Item(Item.Kind.LIST, "roles"), () -> settleRoles(taken))) {
-            pass.attempt(new Item(Item.Kind.LIST, "permissions"), this::settlePermissions);
+                && pass.attempt(new Item(Item.Kind.LIST, "roles"), () -> settleRoles(taken, foreign))) {
+            pass.attempt(new Item(Item.Kind.LIST, "permissions"), () -> settlePermissions(foreign));
         }
     }
 
@@ -64,11 +68,21 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
         return hashes;
     }
 
-    /** A user of the same name with another password may be another person, and gets no role. */
-    private void settleRoles(Set<String> taken) throws IOException, InterruptedException {
+    /**
+     * A user of the same name with another password may be another person, and gets no role.
+     *
+     * @param foreign receives the roles that others have at the target: joining them would give both groups more rights
+     */
+    private void settleRoles(Set<String> taken, Set<String> foreign) throws IOException, InterruptedException {
         List<String> fields = List.of("role", "username");
         Set<Map<String, String>> ours = new HashSet<>(rows(target, "role", fields));
-        pass.each(Item.Kind.ROLE, rows(source, "role", fields), Workers.THREADS, row -> {
+        Set<Map<String, String>> theirs = new HashSet<>(rows(source, "role", fields));
+        if (!pass.overwrites()) {
+            ours.stream()
+                    .filter(row -> !theirs.contains(row) || !taken.contains(row.getOrDefault("username", "")))
+                    .forEach(row -> foreign.add(row.getOrDefault("role", "")));
+        }
+        pass.each(Item.Kind.ROLE, theirs, Workers.THREADS, row -> {
             Item item = new Item(Item.Kind.ROLE, row.get("role") + " of " + row.get("username"));
             if (ours.contains(row)) {
                 pass.settle(item, row, row, () -> {});
@@ -76,6 +90,8 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
                 pass.leave(item, "here only " + Account.ADMINISTRATOR + " administers; give this user permissions");
             } else if (!taken.contains(row.getOrDefault("username", ""))) {
                 pass.leave(item, "its user was not taken");
+            } else if (foreign.contains(row.getOrDefault("role", ""))) {
+                pass.leave(item, FOREIGN);
             } else {
                 pass.settle(
                         item,
@@ -86,20 +102,24 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
         });
     }
 
-    private void settlePermissions() throws IOException, InterruptedException {
+    private void settlePermissions(Set<String> foreign) throws IOException, InterruptedException {
         List<String> fields = List.of("role", "resource", "action");
         Set<Map<String, String>> ours = new HashSet<>(rows(target, "permission", fields));
-        pass.each(
-                Item.Kind.PERMISSION,
-                rows(source, "permission", fields),
-                Workers.THREADS,
-                row -> pass.settle(
-                        new Item(
-                                Item.Kind.PERMISSION,
-                                row.get("action") + " on " + row.get("resource") + " of " + row.get("role")),
+        pass.each(Item.Kind.PERMISSION, rows(source, "permission", fields), Workers.THREADS, row -> {
+            Item item = new Item(
+                    Item.Kind.PERMISSION, row.get("action") + " on " + row.get("resource") + " of " + row.get("role"));
+            if (ours.contains(row)) {
+                pass.settle(item, row, row, () -> {});
+            } else if (foreign.contains(row.getOrDefault("role", ""))) {
+                pass.leave(item, FOREIGN);
+            } else {
+                pass.settle(
+                        item,
                         row,
-                        ours.contains(row) ? row : null,
-                        () -> target.call(Call.of("POST", "v3/auth/permission").with(row))));
+                        null,
+                        () -> target.call(Call.of("POST", "v3/auth/permission").with(row)));
+            }
+        });
     }
 
     private static List<Map<String, String>> rows(RemoteServer server, String what, List<String> fields)
