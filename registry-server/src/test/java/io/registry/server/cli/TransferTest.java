@@ -15,7 +15,9 @@ import io.registry.server.nacos.RemoteException;
 import io.registry.server.nacos.RemoteServer;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.CutProxy;
 import io.registry.server.testkit.Ports;
+import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.io.IOException;
@@ -157,15 +159,31 @@ class TransferTest {
             there.call(there.to("POST", "auth/users", "auth/user")
                     .with("username", name)
                     .with("password", "the old one"));
-            Await.until("Nacos knows the user", WAIT, () -> binds(name));
+            Await.until(
+                    "Nacos knows the user",
+                    WAIT,
+                    () -> takes(
+                            there.to("POST", "auth/roles", "auth/role").with(Map.of("role", name, "username", name))));
         }
         Map<String, String> permission = Map.of("role", user, "resource", "dev:*:*", "action", "r");
         there.call(there.to("POST", "auth/permissions", "auth/permission").with(permission));
         here.call(Call.of("POST", "v3/auth/user").with("username", other).with("password", "somebody else's"));
+        String shared = Unique.name("role");
+        Map<String, String> wider = Map.of("role", shared, "resource", "prod:*:*", "action", "rw");
+        there.call(there.to("POST", "auth/roles", "auth/role").with(Map.of("role", shared, "username", user)));
+        Await.until(
+                "Nacos knows the role",
+                WAIT,
+                () -> takes(
+                        there.to("POST", "auth/permissions", "auth/permission").with(wider)));
+        here.call(Call.of("POST", "v3/auth/role").with(Map.of("role", shared, "username", other)));
 
         assertThat(importing("--only=users").ends(1))
                 .contains("not taken: user " + other + ": differs in password; --overwrite replaces it")
-                .contains("not taken: role " + other + " of " + other + ": its user was not taken");
+                .contains("not taken: role " + other + " of " + other + ": its user was not taken")
+                .contains("not taken: role " + shared + " of " + user + ": at the target, other users have a role");
+        assertThat(here.call(Call.get("v3/auth/permission").with(wider)).asBoolean())
+                .isFalse();
 
         RemoteServer imported = here.server().loggedIn(user, "the old one");
         assertThat(here.call(Call.get("v3/auth/permission").with(permission)).asBoolean())
@@ -187,12 +205,9 @@ class TransferTest {
         return here.call(Call.get("v3/admin/core/ops/flight")).toString();
     }
 
-    private boolean binds(String user) {
+    private boolean takes(Call write) {
         try {
-            there.server()
-                    .call(there.to("POST", "auth/roles", "auth/role")
-                            .with("role", user)
-                            .with("username", user));
+            there.server().call(write);
             return true;
         } catch (RemoteException | InterruptedException e) {
             return false;
@@ -357,8 +372,11 @@ class TransferTest {
     void followingWithOverwriteAlsoDeletesAndReplaces() {
         String namespace = there.newNamespace();
         List.of("deleted", "both", "edited").forEach(name -> there.publish(namespace, name, "first"));
-        try (TransferRun run = importing(namespace, "--follow --interval=1 --overwrite")) {
+        String emptied = there.newNamespace();
+        there.publish(emptied, "last", "first");
+        try (TransferRun run = importing(namespace + "," + emptied, "--follow --interval=1 --overwrite")) {
             run.awaitOutput("following changes");
+            there.call(there.entry("DELETE", emptied, "last"));
             List.of("both", "edited").forEach(name -> here.publish(namespace, name, "from here"));
             there.publish(namespace, "both", "from there");
             List.of("deleted", "edited").forEach(name -> there.call(there.entry("DELETE", namespace, name)));
@@ -366,11 +384,58 @@ class TransferTest {
             run.awaitOutput("/G/both: changed on both sides; the target's is replaced");
             run.awaitOutput("/G/deleted: deleted at the source, and so at the target");
             run.awaitOutput("/G/edited: deleted at the source; it stays at the target, where it was edited");
+            run.awaitOutput("/G/last: deleted at the source; it stays at the target, since the source has no entry");
         }
+        assertThat(here.text(emptied, "last")).isEqualTo("first");
 
         assertThat(List.of("both", "deleted", "edited"))
                 .map(name -> here.text(namespace, name))
                 .containsExactly("from there", "", "from here");
+    }
+
+    @Test
+    @Tag("long")
+    void aClusterGetsEverythingThroughOutagesAndExpiredTokens() throws Exception {
+        try (TestServer origin = TestServer.start();
+                TestCluster cluster = TestCluster.start(3);
+                CutProxy toSource = CutProxy.to(origin.port());
+                CutProxy toTarget = CutProxy.to(cluster.node(1).port())) {
+            Side source = Side.of(origin);
+            String namespace = source.newNamespace();
+            inParallel(250, i -> List.of("one", "two").forEach(text -> source.publish(namespace, "e" + i, text)));
+            source.call(source.instance("POST", namespace, "db", "127.0.2.3"));
+            String line = "import --history --from=" + toSource.address() + " --server=";
+
+            toTarget.delay(Duration.ofMillis(100));
+            try (TransferRun run = new TransferRun(line + toTarget.address(), source.password())) {
+                run.awaitOutput("copying entries: 200 of");
+                toTarget.cut();
+                assertThat(run.ends(2)).contains("import failed: ", "no answer from " + toTarget.address());
+            }
+            new TransferRun(line + cluster.node(2).address(), source.password()).ends(0);
+            Side target = Side.of(cluster.node(2));
+            inParallel(
+                    250, i -> assertThat(versions(target, namespace, "e" + i)).hasSize(2));
+
+            line += cluster.node(0).address() + " --follow --interval=1 --overwrite";
+            try (TransferRun run = new TransferRun(line, source.password())) {
+                run.awaitOutput("following changes");
+                toSource.cut();
+                run.awaitOutput("following: failed, and is tried again");
+                List.of(source, target)
+                        .forEach(
+                                side -> side.call(Call.of("POST", "v3/auth/key").with("keep", false)));
+                String later = source.newNamespace();
+                source.publish(later, "a", "new");
+                source.publish(namespace, "e0", "three");
+                toSource.restore();
+                run.awaitOutput("/G/e0: copied");
+                run.awaitOutput("/G/a: copied");
+                assertThat(run.output()).doesNotContain(": deleted");
+                assertThat(new Catalog(Side.of(cluster.node(0)).server()).namespaces())
+                        .contains(new Catalog.Namespace(later, later, "to be moved"));
+            }
+        }
     }
 
     @Test
@@ -452,6 +517,9 @@ class TransferTest {
     @Tag("long")
     void aLargeEstateIsEqualAlsoWhenInterruptedAndRepeated() {
         String namespace = there.newNamespace();
+        if (NACOS.isEmpty()) {
+            stopChecks(there);
+        }
         inParallel(
                 20_000,
                 i -> there.call(there.instance("POST", namespace, service(i), "127.1." + i / 250 + "." + (i % 250 + 1))
@@ -468,7 +536,10 @@ class TransferTest {
                 + Duration.ofNanos(System.nanoTime() - start).toSeconds() + " s");
         assertEqual(namespace, here);
 
+        stopChecks(here);
         try (TestServer third = TestServer.start()) {
+            Side repeated = Side.of(third);
+            stopChecks(repeated);
             String line = "import --history --only=entries,services --namespaces=" + namespace + " --from="
                     + there.address() + " --server=" + third.address();
             for (String progress : List.of("copying entries: 2000 of", "copying persistent instances: 8000 of")) {
@@ -477,12 +548,17 @@ class TransferTest {
                 }
             }
             assertThat(new TransferRun(line, there.password()).ends(0)).contains("the target has 25502 of 25502 items");
-            Side repeated = Side.of(third);
             assertEqual(namespace, repeated);
             inParallel(
                     5_000,
                     i -> assertThat(versions(repeated, namespace, "e" + i)).hasSize(1));
         }
+    }
+
+    /** Only the timed target checks its instances: the checks of three servers would take most of two cores. */
+    private static void stopChecks(Side side) {
+        side.call(Call.of("PUT", "v3/admin/ns/ops/switches")
+                .with(Map.of("entry", "healthCheckEnabled", "value", "false")));
     }
 
     private static JsonNode versions(Side side, String namespace, String dataId) {
