@@ -1,5 +1,6 @@
 package io.registry.server.boot;
 
+import io.registry.server.cli.TransferCommand;
 import java.io.File;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -203,7 +204,8 @@ final class Settings {
         if (variable) {
             boolean ours =
                     lower.startsWith("registry_") || lower.equals("server_port") || lower.equals("server_address");
-            if (ours) {
+            // The shell that starts a server may also run an import.
+            if (ours && !lower.equalsIgnoreCase(TransferCommand.REMOTE_PASSWORD)) {
                 byLetters.putIfAbsent(letters(lower), given);
             }
         } else if (lower.startsWith(PREFIX) || lower.equals("server.port") || lower.equals("server.address")) {

@@ -40,7 +40,7 @@ public final class TransferCommand {
               --follow [--interval=SECONDS]        then copies changes of entries, until it is stopped
             Exits with 1 if the target lacks anything, and with 2 if the command could not finish.""";
 
-    private static final String REMOTE_PASSWORD = "REGISTRY_REMOTE_PASSWORD";
+    public static final String REMOTE_PASSWORD = "REGISTRY_REMOTE_PASSWORD";
     private static final List<String> OPTIONS =
             List.of("--server", "--user", "--remote-user", "--namespaces", "--interval");
     private static final List<String> FLAGS = List.of("--dry-run", "--overwrite", "--keep-newer", "--follow");
