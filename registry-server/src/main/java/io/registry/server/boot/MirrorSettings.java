@@ -41,7 +41,7 @@ final class MirrorSettings {
                 settings.duration(
                         "registry.mirror.hold", Duration.ofMinutes(5), Duration.ofSeconds(1), Duration.ofDays(7)),
                 settings.duration(
-                        "registry.mirror.settle", Duration.ofSeconds(20), Duration.ZERO, Duration.ofMinutes(10)),
+                        "registry.mirror.settle", Duration.ofMinutes(1), Duration.ZERO, Duration.ofMinutes(10)),
                 settings.duration(
                         "registry.mirror.compare-interval",
                         Duration.ofSeconds(5),

@@ -24,6 +24,9 @@ final class ServiceImport {
     /** Beyond this, a further sharp drop is believed. */
     private static final int RETAINED_MAX = 10_000;
 
+    /** A sharp drop may also be a scale-in, whose instances must not get calls for long. */
+    private static final long DROP_MILLIS_MAX = 20_000;
+
     private record Retained(Instance copy, long sinceMillis, long untilMillis) {}
 
     private final long holdMillis;
@@ -55,7 +58,8 @@ final class ServiceImport {
                 .filter(copy -> !now.containsKey(copy.key()))
                 .toList();
         if (guard != null && guard.isSharpDrop(lost.size(), listed.size()) && retained.size() < RETAINED_MAX) {
-            lost.forEach(copy -> retained.put(copy.key(), new Retained(copy, nowMillis, nowMillis + settleMillis)));
+            long untilMillis = nowMillis + Math.min(settleMillis, DROP_MILLIS_MAX);
+            lost.forEach(copy -> retained.put(copy.key(), new Retained(copy, nowMillis, untilMillis)));
         }
         listed = now;
         hasList = true;

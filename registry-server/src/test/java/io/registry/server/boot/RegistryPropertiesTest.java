@@ -123,7 +123,7 @@ class RegistryPropertiesTest {
         expected.put("registry.mirror.password", "");
         expected.put("registry.mirror.namespaces", "");
         expected.put("registry.mirror.hold", "300s");
-        expected.put("registry.mirror.settle", "20s");
+        expected.put("registry.mirror.settle", "60s");
         expected.put("registry.mirror.compare-interval", "5s");
         expected.put("registry.mirror.context-path", "/nacos");
         expected.put("registry.mirror.grpc-port-offset", "1000");
@@ -405,6 +405,7 @@ class RegistryPropertiesTest {
         Settings settings = variables(Map.of(
                 "REGISTRY_URL", "https://registry.example.org",
                 "REGISTRY_USER", "ci",
+                "REGISTRY_REMOTE_PASSWORD", "of the import",
                 "REGISTRY_PUSH_GATTER", "2s",
                 "PORT", "80"));
 

@@ -51,13 +51,13 @@ class MirrorFaultIT {
     private static final long SEED = Long.getLong("tests.fault.seed", 1);
 
     /** The mirror's default. */
-    private static final Duration SETTLE = Duration.ofSeconds(20);
+    private static final Duration SETTLE = Duration.ofMinutes(1);
 
     /** Shorter than Nacos's three minutes, to have more rounds. */
     private static final Duration LINGER = Duration.ofSeconds(20);
 
-    /** The owner lease, which is the longest of the stated times here, and half as much for a busy machine. */
-    private static final Duration AGREE_MAX = Duration.ofSeconds(90);
+    /** The owner lease, which is the longest of the stated times here, and as much again for a busy machine. */
+    private static final Duration AGREE_MAX = Duration.ofMinutes(2);
 
     /** A fault, and the sides whose consumers must not lose a living provider during it. */
     private enum Fault {
@@ -175,18 +175,11 @@ class MirrorFaultIT {
         Runnable heal = strike(fault, node);
         estate.kill(victim);
         Thread.sleep(length.toMillis());
-        long ending = System.nanoTime();
         heal.run();
         cluster.heal();
         long healed = System.nanoTime();
         estate.awaitUnion(AGREE_MAX);
         record(fault + ": both sides have the union", healed);
-        if ((fault == Fault.RESTART_NODE || fault == Fault.RESTART_NACOS)
-                && since(ending).compareTo(SETTLE) > 0) {
-            System.out.println(
-                    "holes are not checked: Nacos's clients needed longer to register again than the mirror waits");
-            marks.clear();
-        }
         estate.awaitNothingGone(AGREE_MAX);
         record(fault + ": nothing dead is listed", healed);
 
@@ -299,7 +292,11 @@ class MirrorFaultIT {
                 if (to == Side.HERE) {
                     estate.provide(to, estate.newIp(), provider.services());
                 }
-                time("a provider has left both sides", () -> estate.stop(provider, AGREE_MAX));
+                time("a provider " + provider.side() + " deregisters", () -> estate.deregister(provider));
+                time(
+                        "a provider " + provider.side() + " has left both sides",
+                        () -> estate.awaitNothingGone(AGREE_MAX));
+                estate.kill(provider);
                 if (to == Side.THERE) {
                     estate.provide(to, provider.ip(), provider.services());
                 }

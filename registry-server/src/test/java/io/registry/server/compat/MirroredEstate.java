@@ -127,13 +127,11 @@ final class MirroredEstate implements AutoCloseable {
         provider.client().kill();
     }
 
-    /** Ends a provider as a graceful shutdown does: it deregisters, and serves until no consumer lists it. */
-    void stop(Replica provider, Duration max) {
+    /** Begins a graceful shutdown: the provider deregisters, and serves until it is killed. */
+    void deregister(Replica provider) {
         provider.services()
                 .forEach(service -> provider.client().deregister(GROUP, service, Host.of(provider.ip(), 80)));
         providers.remove(provider);
-        awaitNothingGone(max);
-        kill(provider);
     }
 
     /** Waits until both consumers list every provider. */

@@ -15,7 +15,8 @@ class ServiceImportTest {
 
     private static final ServiceKey ORDERS = new ServiceKey("public", "G", "orders");
     private static final long HOLD = 300_000;
-    private static final long SETTLE = 20_000;
+    private static final long SETTLE = 60_000;
+    private static final long DROP = 20_000;
 
     private final ServiceImport imports = new ServiceImport(Duration.ofMillis(HOLD), Duration.ofMillis(SETTLE));
 
@@ -70,8 +71,8 @@ class ServiceImportTest {
 
         list(1_000, 1, 2, 3, 4);
 
-        assertThat(portsAt(999 + SETTLE)).hasSize(10);
-        assertThat(portsAt(1_000 + SETTLE)).containsExactly(1, 2, 3, 4);
+        assertThat(portsAt(999 + DROP)).hasSize(10);
+        assertThat(portsAt(1_000 + DROP)).containsExactly(1, 2, 3, 4);
     }
 
     @Test
