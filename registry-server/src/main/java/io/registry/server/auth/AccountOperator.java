@@ -13,6 +13,7 @@ import io.registry.server.core.persistent.SigningKey;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -53,12 +54,13 @@ public final class AccountOperator {
     public CompletionStage<@Nullable Void> create(String name, String password) {
         checkName("username", name);
         checkPassword(password);
-        return add(name, passwords.hash(password));
+        return add(name, () -> passwords.hash(password));
     }
 
-    private CompletionStage<@Nullable Void> add(String name, String hash) {
+    /** The hash is slow, so it is made only for a user who fits. */
+    private CompletionStage<@Nullable Void> add(String name, Supplier<String> hash) {
         checkBelow("users", accounts().users().size(), USERS_MAX);
-        return log.propose(new PersistentCommand.PutUser(name, hash, "")).thenAccept(result -> {
+        return log.propose(new PersistentCommand.PutUser(name, hash.get(), "")).thenAccept(result -> {
             if (result == CommandResult.CONFLICT) {
                 throw invalid("user '" + name + "' already exist!");
             }
@@ -101,7 +103,7 @@ public final class AccountOperator {
         }
         return log.whenCurrent(() -> overwrite && accounts().user(name) != null
                 ? replace(name, hash, presentHash(name), RESET_RETRIES_MAX)
-                : add(name, hash));
+                : add(name, () -> hash));
     }
 
     private CompletionStage<@Nullable Void> replace(String name, String hash, String before, int retries) {
