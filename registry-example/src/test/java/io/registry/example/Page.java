@@ -28,9 +28,9 @@ record Page(String name, String text) {
     private static final Pattern HEADING = Pattern.compile("^#+ +(.+?) *$", Pattern.MULTILINE);
     private static final Pattern RELATIVE_LINK = Pattern.compile("\\]\\(([^):]+)\\)");
 
-    /** Hexadecimal words with a digit and a letter, except parts of longer names, and MD5 and SHA-256 sums. */
+    /** Hexadecimal words with a digit and a letter, except parts of longer names, DNS addresses, and checksums. */
     private static final Pattern COMMIT_HASH =
-            Pattern.compile("(?<![\\w-])(?=\\d*[a-f])(?=[a-f]*\\d)([0-9a-f]{7,12}|[0-9a-f]{40})(?![\\w-])");
+            Pattern.compile("(?<![\\w-])(?=\\d*[a-f])(?=[a-f]*\\d)([0-9a-f]{7,12}|[0-9a-f]{40})(?![\\w-]|\\.addr)");
 
     /** Returns the READMEs and the pages in {@code docs}. */
     static List<Page> all() throws IOException {

@@ -57,7 +57,7 @@ record Call(String method, String path, Set<String> parameters) {
 
     private static Set<String> names(String query) {
         Set<String> names = new TreeSet<>();
-        if (query.startsWith("[")) {
+        if (query.startsWith("[") || query.startsWith("{")) {
             // A JSON body has no parameters.
             return names;
         }
