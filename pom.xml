@@ -60,6 +60,8 @@
     <maven.source.skip>${maven.deploy.skip}</maven.source.skip>
     <maven.javadoc.skip>${maven.deploy.skip}</maven.javadoc.skip>
     <sources.phase>install</sources.phase>
+    <!-- Checking the tests too takes over a minute, so only the profile "lint" does it. -->
+    <error-prone.excluded>generated-sources/protobuf|src/test</error-prone.excluded>
     <error-prone.checks>-XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:EqualsGetClass:OFF -Xep:OperatorPrecedence:OFF</error-prone.checks>
 
     <spring-boot.version>4.1.2</spring-boot.version>
@@ -414,7 +416,7 @@
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:.*/generated-sources/protobuf/.* ${error-prone.checks}</arg>
+                <arg>-Xplugin:ErrorProne -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:.*/(${error-prone.excluded})/.* ${error-prone.checks}</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -432,6 +434,12 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <id>lint</id>
+      <properties>
+        <error-prone.excluded>generated-sources/protobuf</error-prone.excluded>
+      </properties>
     </profile>
     <profile>
       <!-- Only what "mvn test" leaves out: the *IT classes, which start processes. -->
