@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param links one for each namespace in use, in order
  * @param listing why the other side's list of services cannot be read; null if it can, or is not needed
- * @param refusals at most {@link #REFUSALS_MAX} of those that the links count
+ * @param refusals at most {@link #REFUSALS_MAX}
  */
 record MirrorStatus(List<Link> links, @Nullable Failure listing, List<Refusal> refusals, Counters counters) {
 
@@ -38,7 +38,6 @@ record MirrorStatus(List<Link> links, @Nullable Failure listing, List<Refusal> r
      * @param importedInstances including the retained ones
      * @param retainedInstances imports that the other side does not confirm
      * @param retainedUntilMillis when the last of those is dropped, or 0
-     * @param pendingServices services whose list is awaited, or whose export is not yet answered
      */
     record Link(
             String namespace,
@@ -46,14 +45,10 @@ record MirrorStatus(List<Link> links, @Nullable Failure listing, List<Refusal> r
             long sinceMillis,
             String server,
             String error,
-            int importedServices,
             int importedInstances,
             int retainedInstances,
             long retainedUntilMillis,
-            int exportedServices,
-            int exportedInstances,
-            int pendingServices,
-            int refusals) {}
+            int exportedInstances) {}
 
     /** A failure that lasts. {@code denied} tells a refused login or permission from an outage. */
     record Failure(boolean denied, String message, long sinceMillis) {}

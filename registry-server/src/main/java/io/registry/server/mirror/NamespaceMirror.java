@@ -226,23 +226,17 @@ final class NamespaceMirror implements Remote.Listener {
 
     /** Returns the status, and passes each refusal to {@code refusals}. */
     MirrorStatus.Link status(String server, String error, Consumer<Refusal> refusals) {
-        int importedServices = 0;
         int imported = 0;
         int retained = 0;
         long untilMillis = NEVER;
-        int exportedServices = 0;
         int exported = 0;
-        int pending = 0;
         List<Refusal> refused = new ArrayList<>();
         Consumer<Refusal> add = refused::add;
         for (ServiceMirror service : services.values()) {
-            importedServices += service.imported() > 0 ? 1 : 0;
             imported += service.imported();
             retained += service.imports().retained();
             untilMillis = Math.max(untilMillis, service.imports().retainedUntilMillis());
-            exportedServices += service.exports().size() > 0 ? 1 : 0;
             exported += service.exports().size();
-            pending += !service.isComplete() || service.exports().isWriting() || sending.contains(service) ? 1 : 0;
             service.refusals(add);
         }
         refused.forEach(refusals);
@@ -254,14 +248,10 @@ final class NamespaceMirror implements Remote.Listener {
                 sinceWallMillis,
                 server,
                 error,
-                importedServices,
                 imported,
                 retained,
                 retained == 0 ? 0 : untilMillis + wallAhead,
-                exportedServices,
-                exported,
-                pending,
-                refused.size());
+                exported);
     }
 
     private void log(List<Refusal> refused) {

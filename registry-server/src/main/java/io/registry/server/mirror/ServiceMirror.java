@@ -70,10 +70,6 @@ final class ServiceMirror implements RemoteList.Listener {
         this.exports = new ServiceExport(key);
     }
 
-    ServiceKey key() {
-        return key;
-    }
-
     /** Takes note of whether the other side's list of services has this one. */
     void listedThere(boolean listed) {
         if (listed != listedThere) {
