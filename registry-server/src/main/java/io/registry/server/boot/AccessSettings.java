@@ -5,7 +5,6 @@ import io.registry.server.auth.AccountOperator;
 import io.registry.server.auth.BcryptPasswords;
 import io.registry.server.codec.Sha256;
 import io.registry.server.core.persistent.SigningKey;
-import io.registry.server.net.IpNetworks;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -79,7 +78,15 @@ record AccessSettings(
         AccessConfig config = config(settings, address);
         boolean chosen = settings.isSet(MODE) || settings.isSet(CLIENTS);
         return new AccessSettings(
-                password, reset, keys, life, cost, config, chosen, hosts(settings, address), trustedProxies(settings));
+                password,
+                reset,
+                keys,
+                life,
+                cost,
+                config,
+                chosen,
+                hosts(settings, address),
+                settings.networks(PROXIES, List.of()));
     }
 
     private static List<String> hosts(Settings settings, InetAddress address) {
@@ -93,17 +100,6 @@ record AccessSettings(
         // The host name, if the address was configured by one.
         hosts.add(address.toString().replaceFirst("/.*", ""));
         return hosts;
-    }
-
-    private static List<String> trustedProxies(Settings settings) {
-        List<String> networks = settings.list(PROXIES, List.of());
-        try {
-            IpNetworks.of(networks);
-        } catch (IllegalArgumentException e) {
-            throw settings.refusal(
-                    PROXIES, String.join(",", networks), "networks such as 10.0.0.0/8, with commas between them");
-        }
-        return networks;
     }
 
     /** A node beyond loopback needs an explicit mode. */

@@ -82,15 +82,10 @@ final class DnsSettings {
     }
 
     private static IpNetworks networks(Settings settings) {
-        List<String> networks = settings.list(NETWORKS, PRIVATE);
-        try {
-            if (!networks.isEmpty()) {
-                return IpNetworks.of(networks);
-            }
-        } catch (IllegalArgumentException e) {
-            // refused below, like an empty list
+        List<String> networks = settings.networks(NETWORKS, PRIVATE);
+        if (networks.isEmpty()) {
+            throw settings.refusal(NETWORKS, "", Settings.NETWORKS);
         }
-        throw settings.refusal(
-                NETWORKS, String.join(",", networks), "networks such as 10.0.0.0/8, with commas between them");
+        return IpNetworks.of(networks);
     }
 }

@@ -1,5 +1,6 @@
 package io.registry.server.boot;
 
+import io.registry.server.eureka.EurekaFeature;
 import io.registry.server.http.servlet.ExtraConnector;
 import io.registry.server.http.servlet.ExtraPort;
 import io.registry.server.http.servlet.HttpCapacity;
@@ -14,9 +15,6 @@ import org.springframework.core.NestedExceptionUtils;
 /** Makes a Tomcat whose {@link ExtraPort}s have the address, timeouts, bounds and TLS of the main port. */
 final class HttpPorts extends TomcatServletWebServerFactory {
 
-    /** Eureka's clients know no context path, also on the main port. */
-    private static final String EUREKA = "/eureka";
-
     private final List<ExtraConnector> extras;
     private final HttpCapacity capacity;
 
@@ -29,7 +27,8 @@ final class HttpPorts extends TomcatServletWebServerFactory {
     @Override
     protected void customizeConnector(Connector main) {
         super.customizeConnector(main);
-        PrefixAlias.install(main, EUREKA, RegistryNode.CONTEXT_PATH + EUREKA);
+        // Eureka's clients know no context path, also on the main port.
+        PrefixAlias.install(main, EurekaFeature.PREFIX, RegistryNode.CONTEXT_PATH + EurekaFeature.PREFIX);
         for (ExtraConnector extra : extras) {
             super.customizeConnector(extra);
             extra.configure(capacity);

@@ -21,8 +21,6 @@ final class MirrorSettings {
     private static final String PORT_OFFSET = "registry.mirror.grpc-port-offset";
     private static final String TRUST = "registry.mirror.trust-certificate";
 
-    private static final int PORT_MAX = 65_535;
-
     private MirrorSettings() {}
 
     /** Returns null unless servers are set. */
@@ -48,7 +46,7 @@ final class MirrorSettings {
                         Duration.ofMillis(100),
                         Duration.ofHours(1)),
                 settings.text(CONTEXT_PATH, "/nacos").replaceFirst("/$", ""),
-                settings.integer(PORT_OFFSET, 1000, -PORT_MAX, PORT_MAX),
+                settings.integer(PORT_OFFSET, 1000, -Settings.PORT_MAX, Settings.PORT_MAX),
                 settings.optionalPath(TRUST, "a PEM file"));
         if (servers.isEmpty()) {
             return null;
@@ -83,7 +81,7 @@ final class MirrorSettings {
                 throw settings.refusal(SERVERS, server.url(), "https:// before all servers or before none");
             }
             int port = server.port() + config.grpcPortOffset();
-            if (port < 1 || port > PORT_MAX) {
+            if (port < 1 || port > Settings.PORT_MAX) {
                 throw settings.refusal(PORT_OFFSET, config.grpcPortOffset(), "a gRPC port in 1..65535 for " + server);
             }
         }

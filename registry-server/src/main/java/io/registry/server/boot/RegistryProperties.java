@@ -428,17 +428,9 @@ record RegistryProperties(
     record HealthCheck(List<String> networks, List<String> headers) {
 
         static HealthCheck read(Settings settings) {
-            List<String> networks = settings.list("registry.health-check.networks", List.of());
-            try {
-                AllowedNetworks.of(networks);
-            } catch (IllegalArgumentException e) {
-                throw settings.refusal(
-                        "registry.health-check.networks",
-                        String.join(",", networks),
-                        "networks such as 10.0.0.0/8, with commas between them");
-            }
             return new HealthCheck(
-                    networks, settings.list("registry.health-check.headers", CheckHeaders.DEFAULT.allowed()));
+                    settings.networks("registry.health-check.networks", List.of()),
+                    settings.list("registry.health-check.headers", CheckHeaders.DEFAULT.allowed()));
         }
 
         NetworkProbe newProbe(CheckResolver resolver) {

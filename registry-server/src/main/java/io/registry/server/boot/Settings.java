@@ -1,6 +1,7 @@
 package io.registry.server.boot;
 
 import io.registry.server.cli.TransferCommand;
+import io.registry.server.net.IpNetworks;
 import java.io.File;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -45,6 +46,7 @@ import org.springframework.util.unit.DataSize;
  */
 final class Settings {
 
+    static final String NETWORKS = "networks such as 10.0.0.0/8, with commas between them";
     static final String OWN_ADDRESS = "an address of this machine, such as 127.0.0.1 or 0.0.0.0";
 
     private static final String PREFIX = "registry.";
@@ -345,6 +347,17 @@ final class Settings {
                 .map(Settings::strip)
                 .filter(item -> !item.isEmpty())
                 .toList();
+    }
+
+    /** Returns a list of addresses and networks in CIDR notation. */
+    List<String> networks(String name, List<String> fallback) {
+        List<String> networks = list(name, fallback);
+        try {
+            IpNetworks.of(networks);
+        } catch (IllegalArgumentException e) {
+            throw refusal(name, String.join(",", networks), NETWORKS);
+        }
+        return networks;
     }
 
     String text(String name, String fallback) {

@@ -18,7 +18,7 @@ final class ServerUrl {
     static URI parse(String option, String server, String userOption, String passwordVariable) throws UsageError {
         if (server.contains("@")) {
             throw new UsageError(option + ": contains a login (expected: the user in " + userOption
-                    + ", and the password in the" + " environment variable " + passwordVariable + ")");
+                    + ", and the password in the environment variable " + passwordVariable + ")");
         }
         // The query of a pasted URL may hold a token.
         String text = server.replaceFirst("[?#].*", "");

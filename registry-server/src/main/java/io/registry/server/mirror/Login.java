@@ -7,13 +7,13 @@ import io.registry.client.runtime.ClientRuntime;
 import io.registry.client.runtime.Network;
 import io.registry.client.server.ServerList;
 import io.registry.client.tls.TlsContexts;
+import io.registry.server.core.event.LogSanitizer;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +25,6 @@ final class Login {
 
     private static final Duration CALL_MAX = Duration.ofSeconds(5);
     private static final int MESSAGE_MAX = 400;
-    private static final Pattern CONTROLS = Pattern.compile("[\\p{Cntrl}\\x85\\u2028\\u2029]");
 
     private final MirrorConfig config;
     private final HttpCaller http;
@@ -72,7 +71,6 @@ final class Login {
         for (String token : tokens.parameters().values()) {
             text = text.replace(token, "***");
         }
-        text = text.length() <= MESSAGE_MAX ? text : text.substring(0, MESSAGE_MAX) + "...";
-        return CONTROLS.matcher(text).replaceAll(" ").strip();
+        return LogSanitizer.sanitize(text, MESSAGE_MAX).strip();
     }
 }
