@@ -128,7 +128,8 @@ final class ListRoutes {
     private Response delta(HttpCall call) {
         View view = view(call);
         Snapshot snapshot = view.snapshot();
-        boolean fetchAll = !snapshot.complete() || random.getAsDouble() < REPAIR_SHARE;
+        // Only an empty list has the hash of one, so that hash cannot hide a missed change.
+        boolean fetchAll = !snapshot.all().isEmpty() && (!snapshot.complete() || random.getAsDouble() < REPAIR_SHARE);
         return view.document(
                 fetchAll ? FETCH_ALL : "delta",
                 writer -> writer.applications(

@@ -31,6 +31,10 @@ record Listing(SortedMap<String, List<ListedInstance>> applications) {
                 each -> Scope.application(each.service().name()), TreeMap::new, Collectors.toList())));
     }
 
+    boolean isEmpty() {
+        return applications.isEmpty();
+    }
+
     Stream<ListedInstance> instances() {
         return applications.values().stream().flatMap(List::stream);
     }

@@ -14,7 +14,6 @@ import java.util.Set;
 record Snapshot(
         Listing all, Listing changes, Set<ServiceKey> services, boolean complete, long version, Documents documents) {
 
-    /** It counts as complete, because the hash of an empty list cannot hide a missed change. */
     static Snapshot empty(Documents documents) {
         return new Snapshot(Listing.EMPTY, Listing.EMPTY, Set.of(), true, 0, documents);
     }

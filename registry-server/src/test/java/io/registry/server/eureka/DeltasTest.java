@@ -106,6 +106,23 @@ class DeltasTest {
     }
 
     @Test
+    void anEmptyListIsNeverFetchedWithoutNeed() {
+        eureka.random = () -> 0;
+        assertThat(hash()).isEmpty();
+
+        register("orders", "a", 1, "UP");
+        Client client = new Client();
+        client.poll(eureka);
+        assertThat(client.rows()).containsExactly("ORDERS a UP");
+
+        eureka.status("DELETE", "/apps/ORDERS/a");
+        core.time.advance(POLL);
+        assertThat(hash()).isEmpty();
+        client.poll(eureka);
+        assertThat(client.rows()).isEmpty();
+    }
+
+    @Test
     void aHistoryThatOverflowsIsIncompleteForAWindow() {
         long window = Changes.WINDOW.toNanos();
         Changes changes = new Changes(0);
