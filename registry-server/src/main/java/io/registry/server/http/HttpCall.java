@@ -5,11 +5,13 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.auth.Principal;
 import io.registry.server.core.event.Origin;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,7 @@ public final class HttpCall {
     private static final Duration AWAIT_MAX = Duration.ofSeconds(10);
 
     private static final byte[] NO_BODY = {};
+    private static final Pattern GZIP_REFUSED = Pattern.compile("gzip\\s*;\\s*q=0(\\.0*)?\\s*(,|$)");
 
     private final String method;
     private final String path;
@@ -127,6 +130,12 @@ public final class HttpCall {
     public String header(String name) {
         String value = headers.header(name);
         return value == null ? "" : value;
+    }
+
+    /** Returns whether the response may be compressed. A caller refuses a coding by naming it with {@code q=0}. */
+    public boolean acceptsGzip() {
+        String codings = header("Accept-Encoding").toLowerCase(Locale.ROOT);
+        return codings.contains("gzip") && !GZIP_REFUSED.matcher(codings).find();
     }
 
     /** Returns whether a header is present, even if empty. */

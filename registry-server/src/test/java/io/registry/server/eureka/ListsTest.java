@@ -176,7 +176,7 @@ class ListsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"json, gzip", "xml, gzip", "json, identity"})
+    @CsvSource({"json, gzip", "xml, gzip", "json, identity", "json, gzip;q=0"})
     void aListWithCopiedSectionsEqualsOneThatIsWrittenAnew(String format, String coding) throws IOException {
         Map<String, String> headers = Map.of("Accept", format, "Accept-Encoding", coding);
         Random random = new Random(1);

@@ -83,7 +83,7 @@ final class ConsoleFiles {
         if (call.header("If-None-Match").contains(file.tag())) {
             return Response.bare(304, "").with(file.plain().headers());
         }
-        return call.header("Accept-Encoding").contains("gzip") ? file.compressed() : file.plain();
+        return call.acceptsGzip() ? file.compressed() : file.plain();
     }
 
     private static Response missing() {
