@@ -175,6 +175,11 @@ public final class DistroProtocol<K, D> {
         return peers.responsibleFor(address);
     }
 
+    /** Returns the node that should get a heartbeat client's next call: the responsible one, or for a while its owner. */
+    public NodeId routeOf(ClientId client, String address) {
+        return peers.routeOf(client, address);
+    }
+
     public boolean isResponsibleFor(String address) {
         return responsibleFor(address).equals(node.id());
     }

@@ -27,6 +27,9 @@ final class Ownership<K, D> {
     /** After regaining a majority, a node catches up for this many member timeouts before it expires records. */
     private static final int MAJORITY_SEEN = 2;
 
+    /** A returning member reaches all others within this many member timeouts; each stream has its own backoff. */
+    private static final int RETURN_SEEN = 2;
+
     /** Ten years: timers and messages cannot hold every timeout that a client can set. */
     private static final long LIFETIME_MILLIS_MAX = Duration.ofDays(3_650).toMillis();
 
@@ -57,6 +60,12 @@ final class Ownership<K, D> {
     boolean isOwnerUp(NodeId owner, long ownerIncarnation) {
         Member member = members.find(owner, node.nowMillis());
         return member != null && member.up() && member.incarnation() == ownerIncarnation;
+    }
+
+    /** Whether another member has been up for so long that the rest have probably noticed its return too. */
+    boolean isSeenByAll(NodeId member) {
+        return members.isUpFor(
+                member, RETURN_SEEN * node.sync().memberDownAfter().toMillis(), node.nowMillis());
     }
 
     /** Stores the deadline of an orphan that a peer reports during loading. The record follows. */

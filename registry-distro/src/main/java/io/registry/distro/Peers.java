@@ -132,6 +132,23 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         return candidates.size() == 1 ? candidates.get(0) : Responsibility.among(candidates, address);
     }
 
+    /**
+     * Returns the node that should get a heartbeat client's next call. That is the responsible one, unless it has only
+     * just returned: the owner may not see it yet, and would then time the client out.
+     */
+    NodeId routeOf(ClientId client, String address) {
+        NodeId responsible = responsibleFor(address);
+        if (responsible.equals(node.id()) || ownership.isSeenByAll(responsible)) {
+            return responsible;
+        }
+        DistroRecord<D> record = replica.store().find(client);
+        boolean ownerStays = record != null
+                && replica.orphan(client) == null
+                && candidates.contains(record.owner())
+                && ownership.isSeenByAll(record.owner());
+        return ownerStays ? record.owner() : responsible;
+    }
+
     boolean mayForget() {
         return ownership.mayForget();
     }

@@ -104,6 +104,9 @@ final class Receiver<K, D> {
             outbox.foreign(record.client());
             Cause cause = mark != null && mark.reason() == Reason.REPORTED_BY_PEER ? Cause.RESTORED : record.cause();
             replica.overwrite(record, changedKeys, cause, mark);
+            if (known != null && mayMissTakeover(from, known, record)) {
+                handBack(known.owner(), record.client());
+            }
             if (record.isTombstone() && !node.isEnabled(Rule.TOMBSTONES)) {
                 replica.store().forgetTombstone(record.client());
             }
@@ -141,14 +144,30 @@ final class Receiver<K, D> {
         if (known.kind() != ClientKind.BEAT) {
             return;
         }
-        if (node.isEnabled(Rule.HAND_BACK) && !bucketTombstone) {
-            PeerSync<K, D> sync = outbox.to(from);
-            if (sync != null) {
-                sync.changed(known.client());
-            }
+        if (!bucketTombstone) {
+            handBack(from, known.client());
         }
         if (node.isEnabled(Rule.CONTENT_IN_DOUBT) && different && node.owns(known)) {
             listener.onConflict(known.client());
+        }
+    }
+
+    /** Whether a returning member takes a client from an owner that may not hear it yet, and would time the client out. */
+    private boolean mayMissTakeover(NodeId from, DistroRecord<D> known, DistroRecord<D> record) {
+        return known.kind() == ClientKind.BEAT
+                && !known.isTombstone()
+                && !record.isTombstone()
+                && record.owner().equals(from)
+                && !known.owner().equals(from)
+                && ownership.isSeenByAll(known.owner())
+                && !ownership.isSeenByAll(from);
+    }
+
+    /** Sends the stored record to a member that has an older one. */
+    private void handBack(NodeId to, ClientId client) {
+        PeerSync<K, D> sync = outbox.to(to);
+        if (sync != null && node.isEnabled(Rule.HAND_BACK)) {
+            sync.changed(client);
         }
     }
 

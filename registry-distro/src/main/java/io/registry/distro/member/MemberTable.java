@@ -126,9 +126,15 @@ public final class MemberTable {
         return entry != null && entry.up;
     }
 
+    /** Whether another member has been up for the given time without an outage or restart. */
+    public boolean isUpFor(NodeId node, long millis, long nowMillis) {
+        Entry entry = others.get(node);
+        return entry != null && entry.up && nowMillis - entry.upSinceMillis >= millis;
+    }
+
     /** Whether all other members have been up for the given time without an outage or restart. */
     public boolean areUpFor(long millis, long nowMillis) {
-        return others.values().stream().allMatch(entry -> entry.up && nowMillis - entry.upSinceMillis >= millis);
+        return others.keySet().stream().allMatch(node -> isUpFor(node, millis, nowMillis));
     }
 
     /** Returns a member's latest known incarnation, or 0. */

@@ -47,9 +47,12 @@ class NamingSimulationTest {
         assertNoObjection(Kind.CUT, Math.max(1, COUNT / 5));
     }
 
-    /** In these runs a member receives the record of the returning member from the third one, before it reconnects. */
+    /**
+     * In the first two runs, a member receives the record of the returning member from the third one before it
+     * reconnects. In the others, the third one sees the returning member before the owner does, and gets a heartbeat.
+     */
     @ParameterizedTest
-    @ValueSource(longs = {23, 37})
+    @ValueSource(longs = {23, 37, 362, 483, 2767})
     void norWhenMembersReconnectAtDifferentTimes(long seed) {
         assertThat(NamingTotals.of(new NamingSimulation(Kind.CUT, NodeMake.REAL), seed, 1)
                         .failures())

@@ -71,8 +71,9 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
     /** Fails with a {@link RegistryException} if the command is rejected or the responsible member is unreachable. */
     CompletionStage<HeartbeatResult> run(PeerCommand.OfInstance command) {
         Supplier<HeartbeatResult> work = heartbeats.prepare(command);
+        ClientId client = clientOf(command);
         return loop.call(() -> {
-                    NodeId node = distro.responsibleFor(command.address());
+                    NodeId node = distro.routeOf(client, command.address());
                     return new Turn(node.equals(self) ? origins.during(command.origin(), work) : null, node);
                 })
                 .thenCompose(turn -> turn.result() == null
