@@ -32,6 +32,8 @@ final class HttpPorts extends TomcatServletWebServerFactory {
         for (ExtraConnector extra : extras) {
             super.customizeConnector(extra);
             extra.configure(capacity);
+            // Otherwise Tomcat only logs why the port did not open.
+            extra.setThrowOnFailure(true);
             addAdditionalConnectors(extra);
         }
     }
