@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -200,19 +199,15 @@ public final class RemoteServer {
         if (!bearer.isEmpty()) {
             request.header("Authorization", "Bearer " + bearer);
         }
-        HttpResponse<Optional<byte[]>> response;
+        BoundedBody bounded = new BoundedBody(endpoint.bodyBytesMax(), endpoint.timeout());
+        HttpResponse<byte[]> response;
         try {
-            response = endpoint.http()
-                    .send(request.build(), head -> new BoundedBody(endpoint.bodyBytesMax(), endpoint.timeout()));
+            response = endpoint.http().send(request.build(), head -> bounded);
         } catch (IOException | IllegalArgumentException e) {
             // The JDK's client throws the latter for some malformed headers.
-            throw new RemoteException(
-                    RemoteException.NO_ANSWER, "no answer from " + address() + ": " + shown(Reasons.ofSilence(e)));
+            throw unanswered(call, bounded.failureOr(e));
         }
-        byte[] body = response.body()
-                .orElseThrow(() -> new RemoteException(
-                        RemoteException.TOO_LONG,
-                        address() + " answered " + call + " with more than " + endpoint.bodyBytesMax() + " bytes"));
+        byte[] body = response.body();
         if (response.statusCode() != 200) {
             throw refusal(call, response.statusCode(), body);
         }
@@ -230,6 +225,16 @@ public final class RemoteServer {
             throw refusal(call, 200, body);
         }
         return json.path("data");
+    }
+
+    private RemoteException unanswered(Call call, Throwable failure) {
+        if (failure instanceof BoundedBody.TooLong) {
+            return new RemoteException(
+                    RemoteException.TOO_LONG,
+                    address() + " answered " + call + " with more than " + endpoint.bodyBytesMax() + " bytes");
+        }
+        return new RemoteException(
+                RemoteException.NO_ANSWER, "no answer from " + address() + ": " + shown(Reasons.ofSilence(failure)));
     }
 
     private RemoteException refusal(Call call, int status, byte[] body) {

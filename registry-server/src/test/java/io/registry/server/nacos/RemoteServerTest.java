@@ -82,9 +82,11 @@ class RemoteServerTest {
         });
         var request =
                 CALL.request(URI.create("http://" + server.address() + "/")).build();
+        BoundedBody body = new BoundedBody(BYTES_MAX, Duration.ofMillis(20));
 
-        assertThatThrownBy(() -> HTTP.send(request, head -> new BoundedBody(BYTES_MAX, Duration.ofMillis(20))))
-                .satisfies(failure -> assertThat(Reasons.ofSilence(failure)).isEqualTo("timed out"));
+        assertThatThrownBy(() -> HTTP.send(request, head -> body))
+                .satisfies(thrown ->
+                        assertThat(Reasons.ofSilence(body.failureOr(thrown))).isEqualTo("timed out"));
     }
 
     @Test
