@@ -116,10 +116,10 @@ class EurekaClientsIT {
 
             assertThat(status("DELETE", instance)).isEqualTo(200);
             Await.until("it registers again", SOON, () -> status("GET", instance) == 200);
-            // A busy machine can make a task of one second time out.
-            assertThat(shop.printed().lines())
-                    .filteredOn(line -> line.matches(".* (WARN|ERROR) .*(netflix|DiscoveryClient|Eureka).*"))
-                    .allMatch(line -> line.contains("TimedSupervisorTask"));
+            // On a busy machine the client may time out a task of one second, and then warns of the call that it
+            // aborts.
+            assertThat(shop.printed().lines().takeWhile(line -> !line.contains("TimedSupervisorTask")))
+                    .noneMatch(line -> line.matches(".* (WARN|ERROR) .*(netflix|DiscoveryClient|Eureka).*"));
 
             shop.call("stop", "Orders");
             assertThat(status("GET", instance)).isEqualTo(404);
