@@ -191,6 +191,9 @@ class OpenApiTest {
         try (InputStream body = new GZIPInputStream(first.body())) {
             assertThat(body).hasContent(Resources.text("/openapi.json"));
         }
+        HttpRequest plain =
+                request.copy().setHeader("Accept-Encoding", "gzip;q=0").build();
+        assertThat(http.send(plain, BodyHandlers.ofString()).body()).isEqualTo(Resources.text("/openapi.json"));
         request.header("If-None-Match", first.headers().firstValue("ETag").orElseThrow());
         assertThat(http.send(request.build(), BodyHandlers.discarding()).statusCode())
                 .isEqualTo(304);
