@@ -141,12 +141,14 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         if (responsible.equals(node.id()) || ownership.isSeenByAll(responsible)) {
             return responsible;
         }
-        DistroRecord<D> record = replica.store().find(client);
-        boolean ownerStays = record != null
-                && replica.orphan(client) == null
-                && candidates.contains(record.owner())
-                && ownership.isSeenByAll(record.owner());
-        return ownerStays ? record.owner() : responsible;
+        // Also a tombstone, so that one clock orders a deregistration and the registration after it.
+        DistroRecord<D> record = replica.store().known(client);
+        if (record == null || replica.orphan(client) != null) {
+            return responsible;
+        }
+        return candidates.contains(record.owner()) && ownership.isSeenByAll(record.owner())
+                ? record.owner()
+                : responsible;
     }
 
     boolean mayForget() {

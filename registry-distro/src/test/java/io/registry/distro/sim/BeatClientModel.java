@@ -231,7 +231,7 @@ public final class BeatClientModel {
                             if (world.loop().nowMillis() - sentMillis > HOP_MILLIS_MAX) {
                                 return;
                             }
-                            world.router().route(entry, address, command, reply -> {
+                            world.router().route(entry, id, address, command, reply -> {
                                 if (world.reach().reaches(name(), entry.id())) {
                                     world.loop().after(hop(), () -> answer.accept(reply));
                                 }

@@ -1,5 +1,6 @@
 package io.registry.distro.sim;
 
+import io.registry.distro.model.ClientId;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.sim.engine.SimProcess;
 import java.util.function.Consumer;
@@ -23,12 +24,17 @@ final class BeatRouter {
      * @param entry the node that the client has reached
      * @param answer is given the answer at most once, or never
      */
-    void route(NodeLife entry, String address, Function<BeatSide, BeatAnswer> command, Consumer<BeatAnswer> answer) {
+    void route(
+            NodeLife entry,
+            ClientId client,
+            String address,
+            Function<BeatSide, BeatAnswer> command,
+            Consumer<BeatAnswer> answer) {
         if (!entry.isReady()) {
             answer.accept(BeatAnswer.ERROR);
             return;
         }
-        NodeId responsible = entry.protocol().responsibleFor(address);
+        NodeId responsible = entry.protocol().routeOf(client, address);
         if (responsible.equals(entry.id())) {
             answer.accept(command.apply(entry.beats()));
             return;
