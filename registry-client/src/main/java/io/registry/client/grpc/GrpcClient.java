@@ -108,6 +108,10 @@ public final class GrpcClient {
     private int attempt;
 
     private boolean attempting;
+
+    /** Whether the attempt is one of {@link #tryMove}. */
+    private boolean moving;
+
     private int failures;
 
     /** How many set-ups have failed since the last connection, up to the number of servers. */
@@ -183,6 +187,24 @@ public final class GrpcClient {
         }
     }
 
+    /** Makes one attempt to replace a working connection by one to that server. If it fails, nothing changes. */
+    public void tryMove(ServerAddress server) {
+        if (current != null && !attempting) {
+            moving = true;
+            connect(server);
+        }
+    }
+
+    private void abandonMove() {
+        GrpcConnection now = current;
+        if (moving && now != null) {
+            moving = false;
+            attempting = false;
+            abandonAttempt();
+            walk.moveTo(now.server());
+        }
+    }
+
     /** Sends a request. Fails with {@code UNREACHABLE} if there is no connection or no response. */
     public CompletableFuture<Envelope> request(ClientRequest request, Map<String, String> headers) {
         return request(request, headers, config.requestMax());
@@ -219,6 +241,7 @@ public final class GrpcClient {
     public void close() {
         loop.assertInLoop();
         state = State.CLOSED;
+        abandonMove();
         abandonAttempt();
         GrpcConnection now = current;
         if (now != null) {
@@ -228,6 +251,7 @@ public final class GrpcClient {
     }
 
     private void switchTo(@Nullable ServerAddress preferred) {
+        abandonMove();
         if (state == State.CLOSED || attempting) {
             return;
         }
@@ -321,6 +345,7 @@ public final class GrpcClient {
         GrpcConnection before = current;
         candidate = null;
         attempting = false;
+        moving = false;
         attempt++;
         connectedMillis = loop.nowMillis();
         failedSetups = 0;
@@ -352,6 +377,11 @@ public final class GrpcClient {
     }
 
     private void failed(ServerAddress server, String cause) {
+        if (moving) {
+            log.debug("cannot move, keeping the connection: server={} cause={}", server, cause);
+            abandonMove();
+            return;
+        }
         if (candidate != null && failedSetups < servers.all().size()) {
             failedSetups++;
         }
@@ -391,6 +421,7 @@ public final class GrpcClient {
             return;
         }
         log.warn("connection lost: server={} connection={} cause={}", connection.server(), connection.id(), cause);
+        abandonMove();
         current = null;
         connection.close();
         if (state != State.CLOSED && !attempting) {

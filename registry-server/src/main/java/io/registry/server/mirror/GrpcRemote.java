@@ -15,6 +15,7 @@ import io.registry.client.runtime.ClientCounters;
 import io.registry.client.runtime.ClientLoop;
 import io.registry.client.runtime.ClientRuntime;
 import io.registry.client.runtime.Outcome;
+import io.registry.client.server.ServerAddress;
 import io.registry.client.server.ServerList;
 import io.registry.client.tls.TlsContexts;
 import io.registry.proto.codec.KnownHosts;
@@ -125,6 +126,11 @@ final class GrpcRemote implements Remote {
         abandoned.forEach(request -> request.cancel(false));
         views.begin();
         listener().lost();
+    }
+
+    /** See {@link GrpcClient#tryMove}. */
+    void tryMove(ServerAddress server) {
+        client.tryMove(server);
     }
 
     /** Sends the requests that waited for a login. */

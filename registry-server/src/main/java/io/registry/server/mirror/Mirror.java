@@ -8,6 +8,7 @@ import io.registry.client.runtime.ClientLoop;
 import io.registry.client.runtime.ClientRuntime;
 import io.registry.client.runtime.ClientThreads;
 import io.registry.client.runtime.Outcome;
+import io.registry.client.server.ServerAddress;
 import io.registry.client.server.ServerList;
 import io.registry.client.tls.TlsContexts;
 import io.registry.client.tls.TlsFiles;
@@ -46,8 +47,8 @@ import org.slf4j.LoggerFactory;
  * The mirror of one member. It keeps a {@link NamespaceMirror} for each namespace in use, and feeds them the changes
  * here, the other side's lists of services, and the time.
  *
- * <p>Members cooperate in one point only. Once any of them is current, its imports are the truth: the others retain
- * nothing beyond them, and all drop what absent members left behind.
+ * <p>Members cooperate in two points only. Once any of them is current, its imports are the truth: the others retain
+ * nothing beyond them, and all drop what absent members left behind. And they {@link Spread} over the other side's servers.
  *
  * <p><b>Threading</b>: the methods that are not private on any thread; all state on the client loop.
  */
@@ -58,6 +59,8 @@ final class Mirror {
     private static final Duration TICK = Duration.ofMillis(500);
     private static final Duration WAIT_FOR_START = Duration.ofMillis(50);
     private static final Duration LISTING_INTERVAL = Duration.ofSeconds(1);
+
+    private static final Duration SPREAD_INTERVAL = Duration.ofSeconds(2);
 
     /** Changes here are gathered, since each of them sends a whole batch. */
     private static final Duration GATHER = Duration.ofMillis(50);
@@ -74,7 +77,12 @@ final class Mirror {
 
     static final PeerCall<Query, Current> CURRENT = PeerCall.json("mirror.current", Query.class, Current.class);
 
-    private record Link(NamespaceMirror mirror, GrpcRemote remote) {}
+    private record Link(NamespaceMirror mirror, GrpcRemote remote) {
+
+        Spread.Place place() {
+            return new Spread.Place(mirror.source(), remote.server(), mirror.hasExported());
+        }
+    }
 
     private final MirrorConfig config;
     private final Members members;
@@ -100,6 +108,7 @@ final class Mirror {
     private volatile boolean running;
     private volatile MirrorStatus status = MirrorStatus.NONE;
     private volatile List<String> current = List.of();
+    private volatile List<Spread.Place> places = List.of();
 
     private MirrorStatus.@Nullable Failure listingFailure;
     private boolean askingMembers;
@@ -136,9 +145,17 @@ final class Mirror {
         return status;
     }
 
-    /** A member vouches for nothing while it leaves, as its imports will be orphans, or right after a pause. */
     Current current() {
-        return new Current(local.isServing() && !local.isBehind() ? current : List.of());
+        return new Current(canVouch() ? current : List.of());
+    }
+
+    Spread.Places places() {
+        return new Spread.Places(canVouch() ? places : List.of());
+    }
+
+    /** A member vouches for nothing while it leaves, as its imports will be orphans, or right after a pause. */
+    private boolean canVouch() {
+        return local.isServing() && !local.isBehind();
     }
 
     /** Begins as soon as the member serves clients. */
@@ -193,6 +210,9 @@ final class Mirror {
         if (config.imports()) {
             list();
         }
+        if (config.exports() && config.servers().size() > 1) {
+            spread();
+        }
     }
 
     private void resume() {
@@ -230,6 +250,32 @@ final class Mirror {
                 membership.members().stream().map(ClusterMember::id).toList().indexOf(membership.self());
         int size = config.servers().size();
         return new ServerList(config.servers(), (Math.floorMod(index, size) + 0.5) / size);
+    }
+
+    private void spread() {
+        if (!closed) {
+            Outcome.of(
+                    members.askOthers(Spread.PLACES, new Spread.Query()),
+                    (answers, never) -> loop.after(Duration.ZERO, () -> moveAwayFrom(answers)));
+        }
+    }
+
+    private void moveAwayFrom(List<MemberResult<Spread.Places>> answers) {
+        loop.after(SPREAD_INTERVAL, this::spread);
+        Map<NodeId, Spread.Places> others = new HashMap<>();
+        for (MemberResult<Spread.Places> answer : answers) {
+            Spread.Places other = answer.value();
+            if (other != null) {
+                others.put(answer.member().id(), other);
+            }
+        }
+        for (Link link : links.values()) {
+            List<ServerAddress> targets =
+                    Spread.targets(members.membership().self(), link.place(), others, config.servers());
+            if (!targets.isEmpty()) {
+                link.remote().tryMove(targets.get((int) (loop.random() * targets.size())));
+            }
+        }
     }
 
     private void changedAll() {
@@ -310,6 +356,9 @@ final class Mirror {
         }
         if (config.imports()) {
             deferToCurrent();
+        }
+        if (config.exports()) {
+            places = links.values().stream().map(Link::place).toList();
         }
         status = snapshot();
     }

@@ -32,6 +32,7 @@ public final class MirrorFeature implements Feature {
                         node.clock()::wallMillis);
         if (made != null) {
             node.members().handleAsync(Mirror.CURRENT, query -> CompletableFuture.completedFuture(made.current()));
+            node.members().handleAsync(Spread.PLACES, query -> CompletableFuture.completedFuture(made.places()));
         }
         this.mirror = made;
         watch = made == null

@@ -35,6 +35,9 @@ final class NamespaceMirror implements Remote.Listener {
     /** With an older list of services, a new service may be missing. */
     private static final long LISTING_AGE_MAX_MILLIS = 15_000;
 
+    /** The time for the last writes to be answered, and for the other side's servers to exchange them. */
+    private static final long EXPORTED_AFTER_MILLIS = 3_000;
+
     private static final long NEVER = Long.MIN_VALUE;
 
     /**
@@ -213,6 +216,11 @@ final class NamespaceMirror implements Remote.Listener {
     /** Returns whether this member's imports are all that the other side has. */
     boolean isCurrent() {
         return state == State.CURRENT;
+    }
+
+    /** Returns whether the other side has this member's exports. A service is written when its list is asked for. */
+    boolean hasExported() {
+        return completeMillis != NEVER && shared.nowMillis().getAsLong() - completeMillis >= EXPORTED_AFTER_MILLIS;
     }
 
     /** Drops the retained imports that a current member does not have. */

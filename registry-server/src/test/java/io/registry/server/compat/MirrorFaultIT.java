@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.server.compat.MirroredEstate.Replica;
 import io.registry.server.compat.MirroredEstate.Side;
 import io.registry.server.compat.driver.Host;
+import io.registry.server.console.AdminApi;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
 import io.registry.server.testkit.TestCluster;
@@ -164,6 +165,7 @@ class MirrorFaultIT {
 
     /** A provider dies during the fault, and is replaced after it. */
     private void round(MirroredEstate estate, Fault fault) throws InterruptedException {
+        awaitSpread();
         Replica victim = estate.providers().get(random.nextInt(4));
         int node = random.nextInt(3);
         Duration length = Duration.ofSeconds(2 + random.nextInt(14));
@@ -190,6 +192,25 @@ class MirrorFaultIT {
             crossOver(estate, side);
         }
         marks.forEach((side, mark) -> report(round, estate.holes(side, mark, steady)));
+    }
+
+    /** The last fault may have gathered all members on one node, whose loss leaves a hole until they have spread. */
+    private void awaitSpread() {
+        AdminApi api = AdminApi.of(cluster.node(0));
+        int nodes = Math.min(cluster.nodes().size(), nacos.ports().size());
+        time(
+                "the members have spread",
+                () -> Await.until(
+                        "the members use " + nodes + " nodes",
+                        AGREE_MAX,
+                        () -> api.get("admin/core/mirror")
+                                        .path("links")
+                                        .valueStream()
+                                        .map(link -> link.path("server").asString(""))
+                                        .filter(server -> !server.isEmpty())
+                                        .distinct()
+                                        .count()
+                                == nodes));
     }
 
     /** Returns what ends the fault, besides the healing of the cluster. */

@@ -1,0 +1,52 @@
+package io.registry.server.mirror;
+
+import io.registry.client.server.ServerAddress;
+import io.registry.distro.model.NodeId;
+import io.registry.server.cluster.PeerCall;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Decides which member moves its connection to another server of the other side. Exports end with their connection, so
+ * if failovers have gathered all members on one server, its loss would take every copy away.
+ *
+ * <p>Of the members that share a server, the one with the lowest id stays. Its copies cover those that move.
+ */
+final class Spread {
+
+    record Query() {}
+
+    /**
+     * A member's connection for one namespace.
+     *
+     * @param source see {@link MirrorConfig#source}
+     * @param covers whether the other side has this member's exports
+     */
+    record Place(String source, String server, boolean covers) {}
+
+    /** The connections over which a member exports. */
+    record Places(List<Place> all) {}
+
+    static final PeerCall<Query, Places> PLACES = PeerCall.json("mirror.places", Query.class, Places.class);
+
+    private Spread() {}
+
+    /** Returns the servers that a connection of this member may move to; none if it should stay. */
+    static List<ServerAddress> targets(
+            NodeId self, Place own, Map<NodeId, Places> others, List<ServerAddress> servers) {
+        List<ServerAddress> unused = new ArrayList<>(servers);
+        boolean covered = false;
+        for (Map.Entry<NodeId, Places> other : others.entrySet()) {
+            for (Place place : other.getValue().all()) {
+                if (place.source().equals(own.source())) {
+                    unused.removeIf(server -> server.toString().equals(place.server()));
+                    covered |= place.covers()
+                            && place.server().equals(own.server())
+                            && other.getKey().compareTo(self) < 0;
+                }
+            }
+        }
+        return covered ? unused : List.of();
+    }
+}
