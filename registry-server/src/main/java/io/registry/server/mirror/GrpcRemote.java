@@ -34,6 +34,7 @@ import io.registry.proto.payload.SubscribeServiceRequest;
 import io.registry.proto.payload.WireService;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,9 @@ final class GrpcRemote implements Remote {
     private static final Duration IDLE_MAX = Duration.ofSeconds(1);
     private static final Duration RETRY = Duration.ofMillis(500);
 
+    /** A server may accept connections only to drop them, and each move sends everything again. */
+    private static final Duration RETURN_AFTER = Duration.ofSeconds(30);
+
     private final String namespace;
     private final ClientLoop loop;
     private final Login login;
@@ -68,6 +72,7 @@ final class GrpcRemote implements Remote {
     private final SingleRequests requests;
     private final StreamViews views = new StreamViews();
     private final Set<CompletableFuture<?>> pending = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Map<ServerAddress, Long> connectedMillis = new HashMap<>();
 
     private @Nullable Listener listener;
 
@@ -128,9 +133,12 @@ final class GrpcRemote implements Remote {
         listener().lost();
     }
 
-    /** See {@link GrpcClient#tryMove}. */
+    /** See {@link GrpcClient#tryMove}. Does nothing if a connection to that server was made only lately. */
     void tryMove(ServerAddress server) {
-        client.tryMove(server);
+        Long last = connectedMillis.get(server);
+        if (last == null || loop.nowMillis() - last >= RETURN_AFTER.toMillis()) {
+            client.tryMove(server);
+        }
     }
 
     /** Sends the requests that waited for a login. */
@@ -270,6 +278,7 @@ final class GrpcRemote implements Remote {
         public void connected(GrpcConnection fresh) {
             checkConnection();
             connection = fresh;
+            connectedMillis.put(fresh.server(), loop.nowMillis());
             listener().connected();
         }
 

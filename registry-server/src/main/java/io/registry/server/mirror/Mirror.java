@@ -80,7 +80,7 @@ final class Mirror {
     private record Link(NamespaceMirror mirror, GrpcRemote remote) {
 
         Spread.Place place() {
-            return new Spread.Place(mirror.source(), remote.server(), mirror.hasExported());
+            return new Spread.Place(mirror.source(), remote.server(), mirror.isEstablished(), mirror.exported());
         }
     }
 

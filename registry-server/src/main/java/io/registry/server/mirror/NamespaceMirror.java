@@ -36,7 +36,7 @@ final class NamespaceMirror implements Remote.Listener {
     private static final long LISTING_AGE_MAX_MILLIS = 15_000;
 
     /** The time for the last writes to be answered, and for the other side's servers to exchange them. */
-    private static final long EXPORTED_AFTER_MILLIS = 3_000;
+    private static final long ESTABLISHED_AFTER_MILLIS = 3_000;
 
     private static final long NEVER = Long.MIN_VALUE;
 
@@ -218,9 +218,16 @@ final class NamespaceMirror implements Remote.Listener {
         return state == State.CURRENT;
     }
 
-    /** Returns whether the other side has this member's exports. A service is written when its list is asked for. */
-    boolean hasExported() {
-        return completeMillis != NEVER && shared.nowMillis().getAsLong() - completeMillis >= EXPORTED_AFTER_MILLIS;
+    /** Returns how many copies the other side has accepted. */
+    int exported() {
+        return services.values().stream()
+                .mapToInt(service -> service.exports().size())
+                .sum();
+    }
+
+    /** Returns whether every service has had its first turn on this connection, and the results have had time to spread. */
+    boolean isEstablished() {
+        return completeMillis != NEVER && shared.nowMillis().getAsLong() - completeMillis >= ESTABLISHED_AFTER_MILLIS;
     }
 
     /** Drops the retained imports that a current member does not have. */
@@ -237,14 +244,12 @@ final class NamespaceMirror implements Remote.Listener {
         int imported = 0;
         int retained = 0;
         long untilMillis = NEVER;
-        int exported = 0;
         List<Refusal> refused = new ArrayList<>();
         Consumer<Refusal> add = refused::add;
         for (ServiceMirror service : services.values()) {
             imported += service.imported();
             retained += service.imports().retained();
             untilMillis = Math.max(untilMillis, service.imports().retainedUntilMillis());
-            exported += service.exports().size();
             service.refusals(add);
         }
         refused.forEach(refusals);
@@ -259,7 +264,7 @@ final class NamespaceMirror implements Remote.Listener {
                 imported,
                 retained,
                 retained == 0 ? 0 : untilMillis + wallAhead,
-                exported);
+                exported());
     }
 
     private void log(List<Refusal> refused) {

@@ -21,9 +21,15 @@ final class Spread {
      * A member's connection for one namespace.
      *
      * @param source see {@link MirrorConfig#source}
-     * @param covers whether the other side has this member's exports
+     * @param established see {@link NamespaceMirror#isEstablished}
+     * @param exported how many copies the other side has accepted
      */
-    record Place(String source, String server, boolean covers) {}
+    record Place(String source, String server, boolean established, int exported) {
+
+        boolean covers(Place other) {
+            return established && server.equals(other.server) && exported >= other.exported;
+        }
+    }
 
     /** The connections over which a member exports. */
     record Places(List<Place> all) {}
@@ -41,9 +47,7 @@ final class Spread {
             for (Place place : other.getValue().all()) {
                 if (place.source().equals(own.source())) {
                     unused.removeIf(server -> server.toString().equals(place.server()));
-                    covered |= place.covers()
-                            && place.server().equals(own.server())
-                            && other.getKey().compareTo(self) < 0;
+                    covered |= place.covers(own) && other.getKey().compareTo(self) < 0;
                 }
             }
         }

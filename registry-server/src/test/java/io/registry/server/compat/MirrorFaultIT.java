@@ -7,6 +7,7 @@ import io.registry.server.compat.MirroredEstate.Replica;
 import io.registry.server.compat.MirroredEstate.Side;
 import io.registry.server.compat.driver.Host;
 import io.registry.server.console.AdminApi;
+import io.registry.server.mirror.MirrorLinks;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
 import io.registry.server.testkit.TestCluster;
@@ -118,6 +119,7 @@ class MirrorFaultIT {
                 }
                 round(estate, faults.get(round % faults.size()));
             }
+            awaitSpread();
             rest(estate);
             move(estate, Side.HERE);
             move(estate, Side.THERE);
@@ -197,20 +199,7 @@ class MirrorFaultIT {
     /** The last fault may have gathered all members on one node, whose loss leaves a hole until they have spread. */
     private void awaitSpread() {
         AdminApi api = AdminApi.of(cluster.node(0));
-        int nodes = Math.min(cluster.nodes().size(), nacos.ports().size());
-        time(
-                "the members have spread",
-                () -> Await.until(
-                        "the members use " + nodes + " nodes",
-                        AGREE_MAX,
-                        () -> api.get("admin/core/mirror")
-                                        .path("links")
-                                        .valueStream()
-                                        .map(link -> link.path("server").asString(""))
-                                        .filter(server -> !server.isEmpty())
-                                        .distinct()
-                                        .count()
-                                == nodes));
+        time("the members have spread", () -> MirrorLinks.awaitSpread(api, nacos.link()));
     }
 
     /** Returns what ends the fault, besides the healing of the cluster. */

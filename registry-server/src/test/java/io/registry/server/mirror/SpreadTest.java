@@ -1,9 +1,9 @@
 package io.registry.server.mirror;
 
+import static io.registry.server.mirror.MirrorLinks.awaitSpread;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.console.AdminApi;
-import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.nacos.Application;
@@ -11,17 +11,13 @@ import io.registry.server.testkit.nacos.Nacos;
 import io.registry.server.testkit.nacos.StandIn;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three members mirror three nodes of {@link Nacos}, of which only one can be reached at first. */
 @Tag("long")
 class SpreadTest {
-
-    private static final Duration SPREAD_MAX = Duration.ofMinutes(1);
 
     private final String service = "orders-" + UUID.randomUUID();
 
@@ -39,34 +35,20 @@ class SpreadTest {
                 here.register(service, "127.0.4.1");
                 there.subscribe(service);
                 there.await(service, "copy of 127.0.4.1");
-                awaitServers(api, link.subList(0, 1));
+                awaitSpread(api, link.subList(0, 1));
                 there.forget();
 
                 link.get(1).restore();
-                awaitServers(api, link.subList(0, 2));
+                awaitSpread(api, link.subList(0, 2));
                 link.get(2).restore();
-                awaitServers(api, link);
+                awaitSpread(api, link);
                 link.get(0).cut();
-                awaitServers(api, link.subList(1, 3));
+                awaitSpread(api, link.subList(1, 3));
 
                 here.register(service, "127.0.4.1", "127.0.4.2");
                 there.await(service, "copy of 127.0.4.1", "copy of 127.0.4.2");
                 assertThat(there.lists(service)).allMatch(list -> list.contains("copy of 127.0.4.1"));
             }
         }
-    }
-
-    /** Waits until every member is connected, and together they use just these nodes. */
-    private static void awaitServers(AdminApi api, List<CutProxy> nodes) {
-        Set<String> expected = nodes.stream().map(CutProxy::address).collect(Collectors.toSet());
-        Await.until(
-                "the members use " + expected,
-                SPREAD_MAX,
-                () -> api.get("admin/core/mirror")
-                        .path("links")
-                        .valueStream()
-                        .map(link -> link.path("server").asString(""))
-                        .collect(Collectors.toSet())
-                        .equals(expected));
     }
 }
