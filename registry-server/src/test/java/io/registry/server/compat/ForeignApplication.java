@@ -68,6 +68,9 @@ final class ForeignApplication {
             command.addAll(List.of("-Duser.home=" + directory, "-Dnacos.logging.default.config.enabled=false"));
             // A cold JVM on a busy machine can need more than the default of 3 s for its first call.
             command.add("-Dnacos.remote.client.grpc.server.check.timeout=15000");
+            // Dubbo refuses 127.0.0.1 as a setting, but falls back to it. Else it may take another test's short-lived
+            // bridge.
+            command.add("-Ddubbo.network.interface.ignored=.*");
             command.addAll(List.of("-cp", classPath, mainClass));
             command.addAll(Arrays.asList(args));
             return DrivenProcess.start(directory, command);
