@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.registry.server.compat.driver.Host;
+import io.registry.server.console.AdminApi;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * What clients are promised when their server ends and is started again, on the same port with the same data. The
@@ -135,7 +137,12 @@ abstract class RestartContract {
         provider(version).register(GROUP, single(version), HOST.weighing(3));
 
         consumer.awaitList(service, SOON, HOST.of(GROUP, service));
-        consumer.awaitList(single(version), SOON, HOST.weighing(3).of(GROUP, single(version)));
+        try {
+            consumer.awaitList(single(version), SOON, HOST.weighing(3).of(GROUP, single(version)));
+        } catch (AssertionError e) {
+            // Tells a client that has not subscribed again from a push that the server owes.
+            throw new AssertionError("the server's subscribers: " + subscribers(single(version)), e);
+        }
     }
 
     @ParameterizedTest
@@ -186,6 +193,10 @@ abstract class RestartContract {
         return http.sendAsync(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
                 .join()
                 .body();
+    }
+
+    private JsonNode subscribers(String service) {
+        return AdminApi.of(server).get("admin/ns/service/subscribers?groupName=" + GROUP + "&serviceName=" + service);
     }
 
     private void awaitOnDisk(String service) {
