@@ -102,7 +102,7 @@ final class RegistryNode {
     /** The longest time for querying the other members at a stop, on top of the time that clients get to move. */
     private static final Duration LEAVE_MARGIN = Duration.ofSeconds(5);
 
-    /** Clients reconnect within a second if there is another member. */
+    /** Clients reconnect within a second if there is another member; those that stop with the server can deregister. */
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
     /** A million instances take some seconds. */
@@ -498,8 +498,21 @@ final class RegistryNode {
     private void migrateClients() {
         readiness().enter(Readiness.Phase.STOPPING);
         core().replication().leave();
-        LOG.info("stopping: moving the clients, then closing the ports");
-        StopSteps.await("move the clients", properties.balance().leaveWithin().plus(LEAVE_MARGIN), rebalancer::leave);
+        LOG.info("stopping: moving the clients if another member serves, then closing the ports");
+        StopSteps.await(
+                "move the clients",
+                properties.balance().leaveWithin().plus(LEAVE_MARGIN),
+                () -> rebalancer.leave().thenAccept(this::drainRemaining));
+    }
+
+    /**
+     * A nacos-client that is asked to move and finds no server reconnects twice later, for the request and for the closed
+     * port. It can miss the redo on the second connection, and so lose a subscription or an instance for good.
+     */
+    private void drainRemaining(boolean anotherMemberServes) {
+        if (anotherMemberServes) {
+            grpc.connections().drain();
+        }
     }
 
     private void saveSnapshot() {

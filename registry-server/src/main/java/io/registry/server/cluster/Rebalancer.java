@@ -173,10 +173,11 @@ public final class Rebalancer {
      * Rejects new clients and migrates all current ones, provided that another member accepts clients. Called when this
      * node stops or is removed.
      *
-     * @return completes when all clients have left or the timeout expires; never fails
+     * @return completes when all clients have left or the timeout expires, and tells whether there was such a member;
+     *     never fails
      */
-    public CompletableFuture<@Nullable Void> leave() {
-        CompletableFuture<@Nullable Void> gone = new CompletableFuture<>();
+    public CompletableFuture<Boolean> leave() {
+        CompletableFuture<Boolean> gone = new CompletableFuture<>();
         resets.rejectNewClients();
         var unused = loads.everywhere(LOAD_DEADLINE)
                 .thenAccept(known -> loop.post(() -> {
@@ -184,7 +185,7 @@ public final class Rebalancer {
                     int count = clients.connections().size();
                     MigrationTargets targets = MigrationTargets.of(membership.self(), known);
                     if (targets.isEmpty()) {
-                        gone.complete(null);
+                        gone.complete(false);
                         return;
                     }
                     double perSecond = Math.max(
@@ -198,9 +199,9 @@ public final class Rebalancer {
         return gone;
     }
 
-    private void awaitGone(CompletableFuture<@Nullable Void> gone, long untilMillis) {
+    private void awaitGone(CompletableFuture<Boolean> gone, long untilMillis) {
         if (clients.connections().isEmpty() || clock.monotonicMillis() >= untilMillis) {
-            gone.complete(null);
+            gone.complete(true);
         } else {
             loop.after(LEAVE_POLL_INTERVAL, () -> awaitGone(gone, untilMillis));
         }

@@ -213,7 +213,7 @@ public final class SdkServer {
         return unfinished.bytes();
     }
 
-    /** Asks all clients to move, waits up to the timeout for them to disconnect, and closes the port. */
+    /** Rejects new clients, waits up to the timeout for the others to disconnect, and closes the port. */
     public void stop(Duration timeout) {
         Server running = server;
         if (running == null) {
@@ -222,7 +222,7 @@ public final class SdkServer {
         server = null;
         idle.stop();
         rights.stop();
-        manager.drain();
+        manager.rejectNewClients();
         try {
             long deadline = System.nanoTime() + timeout.toNanos();
             while (manager.count() > 0 && System.nanoTime() - deadline < 0) {

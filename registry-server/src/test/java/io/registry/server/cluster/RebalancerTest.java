@@ -81,7 +81,7 @@ class RebalancerTest {
         cluster(3, 60, 10, 20);
         broken = true;
 
-        CompletableFuture<@Nullable Void> gone = nodes.get(0).rebalancer.leave();
+        CompletableFuture<Boolean> gone = nodes.get(0).rebalancer.leave();
         time.advance(Duration.ofSeconds(11));
 
         assertThat(gone).isDone();
@@ -158,12 +158,12 @@ class RebalancerTest {
     void aNodeThatStopsSendsItsClientsToAllOthersAndIsDoneWhenTheyHaveGone() {
         cluster(3, 60, 10, 20);
 
-        CompletableFuture<@Nullable Void> gone = nodes.get(0).rebalancer.leave();
+        CompletableFuture<Boolean> gone = nodes.get(0).rebalancer.leave();
         time.advance(Duration.ofMillis(300));
         assertThat(gone).isNotDone();
         time.advance(Duration.ofSeconds(3));
 
-        assertThat(gone).isDone();
+        assertThat(gone).isCompletedWithValue(true);
         assertThat(counts()).containsExactly(0, 45, 45);
         assertThat(nodes.get(0).takesNoMore).isTrue();
     }
@@ -173,19 +173,19 @@ class RebalancerTest {
         obedience = Obedience.STAYS;
         cluster(3, 60, 0, 0);
 
-        CompletableFuture<@Nullable Void> gone = nodes.get(0).rebalancer.leave();
+        CompletableFuture<Boolean> gone = nodes.get(0).rebalancer.leave();
         time.advance(Duration.ofSeconds(9));
         assertThat(gone).isNotDone();
         time.advance(Duration.ofSeconds(2));
 
-        assertThat(gone).isDone();
+        assertThat(gone).isCompletedWithValue(true);
     }
 
     @Test
     void aNodeWithoutOthersIsDoneAtOnce() {
         cluster(1, 60);
 
-        assertThat(nodes.get(0).rebalancer.leave()).isDone();
+        assertThat(nodes.get(0).rebalancer.leave()).isCompletedWithValue(false);
         assertThat(movesMillis).isEmpty();
     }
 

@@ -9,29 +9,56 @@ import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.SdkConnection;
+import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** What a connection sees of the server's own start and stop: items C25 and C29. */
 class LifeWireIT {
 
+    private static final String RESET = "ConnectResetRequest";
+
     @Test
-    void c25AStoppingServerTellsItsClientsToMove() {
+    void c25AStoppingMemberTellsItsClientsToMoveUnlessItIsTheLast() {
+        try (TestCluster cluster = TestCluster.start(2);
+                Naming first = Naming.on(cluster.node(0).port());
+                Naming last = Naming.on(cluster.node(1).port())) {
+            first.register("svc", "10.0.0.1", 1);
+            last.register("svc", "10.0.0.2", 1);
+            Thread stopping = new Thread(cluster.node(0)::stop, "stop");
+            stopping.start();
+
+            Message reset = first.connection().awaitPush(RESET);
+            assertThat(reset.text("requestId")).isNotEmpty();
+            assertThat(reset.body().required("module").asString()).isEqualTo("internal");
+            first.connection().halfClose();
+            Await.until("the member has stopped", Duration.ofSeconds(30), () -> !stopping.isAlive());
+
+            assertThat(pushesWhileStopping(cluster.node(1), last)).doesNotContain(RESET);
+        }
+    }
+
+    @Test
+    void aStoppingStandaloneServerOnlyClosesTheConnections() {
         try (TestServer server = TestServer.fork();
                 Naming client = Naming.on(server.port())) {
             client.register("svc", "10.0.0.1", 1);
-            Thread stopping = new Thread(server::stop, "stop");
-            stopping.start();
 
-            Message reset = client.connection().awaitPush("ConnectResetRequest");
-            assertThat(reset.text("requestId")).isNotEmpty();
-            assertThat(reset.body().required("module").asString()).isEqualTo("internal");
-            client.connection().halfClose();
-            Await.until("the server has stopped", Duration.ofSeconds(30), () -> !stopping.isAlive());
+            assertThat(pushesWhileStopping(server, client)).doesNotContain(RESET);
             assertThat(server.log()).doesNotContain("Exception");
         }
+    }
+
+    private static List<String> pushesWhileStopping(TestServer server, Naming client) {
+        List<String> types = new CopyOnWriteArrayList<>();
+        var unused = client.connection().handPushesTo(push -> types.add(push.type()));
+        server.stop();
+        assertThat(client.connection().awaitEnd(Duration.ofSeconds(30)).isOk()).isFalse();
+        return types;
     }
 
     @Test
