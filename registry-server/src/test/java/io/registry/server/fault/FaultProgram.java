@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -23,7 +24,7 @@ import java.util.function.Supplier;
  *
  * <ul>
  *   <li>after at most 10 s all nodes have the same digest of every service, or 10 s later if one was in a minority
- *       or, in most rounds, has restarted;
+ *       or, in most rounds, has restarted; or 10 s after the last has expired the instances of a client that died;
  *   <li>every node shows, and every client knows, all instances that live, and none that is gone for longer than its lease;
  *   <li>every node has all persistent instances that were acknowledged, and takes new ones.
  * </ul>
@@ -58,6 +59,10 @@ public final class FaultProgram implements AutoCloseable {
     private final List<DurableWriter> writers = new ArrayList<>();
     private final Map<Fault, Integer> struck = new EnumMap<>(Fault.class);
     private final List<String> history = new ArrayList<>();
+
+    /** The addresses that their clients left without deregistering. */
+    private final Set<String> abandoned = new TreeSet<>();
+
     private long slowestEqualMillis;
     private long slowestBackMillis;
     private int addresses;
@@ -198,6 +203,7 @@ public final class FaultProgram implements AutoCloseable {
         if (dice == 0) {
             seat.client.close();
             seat.held.forEach(held -> expected.went(held.service, held.address()));
+            seat.held.forEach(held -> abandoned.add(held.address()));
             seat.held.clear();
             seat.client = seat.kind.get();
             begin(seat);
@@ -267,15 +273,25 @@ public final class FaultProgram implements AutoCloseable {
         for (String service : expected.services()) {
             nodeAddresses().forEach(node -> different.put(node + " " + service, ""));
         }
-        try {
-            Await.until("all digests are equal", max, () -> {
-                different.replaceAll((each, before) -> compared(each.split(" ", -1)));
-                different.values().removeIf(answer -> answer.contains("\"equal\":true"));
-                return different.isEmpty();
-            });
-        } catch (AssertionError e) {
-            throw new AssertionError("digests are not equal within " + max + ", as seen from: " + different, e);
+        long begin = System.nanoTime();
+        AtomicLong allowedMillis = new AtomicLong(max.toMillis());
+        awaitEmpty(LEASE.plus(EQUAL_MAX), different.keySet(), "digests are not equal, as seen from: ", () -> {
+            different.replaceAll((each, before) -> compared(each.split(" ", -1)));
+            different.values().removeIf(answer -> answer.contains("\"equal\":true"));
+            if (different.keySet().stream().allMatch(each -> awaitsExpiry(each.split(" ", -1)[1]))) {
+                allowedMillis.accumulateAndGet(millisSince(begin) + EQUAL_MAX.toMillis(), Math::max);
+            }
+            return different.isEmpty() || millisSince(begin) > allowedMillis.get();
+        });
+        if (!different.isEmpty()) {
+            throw new AssertionError(
+                    "digests are not equal within " + allowedMillis + " ms, as seen from: " + different);
         }
+    }
+
+    /** Each node expires an orphan by itself: one counts from the last contact with the owner, another from its return. */
+    private boolean awaitsExpiry(String service) {
+        return nodeAddresses().stream().anyMatch(node -> calls.showsAny(node, service, abandoned));
     }
 
     private String compared(String[] nodeAndService) {
