@@ -70,6 +70,7 @@ final class Mirror {
     /** The share of the heap for the JSON of the other side's lists. */
     private static final int LIST_SHARE = 8;
 
+    /** The empty request of every call between the members' mirrors. */
     record Query() {}
 
     /** The sources for which a member is current. */
@@ -79,8 +80,8 @@ final class Mirror {
 
     private record Link(NamespaceMirror mirror, GrpcRemote remote) {
 
-        Spread.Place place() {
-            return new Spread.Place(mirror.source(), remote.server(), mirror.isEstablished(), mirror.exported());
+        Spread.Place place(int exported) {
+            return new Spread.Place(mirror.source(), remote.server(), mirror.isEstablished(), exported);
         }
     }
 
@@ -210,9 +211,13 @@ final class Mirror {
         if (config.imports()) {
             list();
         }
-        if (config.exports() && config.servers().size() > 1) {
+        if (spreads()) {
             spread();
         }
+    }
+
+    private boolean spreads() {
+        return config.exports() && config.servers().size() > 1;
     }
 
     private void resume() {
@@ -255,7 +260,7 @@ final class Mirror {
     private void spread() {
         if (!closed) {
             Outcome.of(
-                    members.askOthers(Spread.PLACES, new Spread.Query()),
+                    members.askOthers(Spread.PLACES, new Query()),
                     (answers, never) -> loop.after(Duration.ZERO, () -> moveAwayFrom(answers)));
         }
     }
@@ -270,8 +275,8 @@ final class Mirror {
             }
         }
         for (Link link : links.values()) {
-            List<ServerAddress> targets =
-                    Spread.targets(members.membership().self(), link.place(), others, config.servers());
+            Spread.Place own = link.place(link.mirror().exported());
+            List<ServerAddress> targets = Spread.targets(members.membership().self(), own, others, config.servers());
             if (!targets.isEmpty()) {
                 link.remote().tryMove(targets.get((int) (loop.random() * targets.size())));
             }
@@ -357,10 +362,14 @@ final class Mirror {
         if (config.imports()) {
             deferToCurrent();
         }
-        if (config.exports()) {
-            places = links.values().stream().map(Link::place).toList();
-        }
         status = snapshot();
+        if (spreads()) {
+            places = status.links().stream().map(this::place).toList();
+        }
+    }
+
+    private Spread.Place place(MirrorStatus.Link link) {
+        return Objects.requireNonNull(links.get(link.namespace())).place(link.exportedInstances());
     }
 
     private void deferToCurrent() {

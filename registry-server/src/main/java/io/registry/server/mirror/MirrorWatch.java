@@ -32,13 +32,11 @@ final class MirrorWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(MirrorWatch.class);
 
-    private record Nothing() {}
-
     private record Candidate(boolean ready) {}
 
     /** A member without a mirror does not know this call. */
-    private static final PeerCall<Nothing, Candidate> CANDIDATE =
-            PeerCall.json("mirror.candidate", Nothing.class, Candidate.class);
+    private static final PeerCall<Mirror.Query, Candidate> CANDIDATE =
+            PeerCall.json("mirror.candidate", Mirror.Query.class, Candidate.class);
 
     private final MirrorConfig config;
     private final Supplier<MirrorStatus> status;
@@ -99,7 +97,7 @@ final class MirrorWatch {
 
     private boolean isFirstCandidate() {
         for (MemberResult<Candidate> result :
-                members.askAll(CANDIDATE, new Nothing()).join()) {
+                members.askAll(CANDIDATE, new Mirror.Query()).join()) {
             Candidate candidate = result.value();
             if (candidate != null && candidate.ready()) {
                 return result.member().id().equals(members.membership().self());

@@ -15,8 +15,6 @@ import java.util.Map;
  */
 final class Spread {
 
-    record Query() {}
-
     /**
      * A member's connection for one namespace.
      *
@@ -34,7 +32,8 @@ final class Spread {
     /** The connections over which a member exports. */
     record Places(List<Place> all) {}
 
-    static final PeerCall<Query, Places> PLACES = PeerCall.json("mirror.places", Query.class, Places.class);
+    static final PeerCall<Mirror.Query, Places> PLACES =
+            PeerCall.json("mirror.places", Mirror.Query.class, Places.class);
 
     private Spread() {}
 
