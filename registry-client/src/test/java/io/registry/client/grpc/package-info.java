@@ -1,4 +1,4 @@
-/** The delays of the connection. */
+/** The connection: its delays and its moves. */
 @NullMarked
 package io.registry.client.grpc;
 
