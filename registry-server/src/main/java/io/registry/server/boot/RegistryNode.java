@@ -509,8 +509,8 @@ final class RegistryNode {
      * A nacos-client that is asked to move and finds no server reconnects twice later, for the request and for the closed
      * port. It can miss the redo on the second connection, and so lose a subscription or an instance for good.
      */
-    private void drainRemaining(boolean anotherMemberServes) {
-        if (anotherMemberServes) {
+    private void drainRemaining(boolean anotherMemberMayServe) {
+        if (anotherMemberMayServe) {
             grpc.connections().drain();
         }
     }

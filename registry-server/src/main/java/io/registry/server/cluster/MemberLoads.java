@@ -26,8 +26,9 @@ public final class MemberLoads {
      *
      * @param load null if the call failed
      * @param problem why the call failed; otherwise empty
+     * @param late whether the member was reached, but did not answer in time
      */
-    public record Report(ClusterMember member, @Nullable MemberLoad load, String problem) {
+    public record Report(ClusterMember member, @Nullable MemberLoad load, String problem, boolean late) {
 
         boolean isServing() {
             return load != null && load.serving();
@@ -67,7 +68,7 @@ public final class MemberLoads {
     public CompletableFuture<List<Report>> everywhere(Duration within) {
         return members.askAll(PeerCall.LOAD, new PeerCommand.Load(), within)
                 .thenApply(results -> results.stream()
-                        .map(result -> new Report(result.member(), result.value(), result.problem()))
+                        .map(result -> new Report(result.member(), result.value(), result.problem(), result.isLate()))
                         .toList());
     }
 }

@@ -173,8 +173,8 @@ public final class Rebalancer {
      * Rejects new clients and migrates all current ones, provided that another member accepts clients. Called when this
      * node stops or is removed.
      *
-     * @return completes when all clients have left or the timeout expires, and tells whether there was such a member;
-     *     never fails
+     * @return completes when all clients have left or the timeout expires, and tells whether there may be such a
+     *     member, which includes one that did not answer in time; never fails
      */
     public CompletableFuture<Boolean> leave() {
         CompletableFuture<Boolean> gone = new CompletableFuture<>();
@@ -185,7 +185,7 @@ public final class Rebalancer {
                     int count = clients.connections().size();
                     MigrationTargets targets = MigrationTargets.of(membership.self(), known);
                     if (targets.isEmpty()) {
-                        gone.complete(false);
+                        gone.complete(known.stream().anyMatch(MemberLoads.Report::late));
                         return;
                     }
                     double perSecond = Math.max(

@@ -189,6 +189,18 @@ class RebalancerTest {
         assertThat(movesMillis).isEmpty();
     }
 
+    @Test
+    void aNodeThatStopsTellsAMemberThatIsLateFromOneThatIsGone() {
+        cluster(2, 60, 0);
+        nodes.get(1).reachable = false;
+        assertThat(nodes.get(0).rebalancer.leave()).isCompletedWithValue(false);
+
+        nodes.get(1).reachable = true;
+        nodes.get(1).late = true;
+
+        assertThat(nodes.get(0).rebalancer.leave()).isCompletedWithValue(true);
+    }
+
     private void cluster(int size, int... clients) {
         assertThat(clients).hasSize(size);
         cluster(CONFIG, clients);
@@ -230,6 +242,7 @@ class RebalancerTest {
         final Rebalancer rebalancer;
         boolean serving = true;
         boolean reachable = true;
+        boolean late;
         boolean takesNoMore;
 
         Node(int number, BalanceConfig config) {
@@ -278,6 +291,10 @@ class RebalancerTest {
             if (!asked.reachable || !reachable) {
                 return CompletableFuture.failedFuture(
                         new PeerCallException(PeerCallException.Reason.UNREACHED, "no stream"));
+            }
+            if (asked.late) {
+                return CompletableFuture.failedFuture(
+                        new PeerCallException(PeerCallException.Reason.UNANSWERED, "no answer in time"));
             }
             return asked.calls.answer(self(), command).toCompletableFuture();
         }
