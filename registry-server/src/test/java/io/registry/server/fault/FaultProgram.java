@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Injects random faults into the nodes of a cluster while clients register, deregister, come and go; heals them; and
@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  *
  * <ul>
  *   <li>after at most 10 s all nodes have the same digest of every service, or 10 s later if one was in a minority
- *       or, in most rounds, has restarted; or 10 s after the last has expired the instances of a client that died;
+ *       or, in most rounds, has restarted; in those rounds, they may differ by orphans until their leases are over;
  *   <li>every node shows, and every client knows, all instances that live, and none that is gone for longer than its lease;
  *   <li>every node has all persistent instances that were acknowledged, and takes new ones.
  * </ul>
@@ -59,10 +59,6 @@ public final class FaultProgram implements AutoCloseable {
     private final List<DurableWriter> writers = new ArrayList<>();
     private final Map<Fault, Integer> struck = new EnumMap<>(Fault.class);
     private final List<String> history = new ArrayList<>();
-
-    /** The addresses that their clients left without deregistering. */
-    private final Set<String> abandoned = new TreeSet<>();
-
     private long slowestEqualMillis;
     private long slowestBackMillis;
     private int addresses;
@@ -136,7 +132,7 @@ public final class FaultProgram implements AutoCloseable {
     /** Lets faults strike for a time, each of them one of these kinds, and at last waits until every lease is over. */
     public void run(Duration length) {
         long begin = System.nanoTime();
-        check("at the beginning", EQUAL_MAX);
+        check("at the beginning", false);
         List<Fault> possible = Fault.possibleIn(cluster);
         for (int round = 1; System.nanoTime() - begin < length.toNanos(); round++) {
             int faults = random.nextInt(4) == 0 ? 2 : 1;
@@ -175,12 +171,12 @@ public final class FaultProgram implements AutoCloseable {
         boolean minority = faults.size() > 1 || faults.contains(Fault.CUT) || faults.contains(Fault.UNPLUG);
         // A member also starts without a majority, so it may keep what was removed within the last lease.
         boolean restart = faults.contains(Fault.STOP) || faults.contains(Fault.KILL) || faults.contains(Fault.CRASH);
-        check(what, minority || (restart && expected.leaseRuns()) ? EQUAL_MAX.plus(MINORITY_GRACE) : EQUAL_MAX);
+        check(what, minority || (restart && expected.leaseRuns()));
     }
 
     private void awaitLeases() {
         Await.until("the end of all leases", LEASE.multipliedBy(2), () -> !expected.leaseRuns());
-        check(history.get(history.size() - 1) + ", and all leases are over", EQUAL_MAX);
+        check(history.get(history.size() - 1) + ", and all leases are over", false);
     }
 
     /** Returns what was done, and the longest recovery time. */
@@ -203,7 +199,6 @@ public final class FaultProgram implements AutoCloseable {
         if (dice == 0) {
             seat.client.close();
             seat.held.forEach(held -> expected.went(held.service, held.address()));
-            seat.held.forEach(held -> abandoned.add(held.address()));
             seat.held.clear();
             seat.client = seat.kind.get();
             begin(seat);
@@ -242,11 +237,11 @@ public final class FaultProgram implements AutoCloseable {
         seat.client.register(held.service, held.ip, held.port);
     }
 
-    private void check(String when, Duration equalMax) {
+    private void check(String when, boolean withOrphans) {
         expected.healed();
         long healed = System.nanoTime();
         try {
-            awaitEqual(equalMax);
+            awaitEqual(withOrphans);
             slowestEqualMillis = Math.max(slowestEqualMillis, millisSince(healed));
             awaitLists();
             slowestBackMillis = Math.max(slowestBackMillis, millisSince(healed));
@@ -268,30 +263,38 @@ public final class FaultProgram implements AutoCloseable {
         }
     }
 
-    private void awaitEqual(Duration max) {
+    private void awaitEqual(boolean withOrphans) {
+        long begin = System.nanoTime();
         Map<String, String> different = new TreeMap<>();
         for (String service : expected.services()) {
             nodeAddresses().forEach(node -> different.put(node + " " + service, ""));
         }
-        long begin = System.nanoTime();
-        AtomicLong allowedMillis = new AtomicLong(max.toMillis());
-        awaitEmpty(LEASE.plus(EQUAL_MAX), different.keySet(), "digests are not equal, as seen from: ", () -> {
+        long maxMillis = (withOrphans ? EQUAL_MAX.plus(MINORITY_GRACE) : EQUAL_MAX).toMillis();
+        Await.until("all digests are equal", LEASE.multipliedBy(2), () -> {
+            // Before the digests, since an orphan may expire in between.
+            List<String> overdue = different.keySet().stream()
+                    .filter(each -> millisSince(begin) > maxMillis && !(withOrphans && differsByOrphans(each)))
+                    .toList();
             different.replaceAll((each, before) -> compared(each.split(" ", -1)));
             different.values().removeIf(answer -> answer.contains("\"equal\":true"));
-            if (different.keySet().stream().allMatch(each -> awaitsExpiry(each.split(" ", -1)[1]))) {
-                allowedMillis.accumulateAndGet(millisSince(begin) + EQUAL_MAX.toMillis(), Math::max);
-            }
-            return different.isEmpty() || millisSince(begin) > allowedMillis.get();
+            return different.isEmpty() || overdue.stream().anyMatch(different::containsKey);
         });
         if (!different.isEmpty()) {
             throw new AssertionError(
-                    "digests are not equal within " + allowedMillis + " ms, as seen from: " + different);
+                    "digests are not equal after " + millisSince(begin) + " ms, as seen from: " + different);
         }
     }
 
-    /** Each node expires an orphan by itself: one counts from the last contact with the owner, another from its return. */
-    private boolean awaitsExpiry(String service) {
-        return nodeAddresses().stream().anyMatch(node -> calls.showsAny(node, service, abandoned));
+    /**
+     * Tells whether the nodes' lists differ, but only by instances that went within their lease. Each node expires an
+     * orphan by itself: one counts from the last contact with the owner, another from the owner's return.
+     */
+    private boolean differsByOrphans(String nodeAndService) {
+        String service = nodeAndService.split(" ", -1)[1];
+        Set<Set<String>> lists =
+                nodeAddresses().stream().map(node -> calls.shown(node, service)).collect(Collectors.toSet());
+        return lists.size() > 1
+                && lists.stream().allMatch(list -> expected.wrong(service, list).isEmpty());
     }
 
     private String compared(String[] nodeAndService) {

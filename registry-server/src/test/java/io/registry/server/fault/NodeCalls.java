@@ -9,7 +9,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
@@ -75,24 +74,10 @@ final class NodeCalls {
 
     /** Returns the addresses of a service that a node shows, each {@code ip:port}; fails where it does not answer. */
     Set<String> shown(String address, String service) {
-        String list = list(address, service);
+        String list = send(address, Duration.ofSeconds(10), "GET", "/v1/ns/instance/list", "serviceName", service);
         if (list.isEmpty()) {
             throw new AssertionError(address + " does not say what it has of " + service);
         }
-        return hosts(list);
-    }
-
-    /** Tells whether a node answers, and shows one of these addresses, healthy or not. */
-    boolean showsAny(String address, String service, Set<String> instances) {
-        String list = list(address, service);
-        return !list.isEmpty() && !Collections.disjoint(hosts(list), instances);
-    }
-
-    private String list(String address, String service) {
-        return send(address, Duration.ofSeconds(10), "GET", "/v1/ns/instance/list", "serviceName", service);
-    }
-
-    private static Set<String> hosts(String list) {
         Set<String> shown = new TreeSet<>();
         for (JsonNode host : JSON.readTree(list).required("hosts")) {
             shown.add(
