@@ -33,7 +33,7 @@ class MoveTest {
     private final GrpcClient client = new GrpcClient(
             runtime,
             new GrpcConfig(0, 65_536, MAX, MAX, "", null, Map.of()),
-            new ServerList(List.of(address(home), address(target), address(third)), 0),
+            new ServerList(List.of(address(home), address(third), address(target)), 0),
             KnownHosts.none(),
             new Connections(),
             new ClientCounters());
@@ -67,9 +67,10 @@ class MoveTest {
     @Test
     void failedMoveKeepsTheConnectionAndAllowsAnother() {
         mayAnswer.complete(true);
+        ServerAddress closed = address(target);
         target.close();
 
-        runtime.loop().execute(() -> client.tryMove(address(target)));
+        runtime.loop().execute(() -> client.tryMove(closed));
 
         Await.until("moved", () -> {
             runtime.loop().execute(() -> {

@@ -36,7 +36,7 @@ class GrpcRemoteTest {
     }
 
     @Test
-    void linkDoesNotReturnToAServerThatItHasJustLeft(TestServer server) {
+    void linkDoesNotReturnToAServerToWhichItConnectedLately(TestServer server) {
         try (CutProxy first = CutProxy.to(server.port());
                 CutProxy second = CutProxy.to(server.port());
                 CutProxy third = CutProxy.to(server.port())) {
