@@ -138,6 +138,20 @@ class RoundTripTest {
         run(Long.getLong("tests.texts.seed", 1_000), Integer.getInteger("tests.texts.seeds", 500));
     }
 
+    @Test
+    void aClusterOfControlCharactersIsNotTakenForTheDefault() {
+        String service = Unique.name("control");
+        for (String path : List.of("/v1/ns/instance", "/v2/ns/instance", "/v3/admin/ns/instance")) {
+            HttpResponse<String> answer = http.exchange(
+                    "POST", path, "serviceName", service, "ip", "127.3.0.1", "port", 1, "clusterName", "\0");
+
+            assertThat(answer.statusCode()).as(path).isEqualTo(400);
+            assertThat(answer.body()).as(path).contains("'cluster' is illegal");
+        }
+        assertThat(http.send("GET", "/v1/ns/instance/list", "serviceName", service))
+                .doesNotContain("127.3.0.1");
+    }
+
     /** Half a character can be sent by an escape of JSON, in every parameter that holds some. */
     @Test
     void theSettingsOfAServiceComeBackToo() {
