@@ -2,6 +2,8 @@ package io.registry.server.sim;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
+import io.registry.distro.model.NodeId;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,6 +22,11 @@ final class NamingChecks {
     /** How long a confirmed deregistration may take to reach every node, allowing for one lost message. */
     private static final long GOODBYE_MILLIS = 5_000;
 
+    /** How long before and after the confirmation the owner may still have to resend a deregistration. */
+    private static final long RESEND_MILLIS = 1_500;
+
+    private record Standstill(NodeId node, long beginMillis, long endMillis) {}
+
     private record Wanted(ServiceKey service, String address) {}
 
     private record Spoken(ClientId link, ServiceKey service) {}
@@ -31,6 +38,7 @@ final class NamingChecks {
     private final Map<Wanted, Long> deregisteredMillis = new LinkedHashMap<>();
     private final Map<Spoken, Long> sentRevision = new LinkedHashMap<>();
     private final Map<Spoken, Long> sentMillis = new LinkedHashMap<>();
+    private final List<Standstill> standstills = new ArrayList<>();
     private long sentCount;
 
     NamingChecks(NamingWorld world) {
@@ -58,6 +66,12 @@ final class NamingChecks {
     /** An instance comes, or comes back. */
     void comes(ServiceKey service, String address) {
         deregisteredMillis.remove(new Wanted(service, address));
+    }
+
+    /** A node's process is paused from now on. */
+    void standsStill(NodeId node, long millis) {
+        long nowMillis = world.loop().nowMillis();
+        standstills.add(new Standstill(node, nowMillis, nowMillis + millis));
     }
 
     /** Finds the instances that every process knows. From then on every list must contain them. */
@@ -131,11 +145,22 @@ final class NamingChecks {
         deregisteredMillis.forEach((gone, atMillis) -> {
             if (gone.service().equals(service)
                     && reported.instances().containsKey(gone.address())
-                    && world.loop().nowMillis() - atMillis > GOODBYE_MILLIS) {
+                    && world.loop().nowMillis()
+                                    - resentMillis(atMillis, link.process().id())
+                            > GOODBYE_MILLIS) {
                 world.objectsTo(link.process().id() + " shows an instance that was deregistered, " + gone.address()
                         + ": to " + link.id() + " of " + service.name() + ": " + reported);
             }
         });
+    }
+
+    /** Only the owner resends a lost deregistration, which it cannot do if it is paused right afterwards. */
+    private long resentMillis(long confirmedMillis, NodeId to) {
+        return standstills.stream()
+                .filter(still -> !still.node().equals(to))
+                .filter(still -> Math.abs(still.beginMillis() - confirmedMillis) <= RESEND_MILLIS)
+                .mapToLong(Standstill::endMillis)
+                .reduce(confirmedMillis, Math::max);
     }
 
     private void checkNoInstanceIsMissing(Link link, ServiceKey service, ReportedList reported) {

@@ -214,6 +214,7 @@ final class NodeProcess {
 
     void pause(long millis) {
         world.trace().note(id(), "still", "for " + millis + " ms", millis);
+        world.checks().standsStill(id(), millis);
         process.pause(millis);
     }
 
