@@ -117,12 +117,8 @@ final class FormatCheck {
         return pattern == null ? value : pattern.replace("*", "");
     }
 
-    /**
-     * Handlers read a blank parameter as absent, and then use the other one. They also trim control characters away, so a
-     * value of only those must be checked here, or it would mean the default.
-     */
+    /** Handlers read a blank parameter as absent, and then use the other one. */
     private static @Nullable String first(Params params, String name, String otherName) {
-        String value = params.raw(name);
-        return value == null || value.isBlank() ? params.raw(otherName) : value;
+        return params.raw(params.text(name) == null ? otherName : name);
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A parameter, declared once as a constant: the {@link Operation} lists it, and the handler reads it from {@link Params}.
  * It is optional until {@link #required} or {@link #orElse} makes it {@link Given}. A value is trimmed, and a blank one
- * counts as absent.
+ * counts as absent. One of only control characters is rejected.
  *
  * <p><b>Threading</b>: immutable.
  */
@@ -200,7 +200,13 @@ public sealed class Param<T> implements Input {
         if (sent == null) {
             return null;
         }
-        String text = spec.blanks() == Blanks.KEPT ? sent : sent.trim();
+        if (spec.blanks() == Blanks.KEPT) {
+            return parser.apply(sent);
+        }
+        if (Params.isOnlyControl(sent)) {
+            throw refusal(sent, "more than control characters");
+        }
+        String text = sent.trim();
         return spec.blanks() == Blanks.ABSENT && text.isBlank() ? null : parser.apply(text);
     }
 

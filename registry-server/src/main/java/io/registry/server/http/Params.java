@@ -149,11 +149,15 @@ public final class Params {
     /** Returns the first value of a parameter, trimmed, or null if it is absent or blank. */
     public @Nullable String text(String name) {
         String value = raw(name);
-        if (value == null || value.isEmpty()) {
+        if (value == null || value.isBlank()) {
             return null;
         }
-        String trimmed = value.trim();
-        return trimmed.isBlank() ? null : trimmed;
+        return isOnlyControl(value) ? value : value.trim();
+    }
+
+    /** Trimming also removes control characters. It would make such a value blank, and so the default. */
+    static boolean isOnlyControl(String value) {
+        return value.trim().isBlank() && !value.isBlank();
     }
 
     /** Returns the first value of a parameter, trimmed, or the given one if it is absent or blank. */

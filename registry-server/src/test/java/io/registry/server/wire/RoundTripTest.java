@@ -139,14 +139,16 @@ class RoundTripTest {
     }
 
     @Test
-    void aClusterOfControlCharactersIsNotTakenForTheDefault() {
+    void aValueOfControlCharactersIsNotTakenForTheDefault() {
         String service = Unique.name("control");
         for (String path : List.of("/v1/ns/instance", "/v2/ns/instance", "/v3/admin/ns/instance")) {
-            HttpResponse<String> answer = http.exchange(
-                    "POST", path, "serviceName", service, "ip", "127.3.0.1", "port", 1, "clusterName", "\0");
+            for (String name : List.of("namespaceId", "groupName", "clusterName", "weight", "enabled", "metadata")) {
+                HttpResponse<String> answer =
+                        http.exchange("POST", path, "serviceName", service, "ip", "127.3.0.1", "port", 1, name, " \0");
 
-            assertThat(answer.statusCode()).as(path).isEqualTo(400);
-            assertThat(answer.body()).as(path).contains("'cluster' is illegal");
+                assertThat(answer.statusCode()).as("%s %s", path, name).isEqualTo(400);
+                assertThat(answer.body()).as(path).contains(name.replaceAll("Name$|Id$", ""));
+            }
         }
         assertThat(http.send("GET", "/v1/ns/instance/list", "serviceName", service))
                 .doesNotContain("127.3.0.1");
