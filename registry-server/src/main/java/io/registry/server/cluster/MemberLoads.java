@@ -68,7 +68,11 @@ public final class MemberLoads {
     public CompletableFuture<List<Report>> everywhere(Duration within) {
         return members.askAll(PeerCall.LOAD, new PeerCommand.Load(), within)
                 .thenApply(results -> results.stream()
-                        .map(result -> new Report(result.member(), result.value(), result.problem(), result.isLate()))
+                        .map(result -> new Report(
+                                result.member(),
+                                result.value(),
+                                result.problem(),
+                                PeerCallException.isUnanswered(result.failure())))
                         .toList());
     }
 }

@@ -36,11 +36,6 @@ public record MemberResult<R>(
         return (failure instanceof DecodeException ? "reply: " : "") + failure.getMessage();
     }
 
-    /** Returns whether the call was sent, but not answered in time. */
-    boolean isLate() {
-        return failure instanceof PeerCallException call && call.reason() == PeerCallException.Reason.UNANSWERED;
-    }
-
     /** Returns whether the member does not know the call, usually because it runs an older version. */
     public boolean isUnknownCall() {
         if (failure instanceof RegistryException refusal) {

@@ -1,5 +1,7 @@
 package io.registry.server.cluster;
 
+import org.jspecify.annotations.Nullable;
+
 /** A call to another member failed. This is expected in operation, so it has no stack trace. */
 public final class PeerCallException extends RuntimeException {
 
@@ -24,5 +26,10 @@ public final class PeerCallException extends RuntimeException {
 
     public Reason reason() {
         return reason;
+    }
+
+    /** Returns whether a failure is that of a call that was sent, but not answered in time. */
+    public static boolean isUnanswered(@Nullable Throwable failure) {
+        return failure instanceof PeerCallException call && call.reason == Reason.UNANSWERED;
     }
 }

@@ -125,7 +125,7 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
             return new RegistryException(
                     ErrorCode.UNREACHABLE, "reply of the responsible node " + node + ": " + cause.getMessage());
         }
-        boolean done = cause instanceof PeerCallException call && call.reason() == PeerCallException.Reason.UNANSWERED;
+        boolean done = PeerCallException.isUnanswered(cause);
         return new RegistryException(
                 ErrorCode.UNREACHABLE,
                 "the responsible node " + node + (done ? " has not answered" : " could not be asked") + ": "
