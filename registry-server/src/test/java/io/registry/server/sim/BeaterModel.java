@@ -5,8 +5,10 @@ import io.registry.distro.model.Checksum;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.sim.engine.Chance;
 import io.registry.server.core.CoreFixture;
+import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.command.HeartbeatResult;
 import io.registry.server.core.command.InstanceOperator;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -55,6 +57,10 @@ final class BeaterModel {
     private int turn;
     private boolean atRandom;
     private @Nullable Answered lastHeartbeat;
+
+    /** The node that executed the last successful call. */
+    private @Nullable NodeId owner;
+
     private boolean contentLost;
     private boolean overtakable;
     private long failedMillis = Long.MIN_VALUE / 2;
@@ -219,7 +225,7 @@ final class BeaterModel {
     private void deregistered(int of, Outcome outcome) {
         if (outcome == Outcome.DONE && !alive && of == life) {
             deregistrationsLeft = 0;
-            world.checks().deregistered(service, address());
+            world.checks().deregistered(service, address(), Objects.requireNonNull(owner));
         }
         again(outcome);
     }
@@ -289,9 +295,13 @@ final class BeaterModel {
             answerLater(entry, answer, Outcome.ERROR);
             return;
         }
+        NodeId route = entry.core().distro().routeOf(HeartbeatIds.of(service, ip, PORT), address());
         command.apply(entry.instances()).whenComplete((result, problem) -> {
             Outcome outcome = outcome(result, problem);
             noteFailure(outcome);
+            if (outcome == Outcome.DONE) {
+                owner = route;
+            }
             if (result instanceof HeartbeatResult) {
                 lastHeartbeat = new Answered(entry.id(), world.loop().nowMillis());
             }

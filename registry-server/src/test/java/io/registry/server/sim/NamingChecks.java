@@ -27,6 +27,8 @@ final class NamingChecks {
 
     private record Standstill(NodeId node, long beginMillis, long endMillis) {}
 
+    private record Deregistration(NodeId owner, long confirmedMillis) {}
+
     private record Wanted(ServiceKey service, String address) {}
 
     private record Spoken(ClientId link, ServiceKey service) {}
@@ -35,7 +37,7 @@ final class NamingChecks {
     private final Set<Wanted> wanted = new LinkedHashSet<>();
     private final Set<Wanted> established = new LinkedHashSet<>();
     private final Map<Wanted, Long> goneMillis = new LinkedHashMap<>();
-    private final Map<Wanted, Long> deregisteredMillis = new LinkedHashMap<>();
+    private final Map<Wanted, Deregistration> deregistrations = new LinkedHashMap<>();
     private final Map<Spoken, Long> sentRevision = new LinkedHashMap<>();
     private final Map<Spoken, Long> sentMillis = new LinkedHashMap<>();
     private final List<Standstill> standstills = new ArrayList<>();
@@ -58,14 +60,16 @@ final class NamingChecks {
         goneMillis.put(gone, world.loop().nowMillis());
     }
 
-    /** An instance has been deregistered, and a node has confirmed it. */
-    void deregistered(ServiceKey service, String address) {
-        deregisteredMillis.put(new Wanted(service, address), world.loop().nowMillis());
+    /** An instance has been deregistered, and its owner has confirmed it. */
+    void deregistered(ServiceKey service, String address, NodeId owner) {
+        deregistrations.put(
+                new Wanted(service, address),
+                new Deregistration(owner, world.loop().nowMillis()));
     }
 
     /** An instance comes, or comes back. */
     void comes(ServiceKey service, String address) {
-        deregisteredMillis.remove(new Wanted(service, address));
+        deregistrations.remove(new Wanted(service, address));
     }
 
     /** A node's process is paused from now on. */
@@ -142,11 +146,12 @@ final class NamingChecks {
 
     /** Deregistered instances disappear quickly, however many deregister at once. */
     private void checkNoRemovedInstanceIsListed(Link link, ServiceKey service, ReportedList reported) {
-        deregisteredMillis.forEach((gone, atMillis) -> {
+        deregistrations.forEach((gone, deregistration) -> {
             if (gone.service().equals(service)
                     && reported.instances().containsKey(gone.address())
                     && world.loop().nowMillis()
-                                    - resentMillis(atMillis, link.process().id())
+                                    - resentMillis(
+                                            deregistration, link.process().id())
                             > GOODBYE_MILLIS) {
                 world.objectsTo(link.process().id() + " shows an instance that was deregistered, " + gone.address()
                         + ": to " + link.id() + " of " + service.name() + ": " + reported);
@@ -155,9 +160,11 @@ final class NamingChecks {
     }
 
     /** Only the owner resends a lost deregistration, which it cannot do if it is paused right afterwards. */
-    private long resentMillis(long confirmedMillis, NodeId to) {
+    private long resentMillis(Deregistration deregistration, NodeId to) {
+        long confirmedMillis = deregistration.confirmedMillis();
         return standstills.stream()
-                .filter(still -> !still.node().equals(to))
+                .filter(still -> still.node().equals(deregistration.owner())
+                        && !still.node().equals(to))
                 .filter(still -> Math.abs(still.beginMillis() - confirmedMillis) <= RESEND_MILLIS)
                 .mapToLong(Standstill::endMillis)
                 .reduce(confirmedMillis, Math::max);
