@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a connection sees of the server's own start and stop: items C25 and C29. */
@@ -39,6 +40,20 @@ class LifeWireIT {
             Await.until("the member has stopped", Duration.ofSeconds(30), () -> !stopping.isAlive());
 
             assertThat(pushesWhileStopping(cluster.node(1), last)).doesNotContain(RESET);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aStoppingMemberTellsItsClientsToMoveIfTheOtherOneDoesNotAnswer() {
+        try (TestCluster cluster = TestCluster.fork(2);
+                Naming client = Naming.on(cluster.node(0).port())) {
+            client.register("svc", "10.0.0.1", 1);
+            cluster.node(1).pause();
+
+            assertThat(pushesWhileStopping(cluster.node(0), client)).contains(RESET);
+            assertThat(cluster.node(0).log()).contains("stopping:").doesNotContain("migrating all clients");
+            cluster.node(1).resume();
         }
     }
 
