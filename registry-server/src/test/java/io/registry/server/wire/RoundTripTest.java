@@ -142,9 +142,10 @@ class RoundTripTest {
     void aValueOfControlCharactersIsNotTakenForTheDefault() {
         String service = Unique.name("control");
         for (String path : List.of("/v1/ns/instance", "/v2/ns/instance", "/v3/admin/ns/instance")) {
-            for (String name : List.of("namespaceId", "groupName", "clusterName", "weight", "enabled", "metadata")) {
+            for (String name : List.of(
+                    "namespaceId", "groupName", "clusterName", "cluster", "port", "weight", "enabled", "metadata")) {
                 HttpResponse<String> answer =
-                        http.exchange("POST", path, "serviceName", service, "ip", "127.3.0.1", "port", 1, name, " \0");
+                        http.exchange("POST", path, name, " \0", "serviceName", service, "ip", "127.3.0.1", "port", 1);
 
                 assertThat(answer.statusCode()).as("%s %s", path, name).isEqualTo(400);
                 assertThat(answer.body()).as(path).contains(name.replaceAll("Name$|Id$", ""));
