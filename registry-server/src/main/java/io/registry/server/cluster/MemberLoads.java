@@ -26,7 +26,7 @@ public final class MemberLoads {
      *
      * @param load null if the call failed
      * @param problem why the call failed; otherwise empty
-     * @param late whether the member was reached, but did not answer in time
+     * @param late whether the call was sent, but not answered
      */
     public record Report(ClusterMember member, @Nullable MemberLoad load, String problem, boolean late) {
 

@@ -28,7 +28,7 @@ public final class PeerCallException extends RuntimeException {
         return reason;
     }
 
-    /** Returns whether a failure is that of a call that was sent, but not answered in time. */
+    /** Returns whether a failure is that of a call that was sent, but timed out or lost its stream. */
     public static boolean isUnanswered(@Nullable Throwable failure) {
         return failure instanceof PeerCallException call && call.reason == Reason.UNANSWERED;
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A parameter, declared once as a constant: the {@link Operation} lists it, and the handler reads it from {@link Params}.
  * It is optional until {@link #required} or {@link #orElse} makes it {@link Given}. A value is trimmed, and a blank one
- * counts as absent. One of only control characters is rejected.
+ * counts as absent. One that is blank only after trimming, such as {@code %00}, is rejected.
  *
  * <p><b>Threading</b>: immutable.
  */
