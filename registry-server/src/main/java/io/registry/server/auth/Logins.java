@@ -54,6 +54,9 @@ public final class Logins implements Authenticator {
     /** Limits the callers that wait for another caller's check; each holds an HTTP thread. */
     private static final int WAITING_MAX = 64;
 
+    /** A comparison is repeated if the user was loaded, created or changed while it ran. */
+    private static final int ROUNDS_MAX = 3;
+
     /** A well-formed hash of no password, so that checking an unknown user costs the usual time. */
     private static final String DUMMY_HASH = "$2a$10$" + ".".repeat(53);
 
@@ -153,7 +156,7 @@ public final class Logins implements Authenticator {
 
     private @Nullable Account find(String user, String password, Source source) {
         String digest = HexFormat.of().formatHex(Digests.sha256(salt, user, password));
-        if (verified(user, digest) == null && !hash(present(user)).equals(rejected.get(digest))) {
+        for (int round = 0; round < ROUNDS_MAX && isUndecided(user, digest); round++) {
             compareOnce(user, password, source, digest);
         }
         Account account = verified(user, digest);
@@ -162,6 +165,11 @@ public final class Logins implements Authenticator {
             known.put(source.both(), true);
         }
         return account;
+    }
+
+    /** Returns whether the digest has yet to be compared with the user's current password. */
+    private boolean isUndecided(String user, String digest) {
+        return verified(user, digest) == null && !hash(present(user)).equals(rejected.get(digest));
     }
 
     /** The processes of an application send the same credentials at once; they share one comparison. */

@@ -46,8 +46,10 @@ record NodeAuth(
         Logins logins = new Logins(store, passwords, tokens, secrets, clock::nanos);
         DenialReport denials = new DenialReport(clock::wallMillis);
         Authenticator authenticator = credentials -> {
+            // Read first: the start may end while a password is compared.
+            boolean starting = local.readiness().phase() == Readiness.Phase.STARTING;
             Authenticator.Identity identity = logins.identify(credentials);
-            if (identity.problem() != null && local.readiness().phase() == Readiness.Phase.STARTING) {
+            if (identity.problem() != null && starting) {
                 // Users and keys may not be loaded yet, and clients take a 403 as final.
                 throw new RegistryException(
                         ErrorCode.NOT_READY, "server is starting, please try again later! " + startProgress.get());

@@ -125,6 +125,27 @@ class LoginsTest {
         }
     }
 
+    /** As on a starting node, which loads its users meanwhile. */
+    @Test
+    void aUserWhoAppearsDuringTheComparisonIsLetInAndSoIsACallerWhoSharesIt() {
+        passwords.gate = new CountDownLatch(1);
+        CompletableFuture<Account> early =
+                CompletableFuture.supplyAsync(() -> logins.account("late", RIGHT, "10.0.0.1"), threads);
+        Await.until("it is compared", MAX_WAIT, () -> passwords.compared.get() == 1);
+        store.apply(new PersistentCommand.PutUser("late", passwords.hash(RIGHT), null));
+        FutureTask<Account> sharing = new FutureTask<>(() -> logins.account("late", RIGHT, "10.0.0.1"));
+        Thread other = new Thread(sharing);
+        other.setDaemon(true);
+        other.start();
+        Await.until("the other one waits", MAX_WAIT, () -> other.getState() == Thread.State.WAITING);
+        passwords.gate.countDown();
+
+        for (Future<Account> each : List.of(early, sharing)) {
+            assertThat(each).succeedsWithin(MAX_WAIT).isNotNull();
+        }
+        assertThat(passwords.compared).hasValue(2);
+    }
+
     @Test
     void aPasswordThatIsChangedWhileItIsComparedIsWrong() {
         passwords.gate = new CountDownLatch(1);
