@@ -130,8 +130,14 @@ public final class RaftLog implements PersistentLog {
 
     @Override
     public CompletableFuture<@Nullable Void> start() {
-        blocking.execute(() -> attempt(() -> {
+        try {
+            // Before anybody asks for the free space, which is 0 for a missing directory.
             PrivateFiles.makeDirectory(config.directory());
+        } catch (IOException e) {
+            ready.completeExceptionally(Refusal.root(e));
+            return ready;
+        }
+        blocking.execute(() -> attempt(() -> {
             GroupParts.checkDirectory(config);
             if (group == null) {
                 open(membership.members());

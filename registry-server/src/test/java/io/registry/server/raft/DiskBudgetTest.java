@@ -34,6 +34,14 @@ class DiskBudgetTest {
     }
 
     @Test
+    void aNewLogThatIsNotOpenYetReportsNoFullDisk() throws IOException {
+        try (LogFixture log = LogFixture.launchStalled(config(directory, MB))) {
+            assertThat(log.log.writeProblem()).isNull();
+            assertThat(log.started).isNotDone();
+        }
+    }
+
+    @Test
     void theFilesStayWithinAMultipleOfTheState() {
         PersistentState last;
         try (LogFixture log = LogFixture.open(config(directory, 0))) {

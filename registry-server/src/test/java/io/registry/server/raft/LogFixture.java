@@ -77,6 +77,14 @@ final class LogFixture implements AutoCloseable {
         return fixture;
     }
 
+    /** Begins to open a log whose thread for files stays busy until the fixture is closed. */
+    static LogFixture launchStalled(RaftConfig config) throws IOException {
+        LogFixture fixture = new LogFixture(config, change -> {});
+        var unused = fixture.blocking.submit(() -> new CompletableFuture<>().get());
+        fixture.started = fixture.log.start();
+        return fixture;
+    }
+
     /** Opens a log and waits until it is loaded. */
     static LogFixture open(RaftConfig config) {
         return open(config, change -> {});
