@@ -10,6 +10,7 @@ import io.registry.server.core.client.ClientData;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.RegistryLoop;
 import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -122,6 +123,8 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
     private long writtenMillis() throws IOException {
         try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
             return SnapshotCodec.writtenMillis(in);
+        } catch (EOFException e) {
+            throw new IOException("length: " + Files.size(file) + " bytes (expected: a whole snapshot)", e);
         }
     }
 

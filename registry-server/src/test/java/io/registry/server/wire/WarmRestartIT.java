@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -103,26 +104,26 @@ class WarmRestartIT {
     @Test
     @Tag("long")
     void aDamagedSnapshotIsSetAsideAndTheStartGoesOn() throws IOException {
-        try (Naming client = Naming.on(server.port())) {
-            ok("InstanceResponse", client.register(SERVICE, "10.0.0.1", 1));
-            awaitSnapshotOf(SERVICE);
-            server.kill();
-        }
-        byte[] whole = Files.readAllBytes(snapshot());
-        for (byte[] damaged : List.of(new byte[0], Arrays.copyOf(whole, whole.length / 2), flipped(whole))) {
-            Files.write(snapshot(), damaged);
+        List<UnaryOperator<byte[]>> damages =
+                List.of(whole -> new byte[0], whole -> Arrays.copyOf(whole, whole.length / 2), WarmRestartIT::flipped);
+        // A new snapshot each time: one that is older than the lease is not read.
+        for (UnaryOperator<byte[]> damage : damages) {
+            try (Naming client = Naming.on(server.port())) {
+                ok("InstanceResponse", client.register(SERVICE, "10.0.0.1", 1));
+                awaitSnapshotOf(SERVICE);
+                server.kill();
+            }
+            Files.write(snapshot(), damage.apply(Files.readAllBytes(snapshot())));
             server.restart();
             try (Naming client = Naming.on(server.port())) {
                 assertThat(client.query(SERVICE).hosts()).isEmpty();
-                ok("InstanceResponse", client.register(SERVICE, "10.0.0.1", 1));
             }
-            server.kill();
         }
 
         assertThat(server.log().lines().filter(line -> line.contains("snapshot damaged")))
                 .as("one line for each")
                 .hasSize(3);
-        assertThat(server.log()).doesNotContain("\tat ");
+        assertThat(server.log()).doesNotContain("\tat ", "cause=null");
     }
 
     private static byte[] flipped(byte[] whole) {
