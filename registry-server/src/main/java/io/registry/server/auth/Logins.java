@@ -185,12 +185,13 @@ public final class Logins implements Authenticator {
             if (verified(user, digest) == null) {
                 compare(user, password, source, digest);
             }
-            mine.complete(null);
         } catch (RuntimeException | Error e) {
             mine.completeExceptionally(e);
             throw e;
         } finally {
+            // Removed first, or a woken caller who must compare again could find this check, and spend its rounds.
             inProgress.remove(digest);
+            mine.complete(null);
         }
     }
 
