@@ -15,6 +15,8 @@ import java.util.TreeSet;
  * <p>A namespace drops packets where they arrive, so that who sent them learns nothing of it. A program of a few
  * instructions in the kernel looks at each (classic BPF: no part of the kernel is needed that is often left out).
  *
+ * <p>The host gets routes but no address: when one comes or goes, Chromium aborts the requests of the console's tests.
+ *
  * <p>What a process left that was killed is cleared away by the next one that opens a network.
  */
 public final class NamespaceNetwork implements HostNetwork {
@@ -82,8 +84,9 @@ public final class NamespaceNetwork implements HostNetwork {
                     bridge,
                     "alias",
                     owner(ProcessHandle.current().pid()));
-            Commands.run("ip", "address", "add", NET + number + ".254/24", "dev", bridge);
-            Commands.run("ip", "link", "set", bridge, "up");
+            upWithoutAddress(bridge);
+            Commands.run("ip", "route", "add", "local", ownHost(), "dev", bridge);
+            Commands.run("ip", "route", "add", NET + number + ".0/24", "dev", bridge, "src", ownHost());
             // A process that can make a bridge may still lack namespaces or classifiers.
             String probe = bridge + "-9";
             Commands.run("ip", "netns", "add", probe);
@@ -94,6 +97,12 @@ public final class NamespaceNetwork implements HostNetwork {
             close();
             throw e;
         }
+    }
+
+    private static void upWithoutAddress(String link) {
+        // Refused by a kernel without IPv6, which adds no link-local address anyway.
+        Commands.refusal("ip", "link", "set", link, "addrgenmode", "none");
+        Commands.run("ip", "link", "set", link, "up");
     }
 
     @Override
@@ -115,7 +124,8 @@ public final class NamespaceNetwork implements HostNetwork {
         String space = space(node);
         Commands.run("ip", "netns", "add", space);
         Commands.run("ip", "link", "add", link(node), "type", "veth", "peer", "name", "eth0", "netns", space);
-        Commands.run("ip", "link", "set", link(node), "master", bridge, "up");
+        Commands.run("ip", "link", "set", link(node), "master", bridge);
+        upWithoutAddress(link(node));
         Commands.run("ip", "-netns", space, "address", "add", host(node) + "/24", "dev", "eth0");
         Commands.run("ip", "-netns", space, "link", "set", "lo", "up");
         Commands.run("ip", "-netns", space, "link", "set", "eth0", "up");
