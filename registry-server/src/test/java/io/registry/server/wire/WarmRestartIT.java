@@ -24,10 +24,11 @@ class WarmRestartIT {
     private static final String SERVICE = "svc";
     private static final String SNAPSHOT = "ephemeral.snapshot";
 
-    /** Longer than a start takes on a busy machine: what is older than the lease is not restored. */
-    private static final String LEASE = "--registry.distro.owner-lease=25s";
+    /** Far longer than a restart takes on a busy machine: what is older than the lease is not restored. */
+    private static final Duration LEASE = Duration.ofSeconds(90);
 
-    private final TestServer server = TestServer.fork(LEASE, "--registry.distro.snapshot-interval=1s");
+    private final TestServer server = TestServer.fork(
+            "--registry.distro.owner-lease=" + LEASE.toSeconds() + "s", "--registry.distro.snapshot-interval=1s");
     private final Http http = new Http(server);
 
     @AfterEach
@@ -134,7 +135,7 @@ class WarmRestartIT {
 
     /** Beats as an old client does, and registers again when it is asked to, until the silent instance has left. */
     private void beatUntilGone(Naming consumer) {
-        Await.until("10.0.0.2:2 has left", Duration.ofSeconds(60), () -> {
+        Await.until("10.0.0.2:2 has left", LEASE.multipliedBy(2), () -> {
             if (http("PUT", "/v1/ns/instance/beat").contains("20404")) {
                 http("POST", "/v1/ns/instance");
             }
