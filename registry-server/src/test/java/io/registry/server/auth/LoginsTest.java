@@ -110,11 +110,7 @@ class LoginsTest {
         CompletableFuture<Account> login =
                 CompletableFuture.supplyAsync(() -> logins.account("nacos", RIGHT, "10.0.0.1"), threads);
         Await.until("it is compared", MAX_WAIT, () -> passwords.compared.get() == 1);
-        FutureTask<Account> waiting = new FutureTask<>(() -> logins.account("nacos", RIGHT, "10.0.0.1"));
-        Thread other = new Thread(waiting);
-        other.setDaemon(true);
-        other.start();
-        Await.until("the other one waits", MAX_WAIT, () -> other.getState() == Thread.State.WAITING);
+        Future<Account> waiting = joinComparison("nacos");
         passwords.gate.countDown();
 
         for (Future<Account> each : List.of(login, waiting)) {
@@ -133,17 +129,23 @@ class LoginsTest {
                 CompletableFuture.supplyAsync(() -> logins.account("late", RIGHT, "10.0.0.1"), threads);
         Await.until("it is compared", MAX_WAIT, () -> passwords.compared.get() == 1);
         store.apply(new PersistentCommand.PutUser("late", passwords.hash(RIGHT), null));
-        FutureTask<Account> sharing = new FutureTask<>(() -> logins.account("late", RIGHT, "10.0.0.1"));
-        Thread other = new Thread(sharing);
-        other.setDaemon(true);
-        other.start();
-        Await.until("the other one waits", MAX_WAIT, () -> other.getState() == Thread.State.WAITING);
+        Future<Account> sharing = joinComparison("late");
         passwords.gate.countDown();
 
         for (Future<Account> each : List.of(early, sharing)) {
             assertThat(each).succeedsWithin(MAX_WAIT).isNotNull();
         }
         assertThat(passwords.compared).hasValue(2);
+    }
+
+    /** Begins another login, and returns when it waits for the running comparison. */
+    private Future<Account> joinComparison(String user) {
+        FutureTask<Account> login = new FutureTask<>(() -> logins.account(user, RIGHT, "10.0.0.1"));
+        Thread other = new Thread(login);
+        other.setDaemon(true);
+        other.start();
+        Await.until("the other one waits", MAX_WAIT, () -> other.getState() == Thread.State.WAITING);
+        return login;
     }
 
     @Test
