@@ -148,7 +148,10 @@ class RoundTripTest {
                         http.exchange("POST", path, name, " \0", "serviceName", service, "ip", "127.3.0.1", "port", 1);
 
                 assertThat(answer.statusCode()).as("%s %s", path, name).isEqualTo(400);
-                assertThat(answer.body()).as(path).contains(name.replaceAll("Name$|Id$", ""));
+                assertThat(answer.body())
+                        .as(path)
+                        .contains(
+                                name.startsWith("cluster") ? "'cluster' is illegal" : name.replaceAll("Name$|Id$", ""));
             }
         }
         assertThat(http.send("GET", "/v1/ns/instance/list", "serviceName", service))
