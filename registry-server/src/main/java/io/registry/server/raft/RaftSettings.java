@@ -27,6 +27,8 @@ final class RaftSettings {
     /** A follower starts no election before the leader has been silent this long. */
     static final int ELECTION_MILLIS_MIN = 1_000;
 
+    private static final int ELECTION_MILLIS_MAX = 2_000;
+
     private RaftSettings() {}
 
     static RaftProperties of(RaftConfig config) {
@@ -66,7 +68,12 @@ final class RaftSettings {
 
     private static void times(RaftProperties properties, boolean alone) {
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(ELECTION_MILLIS_MIN));
-        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(2_000));
+        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(ELECTION_MILLIS_MAX));
+        if (!alone) {
+            // A leader that lost its majority stands for no election this long, though it may be the only member
+            // whose log can win. Ratis also deposes a leader after a pause of this length, as its followers would.
+            RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(ELECTION_MILLIS_MAX));
+        }
         // A standalone node can elect itself immediately.
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(alone ? 10 : 300));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(alone ? 100 : 600));

@@ -29,17 +29,21 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader steps down with an entry that its only follower has stored but could not confirm. */
+/** A leader steps down with an entry that its only follower has not confirmed. */
 @Tag("long")
 class SubmissionTest {
     private static final PeerSecret SECRET = new PeerSecret("test", "a secret of the tests");
     private static final Duration SOON = Duration.ofSeconds(60);
+
+    private record Pair(RaftMember leader, RaftMember follower) {}
 
     @TempDir
     Path directory;
@@ -49,7 +53,11 @@ class SubmissionTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private final Map<RaftMember, Group> groups = new HashMap<>();
+    private final AtomicInteger lostReplies = new AtomicInteger();
     private volatile boolean repliesAreLost;
+
+    /** Once a reply is lost the leader sends only heartbeats, so an earlier loss would keep the entry from the follower. */
+    private volatile boolean lossBeginsWithAnEntry;
 
     @AfterEach
     void close() throws Exception {
@@ -62,31 +70,31 @@ class SubmissionTest {
 
     @Test
     void entryThatOutlivesItsLeaderIsReportedAsCommitted() throws Exception {
-        List<ClusterMember> all = List.of(member("a"), member("b"));
-        RaftMember a = open(all.get(0), all);
-        RaftMember b = open(all.get(1), all);
-        Await.until("a leader", SOON, () -> leads(a) || leads(b));
-        RaftMember leader = leads(a) ? a : b;
-        RaftMember follower = leads(a) ? b : a;
+        Pair pair = electedPair();
         byte[] entry = CommandCodec.encode(LogFixture.put(80));
-        assertThat(Refusal.isNotTaken(Refusal.of(follower.submit(entry).get().getException())))
+        assertThat(Refusal.isNotTaken(
+                        Refusal.of(pair.follower().submit(entry).get().getException())))
                 .isTrue();
 
-        repliesAreLost = true;
-        CompletableFuture<RaftClientReply> reply = leader.submit(entry);
-        Await.until("the leader steps down", SOON, () -> !leads(leader));
-        repliesAreLost = false;
+        lossBeginsWithAnEntry = true;
 
-        assertThat(reply).succeedsWithin(SOON).matches(RaftClientReply::isSuccess, "committed, so not to be retried");
+        assertCommittedAfterStepDown(pair.leader(), entry);
+    }
+
+    /** The follower's log is too short to win an election, so nothing commits until the former leader stands again. */
+    @Test
+    void entryThatOnlyTheFormerLeaderHasIsReportedAsCommitted() throws Exception {
+        Pair pair = electedPair();
+
+        repliesAreLost = true;
+        Await.until("a reply is lost", SOON, () -> lostReplies.get() > 0);
+
+        assertCommittedAfterStepDown(pair.leader(), CommandCodec.encode(LogFixture.put(80)));
     }
 
     @Test
     void entryOfALeaderThatClosesIsNotSentAgain() throws Exception {
-        List<ClusterMember> all = List.of(member("a"), member("b"));
-        RaftMember a = open(all.get(0), all);
-        RaftMember b = open(all.get(1), all);
-        Await.until("a leader", SOON, () -> leads(a) || leads(b));
-        RaftMember leader = leads(a) ? a : b;
+        RaftMember leader = electedPair().leader();
         AtomicInteger attempts = new AtomicInteger();
         Forwarding.Log local = new Forwarding.Log() {
             @Override
@@ -113,6 +121,28 @@ class SubmissionTest {
 
         assertThat(write).failsWithin(SOON).withThrowableThat().withMessageContaining("may still be committed");
         assertThat(attempts).hasValue(1);
+    }
+
+    private void assertCommittedAfterStepDown(RaftMember leader, byte[] entry) throws IOException {
+        CompletableFuture<RaftClientReply> reply = leader.submit(entry);
+        Await.until("the leader steps down", SOON, () -> !leads(leader));
+        repliesAreLost = false;
+
+        assertThat(reply).succeedsWithin(SOON).matches(RaftClientReply::isSuccess, "committed, so not to be retried");
+    }
+
+    private Pair electedPair() throws IOException {
+        List<ClusterMember> all = List.of(member("a"), member("b"));
+        RaftMember a = open(all.get(0), all);
+        RaftMember b = open(all.get(1), all);
+        Await.until("a leader", SOON, () -> leads(a) || leads(b));
+        return leads(a) ? new Pair(a, b) : new Pair(b, a);
+    }
+
+    private static boolean carriesCommand(int kind, byte[] request) throws IOException {
+        return kind == PeerMessages.APPEND
+                && AppendEntriesRequestProto.parseFrom(request).getEntriesList().stream()
+                        .anyMatch(LogEntryProto::hasStateMachineLogEntry);
     }
 
     private static boolean leads(RaftMember member) {
@@ -157,7 +187,12 @@ class SubmissionTest {
                 null,
                 (kind, request) -> {
                     byte[] reply = handler.answer(kind, request);
+                    if (lossBeginsWithAnEntry && carriesCommand(kind, request)) {
+                        lossBeginsWithAnEntry = false;
+                        repliesAreLost = true;
+                    }
                     if (repliesAreLost) {
+                        lostReplies.incrementAndGet();
                         throw new IOException("reply lost");
                     }
                     return reply;
