@@ -71,7 +71,7 @@ final class RaftSettings {
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(ELECTION_MILLIS_MAX));
         if (!alone) {
             // A leader that lost its majority stands for no election this long, though it may be the only member
-            // whose log can win. Ratis also deposes a leader after a pause of this length, as its followers would.
+            // whose log can win. Ratis also deposes a leader whose process pauses for longer than this.
             RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(ELECTION_MILLIS_MAX));
         }
         // A standalone node can elect itself immediately.
