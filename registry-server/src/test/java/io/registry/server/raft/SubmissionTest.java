@@ -85,11 +85,12 @@ class SubmissionTest {
     @Test
     void entryThatOnlyTheFormerLeaderHasIsReportedAsCommitted() throws Exception {
         Pair pair = electedPair();
+        byte[] entry = CommandCodec.encode(LogFixture.put(80));
 
         repliesAreLost = true;
         Await.until("a reply is lost", SOON, () -> lostReplies.get() > 0);
 
-        assertCommittedAfterStepDown(pair.leader(), CommandCodec.encode(LogFixture.put(80)));
+        assertCommittedAfterStepDown(pair.leader(), entry);
     }
 
     @Test
