@@ -5,12 +5,12 @@ import io.registry.server.codec.CountingStream;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.Sha256;
 import io.registry.server.core.persistent.Account;
+import io.registry.server.core.persistent.ClusterSwitches;
 import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.Drain;
-import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.Permission;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -195,7 +195,7 @@ public record BackupFile(
 
         @Override
         public void setting(String entry, String value) {
-            switches += FeatureLevel.isSwitch(entry) ? 0 : 1;
+            switches += ClusterSwitches.contains(entry) ? 0 : 1;
             changes.setting(entry, value);
         }
 

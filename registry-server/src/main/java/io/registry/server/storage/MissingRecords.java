@@ -3,11 +3,11 @@ package io.registry.server.storage;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.persistent.Account;
+import io.registry.server.core.persistent.ClusterSwitches;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.Drain;
-import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.InstanceOverride;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.OverrideTarget;
@@ -74,7 +74,7 @@ final class MissingRecords implements StateCodec.Records {
 
     @Override
     public void setting(String entry, String value) {
-        expect(FeatureLevel.isSwitch(entry) || value.equals(state.switches().get(entry)), "switch", entry);
+        expect(ClusterSwitches.contains(entry) || value.equals(state.switches().get(entry)), "switch", entry);
     }
 
     @Override

@@ -2,11 +2,11 @@ package io.registry.server.storage;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.persistent.Account;
+import io.registry.server.core.persistent.ClusterSwitches;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.Drain;
-import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.Permission;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -52,7 +52,7 @@ final class StateCommands implements StateCodec.Records {
 
     @Override
     public void setting(String entry, String value) {
-        if (!FeatureLevel.isSwitch(entry)) {
+        if (!ClusterSwitches.contains(entry)) {
             changes.accept(new PersistentCommand.SetSwitch(entry, value));
         }
     }

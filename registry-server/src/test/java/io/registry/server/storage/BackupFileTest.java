@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.codec.Sha256;
+import io.registry.server.core.persistent.ClusterSwitches;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigEdit;
 import io.registry.server.core.persistent.ConfigKey;
@@ -22,7 +24,9 @@ import io.registry.server.core.persistent.Rewind;
 import io.registry.server.core.persistent.SigningKey;
 import io.registry.server.core.persistent.Staleness;
 import io.registry.server.core.persistent.Stamp;
+import io.registry.server.core.persistent.StateCodec;
 import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -252,6 +257,42 @@ class BackupFileTest {
 
         assertThat(file.counts().switches()).isZero();
         assertThat(FeatureLevel.of(store.state())).isEqualTo(1);
+    }
+
+    @Test
+    void theClusterIdIsNeitherSavedNorAnObstacle() throws IOException {
+        PersistentStore source = accounts("old");
+        source.apply(new PersistentCommand.SetSwitch(ClusterSwitches.CLUSTER_ID, "first-cluster"));
+        PersistentStore store = founded("new");
+        store.apply(new PersistentCommand.SetSwitch(ClusterSwitches.CLUSTER_ID, "second-cluster"));
+
+        restore(saved(source.state()), store, Long.MAX_VALUE);
+
+        assertThat(bytes(source.state())).isEqualTo(bytes(accounts("old").state()));
+        assertThat(store.state().switches()).containsExactly(Map.entry(ClusterSwitches.CLUSTER_ID, "second-cluster"));
+    }
+
+    /** A member that does not know the switch takes it for data. */
+    @Test
+    void aClusterIdInTheBackupOfAnOlderMemberIsSkipped() throws IOException {
+        PersistentStore source = new PersistentStore();
+        source.apply(new PersistentCommand.SetSwitch(ClusterSwitches.CLUSTER_ID, "first-cluster"));
+        source.apply(new PersistentCommand.SetSwitch("pushEnabled", "false"));
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        byte[] empty = bytes(PersistentState.EMPTY);
+        out.write(empty, 0, (int) check(empty).stateOffset() - Long.BYTES);
+        new DataOutputStream(out).writeLong(StateCodec.size(source.state()));
+        StateCodec.write(source.state(), out);
+        out.write(Sha256.begin().digest(out.toByteArray()));
+        BackupFile file = check(out.toByteArray());
+        PersistentStore store = new PersistentStore();
+        store.apply(new PersistentCommand.SetSwitch(ClusterSwitches.CLUSTER_ID, "second-cluster"));
+
+        restore(file, store, Long.MAX_VALUE);
+
+        assertThat(file.counts().switches()).isEqualTo(1);
+        assertThat(store.state().switches())
+                .isEqualTo(Map.of(ClusterSwitches.CLUSTER_ID, "second-cluster", "pushEnabled", "false"));
     }
 
     private BackupFile saved(PersistentState state) throws IOException {

@@ -26,13 +26,11 @@ public final class FeatureLevel {
     /** The highest level that this server supports. */
     public static final int SUPPORTED = CONDITIONAL_REMOVAL;
 
-    static final String SWITCH = "featureLevel";
-
     private FeatureLevel() {}
 
     /** Returns the level that all members have confirmed. */
     public static int of(PersistentState state) {
-        String stored = state.switches().get(SWITCH);
+        String stored = state.switches().get(ClusterSwitches.FEATURE_LEVEL);
         if (stored != null) {
             return Integer.parseInt(stored);
         }
@@ -42,11 +40,6 @@ public final class FeatureLevel {
 
     /** Returns the command that commits a level. */
     public static PersistentCommand commit(int level) {
-        return new PersistentCommand.SetSwitch(SWITCH, Integer.toString(level));
-    }
-
-    /** Returns whether a stored switch holds the level. It describes one cluster's members, so restores skip it. */
-    public static boolean isSwitch(String entry) {
-        return entry.equals(SWITCH);
+        return new PersistentCommand.SetSwitch(ClusterSwitches.FEATURE_LEVEL, Integer.toString(level));
     }
 }

@@ -108,10 +108,13 @@ public record PersistentState(
         return new PersistentState(services, namespaces, newSwitches, accounts, configuration, drains, history);
     }
 
-    /** Returns what a backup holds: all but the signing keys, the feature level and the marks of the history, which belong to one cluster. */
+    /**
+     * Returns what a backup holds: all but the signing keys, the {@link ClusterSwitches} and the marks of the history, which
+     * belong to one cluster.
+     */
     public PersistentState portable() {
         return withAccounts(accounts.withoutKeys())
-                .withSwitches(switches.minus(FeatureLevel.SWITCH))
+                .withSwitches(switches.minusAll(ClusterSwitches.ALL))
                 .withHistory(history.portable());
     }
 

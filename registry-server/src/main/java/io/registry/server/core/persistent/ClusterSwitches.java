@@ -1,0 +1,24 @@
+package io.registry.server.core.persistent;
+
+import java.util.List;
+
+/**
+ * The stored switches that describe one cluster and not its data. No route sets or lists them, backups omit them, and a
+ * restore neither counts nor changes them.
+ */
+public final class ClusterSwitches {
+
+    /** Holds the {@link FeatureLevel}. */
+    static final String FEATURE_LEVEL = "featureLevel";
+
+    /** Holds the cluster's id. */
+    public static final String CLUSTER_ID = "clusterId";
+
+    static final List<String> ALL = List.of(FEATURE_LEVEL, CLUSTER_ID);
+
+    private ClusterSwitches() {}
+
+    public static boolean contains(String entry) {
+        return ALL.contains(entry);
+    }
+}
