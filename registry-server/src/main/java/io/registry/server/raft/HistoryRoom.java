@@ -1,5 +1,6 @@
 package io.registry.server.raft;
 
+import io.registry.server.core.persistent.HistoryRules;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
@@ -59,7 +60,8 @@ final class HistoryRoom {
         bytesMax = room;
         warnIfNearlyFull(present, room);
         if (present > room && trimming.isDone()) {
-            trimming = CompletableFuture.completedFuture(new PersistentCommand.TrimHistory(0, room))
+            trimming = CompletableFuture.completedFuture(
+                            new PersistentCommand.TrimHistory(0, room, HistoryRules.of(log)))
                     .thenCompose(log::propose)
                     .whenComplete((result, failure) -> {
                         if (failure != null) {

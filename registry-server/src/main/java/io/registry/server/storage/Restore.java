@@ -10,6 +10,7 @@ import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.persistent.HistoryRules;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.Permission;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -162,7 +163,7 @@ public final class Restore {
 
         void trimHistory(long bytesMax) {
             finish();
-            var unused = await(log.propose(new PersistentCommand.TrimHistory(0, bytesMax)));
+            var unused = await(log.propose(new PersistentCommand.TrimHistory(0, bytesMax, HistoryRules.of(log))));
         }
 
         void propose(PersistentCommand change) {

@@ -13,6 +13,7 @@ import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.Drain;
 import io.registry.server.core.persistent.FeatureLevel;
+import io.registry.server.core.persistent.HistoryRules;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.Permission;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -82,10 +83,12 @@ class BackupFileTest {
         assertThat(store.state().history().size()).isEqualTo(20);
         assertThat(store.state().history().versions(key))
                 .isEqualTo(saved.history().versions(key));
-        assertThat(Rewind.plan(saved, "", 5).isComplete()).isTrue();
-        assertThat(Rewind.plan(store.state(), "", 5).isComplete()).isFalse();
-        assertThat(Rewind.plan(store.state(), "", 5).steps())
-                .isEqualTo(Rewind.plan(saved, "", 5).steps());
+        assertThat(Rewind.plan(saved, "", 5, 99, HistoryRules.LEVEL_5).isComplete())
+                .isTrue();
+        assertThat(Rewind.plan(store.state(), "", 5, 99, HistoryRules.LEVEL_5).isComplete())
+                .isFalse();
+        assertThat(Rewind.plan(store.state(), "", 5, 99, HistoryRules.LEVEL_5).steps())
+                .isEqualTo(Rewind.plan(saved, "", 5, 99, HistoryRules.LEVEL_5).steps());
     }
 
     @Test

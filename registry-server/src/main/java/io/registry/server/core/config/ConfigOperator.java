@@ -9,10 +9,10 @@ import io.registry.server.core.persistent.ConfigEdit;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
-import io.registry.server.core.persistent.Stamp;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -234,11 +234,11 @@ public final class ConfigOperator {
             checkRoom(1);
         }
         String condition = replaces.isBlank() ? null : replaces;
-        Stamp stamp = history.stamp(origin);
-        PersistentCommand versioned = new PersistentCommand.PublishConfig(key, edit, condition, stamp);
+        Supplier<PersistentCommand> versioned =
+                () -> new PersistentCommand.PublishConfig(key, edit, condition, history.stamp(origin));
         Supplier<PersistentCommand> plain = () -> new PersistentCommand.PutConfig(
-                key, edit.applyTo(store.state().configuration().get(key), stamp), condition);
-        return (hasLabels(edit) ? log.propose(versioned) : write(versioned, plain))
+                key, edit.applyTo(store.state().configuration().get(key), history.stamp(origin)), condition);
+        return (hasLabels(edit) ? log.propose(versioned.get()) : write(versioned, plain))
                 .thenAccept(ConfigOperator::checkNoConflict);
     }
 
@@ -268,10 +268,11 @@ public final class ConfigOperator {
     }
 
     /** Writes without a version only if a member is too old, and not because this one has yet to learn of the level. */
-    private CompletionStage<CommandResult> write(PersistentCommand versioned, Supplier<PersistentCommand> plain) {
-        return versioned.featureLevel() <= log.featureLevel()
-                ? log.propose(versioned)
-                : log.whenCurrent(() -> log.proposeOr(versioned, plain.get()));
+    private CompletionStage<CommandResult> write(
+            Supplier<PersistentCommand> versioned, Supplier<PersistentCommand> plain) {
+        Supplier<CompletionStage<CommandResult>> step =
+                () -> log.propose((log.featureLevel() >= FeatureLevel.HISTORY ? versioned : plain).get());
+        return log.featureLevel() >= FeatureLevel.HISTORY ? step.get() : log.whenCurrent(step);
     }
 
     private static boolean hasLabels(ConfigEdit edit) {
@@ -340,7 +341,7 @@ public final class ConfigOperator {
     /** Removes an entry if it exists. */
     public CompletionStage<@Nullable Void> remove(Origin origin, ConfigKey key) {
         return write(
-                        new PersistentCommand.DeleteConfig(key, history.stamp(origin)),
+                        () -> new PersistentCommand.DeleteConfig(key, history.stamp(origin)),
                         () -> new PersistentCommand.RemoveConfig(key))
                 .thenAccept(result -> {});
     }

@@ -8,6 +8,7 @@ import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
+import io.registry.server.core.persistent.HistoryRules;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
@@ -22,8 +23,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,7 +133,7 @@ public final class HistoryOperator {
     public Rewind preview(String namespace, long atMillis) {
         ConfigNames.namespace(namespace);
         ConfigOperator.checkComplete(complete.getAsBoolean(), "the history of a namespace");
-        return Rewind.plan(store.state(), namespace, atMillis);
+        return Rewind.plan(store.state(), namespace, atMillis, wallMillis.getAsLong(), HistoryRules.of(log));
     }
 
     /**
@@ -145,9 +146,9 @@ public final class HistoryOperator {
     public CompletionStage<Rewind> rewind(
             Origin origin, String namespace, long atMillis, @Nullable String token, boolean evenIfIncomplete) {
         ConfigNames.namespace(namespace);
-        return rewind(origin, REWIND_ATTEMPTS, () -> {
+        return rewind(origin, REWIND_ATTEMPTS, stamp -> {
             PersistentState state = store.state();
-            Rewind plan = Rewind.plan(state, namespace, atMillis);
+            Rewind plan = Rewind.plan(state, namespace, atMillis, stamp.atMillis(), stamp.rules());
             if (token != null && !token.equals(plan.token())) {
                 throw new RegistryException(
                         ErrorCode.ILLEGAL_STATE,
@@ -167,14 +168,15 @@ public final class HistoryOperator {
         });
     }
 
-    private CompletionStage<Rewind> rewind(Origin origin, int attempts, Supplier<Rewind> planner) {
+    private CompletionStage<Rewind> rewind(Origin origin, int attempts, Function<Stamp, Rewind> planner) {
         return log.whenCurrent(() -> {
-            Rewind plan = planner.get();
+            Stamp stamp = stamp(origin);
+            Rewind plan = planner.apply(stamp);
             if (plan.steps().isEmpty()) {
                 return CompletableFuture.completedFuture(plan);
             }
             return log.propose(new PersistentCommand.RewindNamespace(
-                            plan.namespace(), plan.atMillis(), plan.token(), stamp(origin)))
+                            plan.namespace(), plan.atMillis(), plan.token(), stamp))
                     .thenCompose(result -> {
                         if (result == CommandResult.DONE) {
                             return CompletableFuture.completedFuture(plan);
@@ -202,7 +204,8 @@ public final class HistoryOperator {
         if (!log.leads() || !store.state().history().exceeds(before, bytes)) {
             return CompletableFuture.<@Nullable Void>completedFuture(null);
         }
-        return log.propose(new PersistentCommand.TrimHistory(before, bytes)).thenCompose(result -> trim());
+        return log.propose(new PersistentCommand.TrimHistory(before, bytes, HistoryRules.of(log)))
+                .thenCompose(result -> trim());
     }
 
     Stamp stamp(Origin origin) {
@@ -212,6 +215,7 @@ public final class HistoryOperator {
                 wallMillis.getAsLong(),
                 ids.getAsLong(),
                 limits.history().versions(),
-                Math.min(limits.history().bytes(), log.historyBytesMax()));
+                Math.min(limits.history().bytes(), log.historyBytesMax()),
+                HistoryRules.of(log));
     }
 }

@@ -99,7 +99,7 @@ final class ImportedHistory {
     /** A restored version is stored whatever the bounds. */
     private CompletionStage<CommandResult> trim(Stamp stamp) {
         return store.state().history().exceeds(0, stamp.bytesMax())
-                ? log.propose(new PersistentCommand.TrimHistory(0, stamp.bytesMax()))
+                ? log.propose(new PersistentCommand.TrimHistory(0, stamp.bytesMax(), stamp.rules()))
                 : CompletableFuture.completedFuture(CommandResult.DONE);
     }
 

@@ -160,7 +160,10 @@ public final class CommandCodec {
                     .setToken(rewind.token())
                     .setStamp(toMessage(rewind.stamp()));
         } else if (command instanceof PersistentCommand.TrimHistory trim) {
-            entry.getTrimHistoryBuilder().setBeforeMillis(trim.beforeMillis()).setBytesMax(trim.bytesMax());
+            entry.getTrimHistoryBuilder()
+                    .setBeforeMillis(trim.beforeMillis())
+                    .setBytesMax(trim.bytesMax())
+                    .setRules(toMessage(trim.rules()));
         } else if (command instanceof PersistentCommand.RestoreVersion restore) {
             entry.setRestoreVersion(toMessage(restore.version()));
         } else if (command instanceof PersistentCommand.PutDrain put) {
@@ -357,7 +360,8 @@ public final class CommandCodec {
             }
             case TRIM_HISTORY -> {
                 var trim = entry.getTrimHistory();
-                yield new PersistentCommand.TrimHistory(trim.getBeforeMillis(), trim.getBytesMax());
+                yield new PersistentCommand.TrimHistory(
+                        trim.getBeforeMillis(), trim.getBytesMax(), ValueCodecs.rules(trim.getRules()));
             }
             case RESTORE_VERSION -> new PersistentCommand.RestoreVersion(fromMessage(entry.getRestoreVersion()));
             case PUT_DRAIN ->

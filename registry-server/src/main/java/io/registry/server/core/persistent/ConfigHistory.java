@@ -1,5 +1,6 @@
 package io.registry.server.core.persistent;
 
+import io.registry.server.core.persistent.Trail.Rank;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -12,48 +13,24 @@ import org.pcollections.TreePSet;
  * logarithmic time. An entry always loses its oldest version first, so those that it keeps have no gap.
  *
  * <p>Which versions are dropped, and so their {@linkplain StateBytes#version size}, is part of what a stored command
- * means. Other rules need other commands.
+ * means. Other rules need new {@link HistoryRules}.
  */
 public final class ConfigHistory {
-
-    /** So many versions of an entry stay at any age. */
-    static final int AGELESS = 3;
 
     /** One command drops at most so many versions for their age, so that it does not hold up others. */
     private static final int EXPIRED_MAX = 10_000;
 
-    /** When space is short, no entry keeps more than this part of it. */
-    private static final int SHARES_MIN = 4;
+    /** When the one pool of {@link HistoryRules#LEVEL_3} is full, no entry keeps more than this part of it. */
+    private static final int PARTS_MIN = 4;
 
     public static final ConfigHistory EMPTY = new ConfigHistory(
-            TreePMap.empty(), TreePMap.empty(), TreePSet.empty(), TreePSet.empty(), 0, HistoryMarks.NONE);
-
-    /** The versions of one entry by id. */
-    private record Trail(TreePMap<Long, ConfigVersion> versions, long bytes) {
-        static final Trail NONE = new Trail(TreePMap.empty(), 0);
-
-        ConfigVersion oldest() {
-            return versions.firstEntry().getValue();
-        }
-
-        @Nullable
-        Rank byAge() {
-            return versions.size() > AGELESS ? new Rank(oldest().atMillis(), oldest().id()) : null;
-        }
-
-        @Nullable
-        Rank bySize() {
-            return versions.size() > 1 ? new Rank(-bytes, oldest().id()) : null;
-        }
-    }
-
-    /** The place of an entry's oldest version in a queue. */
-    private record Rank(long value, long versionId) implements Comparable<Rank> {
-        @Override
-        public int compareTo(Rank other) {
-            return value != other.value ? Long.compare(value, other.value) : Long.compare(versionId, other.versionId);
-        }
-    }
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePSet.empty(),
+            TreePSet.empty(),
+            HistoryShares.NONE,
+            0,
+            HistoryMarks.NONE);
 
     private final TreePMap<ConfigKey, Trail> trails;
     private final TreePMap<Long, ConfigVersion> byId;
@@ -64,6 +41,7 @@ public final class ConfigHistory {
     /** The entries with several versions, the largest first. */
     private final TreePSet<Rank> bySize;
 
+    private final HistoryShares shares;
     private final long bytes;
     private final HistoryMarks marks;
 
@@ -72,12 +50,14 @@ public final class ConfigHistory {
             TreePMap<Long, ConfigVersion> byId,
             TreePSet<Rank> byAge,
             TreePSet<Rank> bySize,
+            HistoryShares shares,
             long bytes,
             HistoryMarks marks) {
         this.trails = trails;
         this.byId = byId;
         this.byAge = byAge;
         this.bySize = bySize;
+        this.shares = shares;
         this.bytes = bytes;
         this.marks = marks;
     }
@@ -149,80 +129,76 @@ public final class ConfigHistory {
                 new ConfigVersion(marks.lastId() + 1, key, change, entry, stamp.user(), stamp.address(), atMillis));
         history = history.with(history.marks.recording(atMillis));
         for (Trail own = history.trail(key); history.mustShorten(own, stamp); own = history.trail(key)) {
-            history = history.minus(own.oldest());
+            history = history.minus(own.oldest().id());
         }
-        return history.within(stamp.bytesMax(), entries);
+        return history.within(stamp.bytesMax(), stamp.rules(), entries, key);
     }
 
     private boolean mustShorten(Trail own, Stamp stamp) {
-        return !own.versions().isEmpty()
+        return !own.isEmpty()
                 && (own.versions().size() > stamp.versionsMax()
-                        || bytes > stamp.bytesMax() && own.bytes() > stamp.bytesMax() / SHARES_MIN);
+                        || stamp.rules() == HistoryRules.LEVEL_3
+                                && bytes > stamp.bytesMax()
+                                && own.bytes() > stamp.bytesMax() / PARTS_MIN);
     }
 
-    /** Drops versions from before a time, except the last {@link #AGELESS} of each entry, and then what exceeds a size. */
-    ConfigHistory trimmed(long beforeMillis, long bytesMax, int entries) {
+    /** Drops versions from before a time, except the last few of each entry, and then what exceeds a size. */
+    ConfigHistory trimmed(long beforeMillis, long bytesMax, HistoryRules rules, int entries) {
         ConfigHistory history = this;
         for (int i = 0; i < EXPIRED_MAX && history.hasExpired(beforeMillis); i++) {
-            history = history.minus(history.first(history.byAge));
+            history = history.minus(history.byAge.first().versionId());
         }
-        return history.within(bytesMax, entries);
+        return history.within(bytesMax, rules, entries, null);
     }
 
-    /** Entries with more than an equal share give way first, down to their newest version; then the oldest of all. */
-    private ConfigHistory within(long bytesMax, int entries) {
-        long share = bytesMax / Math.max(SHARES_MIN, entries);
+    private ConfigHistory within(long bytesMax, HistoryRules rules, int entries, @Nullable ConfigKey changed) {
         ConfigHistory history = this;
         while (history.bytes > bytesMax && history.size() > 0) {
-            boolean unfair =
-                    !history.bySize.isEmpty() && -history.bySize.first().value() > share;
             history = history.minus(
-                    unfair
-                            ? history.first(history.bySize)
-                            : history.byId.firstEntry().getValue());
+                    switch (rules) {
+                        case LEVEL_3 -> history.nextToDropFromPool(bytesMax / Math.max(PARTS_MIN, entries));
+                        case LEVEL_5 ->
+                            history.shares.nextToDrop(changed == null ? Trail.NONE : history.trail(changed));
+                    });
         }
         return history;
     }
 
-    private ConfigVersion first(TreePSet<Rank> queue) {
-        return Objects.requireNonNull(byId.get(queue.first().versionId()));
+    /** Entries with more than an equal part give way first, down to their newest version; then the oldest of all. */
+    private long nextToDropFromPool(long part) {
+        return !bySize.isEmpty() && -bySize.first().value() > part
+                ? bySize.first().versionId()
+                : byId.firstKey();
     }
 
     /** Adds a version with an unused id, whatever the bounds. */
     ConfigHistory plus(ConfigVersion version) {
         Trail before = trail(version.key());
-        Trail after =
-                new Trail(before.versions().plus(version.id(), version), before.bytes() + StateBytes.version(version));
+        Trail after = before.plus(version);
         return with(version.key(), before, after, byId.plus(version.id(), version), marks.using(version.id()));
     }
 
-    private ConfigHistory minus(ConfigVersion version) {
+    private ConfigHistory minus(long id) {
+        ConfigVersion version = Objects.requireNonNull(byId.get(id));
         Trail before = trail(version.key());
-        Trail after = new Trail(before.versions().minus(version.id()), before.bytes() - StateBytes.version(version));
-        return with(version.key(), before, after, byId.minus(version.id()), marks.forgetting(version));
+        Trail after = before.minus(version);
+        return with(version.key(), before, after, byId.minus(id), marks.forgetting(version));
     }
 
     ConfigHistory with(HistoryMarks newMarks) {
-        return new ConfigHistory(trails, byId, byAge, bySize, bytes, newMarks);
+        return new ConfigHistory(trails, byId, byAge, bySize, shares, bytes, newMarks);
     }
 
     private ConfigHistory with(
             ConfigKey key, Trail before, Trail after, TreePMap<Long, ConfigVersion> newById, HistoryMarks newMarks) {
         return new ConfigHistory(
-                after.versions().isEmpty() ? trails.minus(key) : trails.plus(key, after),
+                after.isEmpty() ? trails.minus(key) : trails.plus(key, after),
                 newById,
-                moved(byAge, before.byAge(), after.byAge()),
-                moved(bySize, before.bySize(), after.bySize()),
+                Rank.moved(byAge, before.byAge(), after.byAge()),
+                Rank.moved(bySize, before.bySize(), after.bySize()),
+                shares.replacing(before, after),
                 bytes + after.bytes() - before.bytes(),
                 newMarks);
-    }
-
-    private static TreePSet<Rank> moved(TreePSet<Rank> queue, @Nullable Rank from, @Nullable Rank to) {
-        if (Objects.equals(from, to)) {
-            return queue;
-        }
-        TreePSet<Rank> without = from == null ? queue : queue.minus(from);
-        return to == null ? without : without.plus(to);
     }
 
     private Trail trail(ConfigKey key) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * @param id positive; grows with every change in the cluster
  * @param entry the first entry if it was created, otherwise the entry before the change
  * @param user empty if the caller was anonymous
- * @param atMillis never less than that of the entry's version before
+ * @param atMillis by the clock of the member that took the change; see {@link HistoryRules}
  */
 public record ConfigVersion(
         long id, ConfigKey key, Change change, ConfigEntry entry, String user, String address, long atMillis) {
@@ -17,6 +17,11 @@ public record ConfigVersion(
         CREATED,
         UPDATED,
         DELETED
+    }
+
+    /** Returns the time that the change gave to its entry. Unlike {@link #atMillis}, that never falls. */
+    public long changedMillis() {
+        return Math.max(atMillis, entry.changedMillis());
     }
 
     /** Returns an equal version that holds these objects instead of its own. */

@@ -23,8 +23,11 @@ public final class FeatureLevel {
     /** Removals of configuration entries by compare-and-set. */
     public static final int CONDITIONAL_REMOVAL = 4;
 
+    /** {@link HistoryRules#LEVEL_5}: a share of the history for each namespace, and versions with their own time. */
+    public static final int HISTORY_SHARES = 5;
+
     /** The highest level that this server supports. */
-    public static final int SUPPORTED = CONDITIONAL_REMOVAL;
+    public static final int SUPPORTED = HISTORY_SHARES;
 
     private FeatureLevel() {}
 

@@ -444,7 +444,7 @@ public sealed interface PersistentCommand {
 
         @Override
         public int featureLevel() {
-            return FeatureLevel.HISTORY;
+            return stamp.rules().featureLevel();
         }
     }
 
@@ -459,7 +459,7 @@ public sealed interface PersistentCommand {
 
         @Override
         public int featureLevel() {
-            return FeatureLevel.HISTORY;
+            return stamp.rules().featureLevel();
         }
     }
 
@@ -475,7 +475,7 @@ public sealed interface PersistentCommand {
 
         @Override
         public int featureLevel() {
-            return FeatureLevel.CONDITIONAL_REMOVAL;
+            return Math.max(FeatureLevel.CONDITIONAL_REMOVAL, stamp.rules().featureLevel());
         }
     }
 
@@ -501,7 +501,7 @@ public sealed interface PersistentCommand {
 
         @Override
         public int featureLevel() {
-            return FeatureLevel.HISTORY;
+            return stamp.rules().featureLevel();
         }
     }
 
@@ -509,7 +509,7 @@ public sealed interface PersistentCommand {
     record RewindNamespace(String namespace, long toMillis, String token, Stamp stamp) implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
-            Rewind plan = Rewind.plan(editor.state(), namespace, toMillis);
+            Rewind plan = Rewind.plan(editor.state(), namespace, toMillis, stamp.atMillis(), stamp.rules());
             if (!plan.token().equals(token)) {
                 return editor.conflict();
             }
@@ -523,17 +523,24 @@ public sealed interface PersistentCommand {
 
         @Override
         public int featureLevel() {
-            return FeatureLevel.HISTORY;
+            return stamp.rules().featureLevel();
         }
     }
 
     /** Drops versions from before a time, except the last few of each entry, and those that exceed a size. */
-    record TrimHistory(long beforeMillis, long bytesMax) implements PersistentCommand {
+    record TrimHistory(long beforeMillis, long bytesMax, HistoryRules rules) implements PersistentCommand {
+
+        /** A trim as members below {@link FeatureLevel#HISTORY_SHARES} make it. */
+        public TrimHistory(long beforeMillis, long bytesMax) {
+            this(beforeMillis, bytesMax, HistoryRules.LEVEL_3);
+        }
+
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             PersistentState state = editor.state();
             return editor.setHistory(state.history()
-                    .trimmed(beforeMillis, bytesMax, state.configuration().size()));
+                    .trimmed(
+                            beforeMillis, bytesMax, rules, state.configuration().size()));
         }
 
         @Override
@@ -543,7 +550,7 @@ public sealed interface PersistentCommand {
 
         @Override
         public int featureLevel() {
-            return FeatureLevel.HISTORY;
+            return rules.featureLevel();
         }
     }
 

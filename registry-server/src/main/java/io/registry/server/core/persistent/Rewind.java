@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * derives the plan from its state, so the command holds only the token.
  *
  * @param steps in key order
- * @param incomplete the entries whose state at that time is no longer known, in key order; they stay as they are
+ * @param incomplete the entries whose state at that time is no longer known, or was dated by a wrong clock, in key order; they stay as they are
  * @param deletionsKnown false if an entry may have existed then, and have been deleted since without a trace
  * @param token changes whenever the plan or an entry in its steps does
  */
@@ -27,6 +27,9 @@ public record Rewind(
         List<ConfigKey> incomplete,
         boolean deletionsKnown,
         String token) {
+
+    /** So far may the clocks of members differ before a version counts as dated in the future. */
+    private static final long SKEW_MILLIS = 1_000;
 
     public enum Action {
         RESTORE,
@@ -61,7 +64,8 @@ public record Rewind(
     }
 
     /** Takes time in proportion to the namespace's entries and versions. */
-    public static Rewind plan(PersistentState state, String namespace, long atMillis) {
+    public static Rewind plan(
+            PersistentState state, String namespace, long atMillis, long nowMillis, HistoryRules rules) {
         String name = new ConfigKey(namespace, "", "").namespace();
         ConfigHistory history = state.history();
         Set<ConfigKey> keys =
@@ -71,10 +75,14 @@ public record Rewind(
         List<ConfigKey> incomplete = new ArrayList<>();
         for (ConfigKey key : keys) {
             ConfigEntry current = state.configuration().get(key);
-            ConfigVersion next = firstAfter(history.versions(key), atMillis);
+            List<ConfigVersion> versions = history.versions(key);
+            ConfigVersion next = firstAfter(versions, atMillis);
             ConfigEntry then =
                     next == null ? current : next.change() == ConfigVersion.Change.CREATED ? null : next.entry();
-            if (then != null && then.changedMillis() > atMillis) {
+            if (then != null && then.changedMillis() > atMillis
+                    || rules != HistoryRules.LEVEL_3
+                            && next != null
+                            && isMisdated(next, versions, atMillis, nowMillis)) {
                 incomplete.add(key);
             } else if (then == null ? current != null : current == null || !then.hasContentOf(current)) {
                 steps.add(new Step(key, current, then == null ? null : next));
@@ -98,6 +106,12 @@ public record Rewind(
             }
         }
         return first;
+    }
+
+    /** Returns whether a version that is dated after a time may have been made before it. */
+    private static boolean isMisdated(ConfigVersion version, List<ConfigVersion> all, long atMillis, long nowMillis) {
+        return version.atMillis() > nowMillis + SKEW_MILLIS
+                || all.stream().anyMatch(other -> other.id() > version.id() && other.atMillis() <= atMillis);
     }
 
     /** Stored commands hold the result, so it must never change. */

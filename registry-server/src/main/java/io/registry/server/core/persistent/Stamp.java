@@ -9,9 +9,15 @@ package io.registry.server.core.persistent;
  * @param versionsMax for each entry
  * @param bytesMax for the versions of all entries
  */
-public record Stamp(String user, String address, long atMillis, long writeId, int versionsMax, long bytesMax) {
+public record Stamp(
+        String user, String address, long atMillis, long writeId, int versionsMax, long bytesMax, HistoryRules rules) {
+
+    /** A stamp as members below {@link FeatureLevel#HISTORY_SHARES} make it. */
+    public Stamp(String user, String address, long atMillis, long writeId, int versionsMax, long bytesMax) {
+        this(user, address, atMillis, writeId, versionsMax, bytesMax, HistoryRules.LEVEL_3);
+    }
 
     public Stamp at(long otherMillis) {
-        return new Stamp(user, address, otherMillis, writeId, versionsMax, bytesMax);
+        return new Stamp(user, address, otherMillis, writeId, versionsMax, bytesMax, rules);
     }
 }

@@ -126,12 +126,13 @@ final class StateEditor {
         }
         // The clock of the member that made the change before may be ahead.
         ConfigVersion newest = state.history().newest(key);
+        boolean ownTime = stamp.rules() != HistoryRules.LEVEL_3;
         long at = Math.max(
                 stamp.atMillis(),
                 before != null
                         ? before.changedMillis()
                         : newest != null
-                                ? newest.atMillis()
+                                ? ownTime ? newest.changedMillis() : newest.atMillis()
                                 : state.history().marks().forgotten().getOrDefault(key.namespace(), 0L));
         ConfigEntry after = content == null ? null : content.sharingText(before).written(before, at, stamp.writeId());
         PersistentChange change = putConfig(key, after);
@@ -145,7 +146,7 @@ final class StateEditor {
                             newest == null ? key : newest.key(),
                             kind,
                             kept,
-                            at,
+                            ownTime ? stamp.atMillis() : at,
                             stamp,
                             state.configuration().size()));
         }

@@ -27,6 +27,8 @@ public final class ValueCodecs {
     private static final List<ConfigVersion.Change> CHANGES =
             List.of(ConfigVersion.Change.CREATED, ConfigVersion.Change.UPDATED, ConfigVersion.Change.DELETED);
 
+    private static final List<HistoryRules> RULES = List.of(HistoryRules.LEVEL_3, HistoryRules.LEVEL_5);
+
     private ValueCodecs() {}
 
     public static PersistentProto.ServiceKey toMessage(ServiceKey key) {
@@ -355,6 +357,7 @@ public final class ValueCodecs {
                 .setWriteId(stamp.writeId())
                 .setVersionsMax(stamp.versionsMax())
                 .setBytesMax(stamp.bytesMax())
+                .setRules(toMessage(stamp.rules()))
                 .build();
     }
 
@@ -365,7 +368,16 @@ public final class ValueCodecs {
                 stamp.getAtMillis(),
                 stamp.getWriteId(),
                 stamp.getVersionsMax(),
-                stamp.getBytesMax());
+                stamp.getBytesMax(),
+                rules(stamp.getRules()));
+    }
+
+    static int toMessage(HistoryRules rules) {
+        return RULES.indexOf(rules);
+    }
+
+    static HistoryRules rules(int number) {
+        return Messages.constant("rules of the history", RULES, number);
     }
 
     static PersistentProto.ConfigVersion toMessage(ConfigVersion version) {

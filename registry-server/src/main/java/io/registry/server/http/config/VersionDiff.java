@@ -37,7 +37,10 @@ record VersionDiff(
             case CREATED -> of(version, Side.ABSENT, held);
             case DELETED -> of(version, held, Side.ABSENT);
             case UPDATED ->
-                of(version, held, next != null && next.changedMillis() == version.atMillis() ? Side.of(next) : null);
+                of(
+                        version,
+                        held,
+                        next != null && next.changedMillis() == version.changedMillis() ? Side.of(next) : null);
         };
     }
 

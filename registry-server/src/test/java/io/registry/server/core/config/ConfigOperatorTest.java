@@ -155,7 +155,13 @@ class ConfigOperatorTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.CONDITIONS, FeatureLevel.HISTORY, FeatureLevel.CONDITIONAL_REMOVAL})
+    @ValueSource(
+            ints = {
+                FeatureLevel.CONDITIONS,
+                FeatureLevel.HISTORY,
+                FeatureLevel.CONDITIONAL_REMOVAL,
+                FeatureLevel.HISTORY_SHARES
+            })
     void aRemovalComparesAtEveryLevel(int level) {
         ConfigOperator member = operator(new LevelLog(level));
         await(member.publish(ALICE, KEY, text("one"), ""));
@@ -185,6 +191,21 @@ class ConfigOperatorTest {
         assertThat(history.versions(KEY))
                 .extracting(ConfigVersion::change)
                 .containsExactly(ConfigVersion.Change.DELETED, ConfigVersion.Change.CREATED);
+    }
+
+    @Test
+    void belowTheLevelOfSharesEveryChangeKeepsItsVersion() {
+        ConfigOperator mixed = operator(new LevelLog(FeatureLevel.CONDITIONAL_REMOVAL));
+        await(mixed.publish(ALICE, KEY, text("one"), ""));
+        long then = time.wallMillis();
+        time.advance(Duration.ofSeconds(1));
+
+        await(mixed.publish(ALICE, KEY, new ConfigOperator.Draft("two", null, "", null, "about", null), ""));
+        await(mixed.history().rewind(ALICE, "", then, null, false));
+        await(mixed.history().rollBack(ALICE, KEY, 3, null));
+        await(mixed.remove(ALICE, KEY, entry().md5()));
+
+        assertThat(history.versions(KEY)).hasSize(5);
     }
 
     private ConfigOperator operator(PersistentLog through) {

@@ -16,6 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ConfigHistoryTest {
 
@@ -23,11 +25,13 @@ class ConfigHistoryTest {
 
     private final PersistentStore store = new PersistentStore();
     private long now;
+    private HistoryRules rules = HistoryRules.LEVEL_5;
 
-    @Test
-    void randomChangesKeepTheVersionsAndRewindsOfANaiveModel() throws IOException {
+    @ParameterizedTest
+    @EnumSource(HistoryRules.class)
+    void randomChangesKeepTheVersionsAndRewindsOfANaiveModel(HistoryRules chosen) throws IOException {
         for (int seed = 0; seed < 40; seed++) {
-            Model model = new Model(seed);
+            Model model = new Model(seed, chosen);
             for (int step = 0; step < 150; step++) {
                 model.step();
             }
@@ -36,7 +40,99 @@ class ConfigHistoryTest {
     }
 
     @Test
-    void aHotOrHugeEntryPaysWithItsOwnVersions() {
+    void aFloodInOneNamespaceLeavesTheVersionsOfAnother() {
+        ConfigKey edited = new ConfigKey("prod", "G", "edited");
+        ConfigKey deleted = new ConfigKey("prod", "G", "deleted");
+        publish(deleted, "the only copy", 100_000);
+        store.apply(new PersistentCommand.DeleteConfig(deleted, stamp(100_000)));
+        for (int i = 0; i < 10; i++) {
+            publish(edited, i + "x".repeat(2_000), 100_000);
+        }
+
+        for (int i = 0; i < 900; i++) {
+            publish(new ConfigKey("dev", "G", "e" + i % 500), i + "x".repeat(1_000), 100_000);
+        }
+        store.apply(new PersistentCommand.TrimHistory(0, 99_000, rules));
+
+        assertThat(store.state().history().bytes()).isBetween(95_000L, 99_000L);
+        assertThat(store.state().history().versions(edited)).hasSize(10);
+        assertThat(store.state().history().versions(deleted)).hasSize(2);
+    }
+
+    @Test
+    void aNamespaceGainsItsShareOfAFullHistory() {
+        for (int i = 0; i < 300; i++) {
+            publish(new ConfigKey("dev", "G", "e" + i % 100), i + "x".repeat(1_000), 100_000);
+        }
+
+        for (int i = 0; i < 20; i++) {
+            publish("late", i + "x".repeat(1_000), 100_000);
+        }
+
+        assertThat(store.state().history().versions(key("late"))).hasSize(20);
+    }
+
+    @Test
+    void newEntriesDoNotPushOutTheEarlierTextsOfTheirNamespace() {
+        for (int i = 0; i < 10; i++) {
+            publish("edited", i + "x".repeat(2_000), 100_000);
+        }
+
+        for (int i = 0; i < 500; i++) {
+            publish("imported" + i, "x".repeat(1_000), 100_000);
+        }
+
+        assertThat(store.state().history().versions(key("edited"))).hasSize(10);
+        assertThat(store.state().history().versions(key("imported499"))).hasSize(1);
+    }
+
+    @Test
+    void aRewindDoesNotTrustAClockThatWasAhead() {
+        long day = 86_400_000;
+        publish("changed", "ancient", PLENTY);
+        publish("untouched", "one", PLENTY);
+        now += day;
+        for (String dataId : List.of("changed", "created", "left")) {
+            publish(dataId, "early", PLENTY);
+        }
+        now -= day;
+        publish("changed", "good", PLENTY);
+        publish("created", "good", PLENTY);
+        long good = now;
+        publish("changed", "bad", PLENTY);
+        publish("untouched", "two", PLENTY);
+
+        Rewind soon = plan(good);
+        assertThat(soon.incomplete()).containsExactly(key("changed"), key("created"), key("left"));
+        assertThat(soon.steps()).extracting(Rewind.Step::key).containsExactly(key("untouched"));
+        assertThat(store.state().history().versions(key("changed")).get(0).atMillis())
+                .isEqualTo(good + 1);
+        assertThat(Objects.requireNonNull(store.state().configuration().get(key("changed")))
+                        .changedMillis())
+                .isGreaterThan(day);
+
+        now += 2 * day;
+        assertThat(plan(good).incomplete()).containsExactly(key("changed"), key("created"));
+    }
+
+    @Test
+    void aSmallSkewCostsARewindOnlyTheTimeBetweenTheClocks() {
+        publish("a", "one", PLENTY);
+        now = 120;
+        publish("a", "two", PLENTY);
+        now = 100;
+        publish("a", "three", PLENTY);
+
+        assertThat(plan(50).isComplete()).isTrue();
+        assertThat(plan(50).steps()).hasSize(1);
+        assertThat(plan(110).incomplete()).containsExactly(key("a"));
+        assertThat(plan(130).isComplete()).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource(HistoryRules.class)
+    void aHotOrHugeEntryPaysWithItsOwnVersions(HistoryRules chosen) {
+        rules = chosen;
         for (int i = 0; i < 60; i++) {
             publish("quiet" + i % 20, "text " + i, 100_000);
         }
@@ -82,15 +178,15 @@ class ConfigHistoryTest {
         store.apply(new PersistentCommand.RemoveConfig(key("a")));
         publish("b", "two", PLENTY);
 
-        assertThat(Rewind.plan(store.state(), "", now - 1).isComplete()).isFalse();
-        assertThat(Rewind.plan(store.state(), "", now).isComplete()).isTrue();
+        assertThat(plan(now - 1).isComplete()).isFalse();
+        assertThat(plan(now).isComplete()).isTrue();
     }
 
     @Test
     void aRewindFailsWholeIfItsPlanHasChanged() {
         publish("a", "one", PLENTY);
         publish("a", "two", PLENTY);
-        String token = Rewind.plan(store.state(), "", 1).token();
+        String token = plan(1).token();
         publish("a", "three", PLENTY);
         PersistentState before = store.state();
 
@@ -137,12 +233,20 @@ class ConfigHistoryTest {
     }
 
     private void publish(String dataId, String text, long bytesMax) {
-        store.apply(new PersistentCommand.PublishConfig(key(dataId), edit(text), null, stamp(bytesMax)));
+        publish(key(dataId), text, bytesMax);
+    }
+
+    private void publish(ConfigKey key, String text, long bytesMax) {
+        store.apply(new PersistentCommand.PublishConfig(key, edit(text), null, stamp(bytesMax)));
+    }
+
+    private Rewind plan(long atMillis) {
+        return Rewind.plan(store.state(), "", atMillis, now, rules);
     }
 
     private Stamp stamp(long bytesMax) {
         now++;
-        return new Stamp("alice", "127.0.0.1", now, now, 30, bytesMax);
+        return new Stamp("alice", "127.0.0.1", now, now, 30, bytesMax, rules);
     }
 
     private static ConfigKey key(String dataId) {
@@ -160,7 +264,7 @@ class ConfigHistoryTest {
         return StateCodec.read(new ByteArrayInputStream(out.toByteArray()));
     }
 
-    /** Remembers every change, and finds what gives way by scanning. Its clock jumps back and forth. */
+    /** Remembers every change, and finds what gives way by scanning. Under the older rules, its clock jumps back and forth. */
     private static final class Model {
 
         private record Change(
@@ -184,10 +288,12 @@ class ConfigHistoryTest {
         private final List<Change> kept = new ArrayList<>();
         private final Map<ConfigKey, String> texts = new HashMap<>();
         private final int seed;
+        private final HistoryRules rules;
         private final Random random;
         private long clock = 100;
 
-        Model(int seed) {
+        Model(int seed, HistoryRules rules) {
+            this.rules = rules;
             this.seed = seed;
             this.random = new Random(seed);
         }
@@ -196,7 +302,13 @@ class ConfigHistoryTest {
             clock += 3;
             long bytesMax = seed % 2 == 0 ? PLENTY : 8_000 + random.nextInt(12_000);
             Stamp stamp = new Stamp(
-                    "", "", clock - random.nextInt(seed % 4 < 2 ? 1 : 20), clock, seed % 3 == 0 ? 1_000 : 5, bytesMax);
+                    "",
+                    "",
+                    clock - random.nextInt(seed % 4 < 2 || rules == HistoryRules.LEVEL_5 ? 1 : 20),
+                    clock,
+                    seed % 3 == 0 ? 1_000 : 5,
+                    bytesMax,
+                    rules);
             ConfigKey key = new ConfigKey(random.nextInt(4) == 0 ? "public2" : "", "G", "e" + random.nextInt(5));
             switch (random.nextInt(12)) {
                 case 0, 1 -> {
@@ -232,7 +344,7 @@ class ConfigHistoryTest {
             all.stream()
                     .filter(change -> change.at <= to)
                     .forEach(change -> then.compute(change.key, (key, old) -> change.after));
-            Rewind plan = Rewind.plan(real.state(), "", to);
+            Rewind plan = Rewind.plan(real.state(), "", to, stamp.atMillis(), rules);
             if (kept.size() == all.size() && !all.isEmpty() && to >= all.get(0).at) {
                 assertThat(plan.isComplete()).as("seed %s", seed).isTrue();
             }
@@ -255,13 +367,13 @@ class ConfigHistoryTest {
         }
 
         private void trim(long before, long bytesMax) {
-            real.apply(new PersistentCommand.TrimHistory(before, bytesMax));
+            real.apply(new PersistentCommand.TrimHistory(before, bytesMax, rules));
             for (Change change : List.copyOf(kept)) {
                 if (change.at < before && of(change.key).size() > 3) {
                     kept.remove(change);
                 }
             }
-            fit(bytesMax);
+            fit(bytesMax, null);
         }
 
         private void change(ConfigKey key, @Nullable String text, Stamp stamp) {
@@ -289,24 +401,52 @@ class ConfigHistoryTest {
             all.add(change);
             kept.add(change);
             while (of(key).size() > stamp.versionsMax()
-                    || bytes(kept) > stamp.bytesMax() && bytes(of(key)) > stamp.bytesMax() / 4) {
+                    || rules == HistoryRules.LEVEL_3
+                            && bytes(kept) > stamp.bytesMax()
+                            && bytes(of(key)) > stamp.bytesMax() / 4) {
                 kept.remove(of(key).get(0));
             }
-            fit(stamp.bytesMax());
+            fit(stamp.bytesMax(), key);
         }
 
-        private void fit(long bytesMax) {
+        private void fit(long bytesMax, @Nullable ConfigKey changed) {
             while (bytes(kept) > bytesMax) {
-                Change victim = kept.get(0);
-                long largest = bytesMax / Math.max(4, texts.size());
-                for (Change each : kept) {
-                    if (of(each.key).size() > 1 && bytes(of(each.key)) > largest) {
-                        largest = bytes(of(each.key));
-                        victim = each;
-                    }
-                }
-                kept.remove(victim);
+                kept.remove(
+                        rules == HistoryRules.LEVEL_3
+                                ? victim(kept, bytesMax / Math.max(4, texts.size()))
+                                : victimInLargestShare(changed));
             }
+        }
+
+        private Change victimInLargestShare(@Nullable ConfigKey changed) {
+            List<Change> share = List.of();
+            for (Change each : kept) {
+                List<Change> same = kept.stream()
+                        .filter(other -> other.key.namespace().equals(each.key.namespace())
+                                && isOnlyCreation(other) == isOnlyCreation(each))
+                        .toList();
+                share = bytes(same) > bytes(share) ? same : share;
+            }
+            List<Change> own =
+                    share.stream().filter(each -> each.key.equals(changed)).toList();
+            long entries = share.stream().map(Change::key).distinct().count();
+            return bytes(own) > bytes(share) / 4 ? own.get(0) : victim(share, bytes(share) / Math.max(4, entries));
+        }
+
+        private boolean isOnlyCreation(Change change) {
+            return change.before == null && of(change.key).size() == 1;
+        }
+
+        private Change victim(List<Change> among, long part) {
+            Change victim = among.get(0);
+            long largest = part;
+            for (Change each : among) {
+                if (of(each.key).size() > 1 && bytes(of(each.key)) > largest) {
+                    largest = bytes(of(each.key));
+                    victim = each;
+                }
+            }
+            return victim;
         }
 
         private void compare() {

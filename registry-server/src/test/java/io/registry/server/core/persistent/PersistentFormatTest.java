@@ -114,6 +114,26 @@ class PersistentFormatTest {
     }
 
     @Test
+    void theRulesOfLevelFiveKeepTheirBytesAndNeedTheirLevel() throws IOException {
+        Stamp stamp = new Stamp("alice", "127.0.1.3", 23, -24, 25, 26_000, HistoryRules.LEVEL_5);
+        for (PersistentCommand command : List.of(
+                new PersistentCommand.DeleteConfig(CONFIG, stamp),
+                new PersistentCommand.TrimHistory(29, 30, HistoryRules.LEVEL_5))) {
+            byte[] bytes = Golden.verified(
+                    "command." + command.getClass().getSimpleName() + ".level5", CommandCodec.encode(command));
+
+            assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(command);
+        }
+        RandomCommands random = new RandomCommands(5);
+        for (int i = 0; i < 1_000; i++) {
+            PersistentCommand command = random.next();
+            assertThat(command.featureLevel() == FeatureLevel.HISTORY_SHARES)
+                    .as("%s", command)
+                    .isEqualTo(command.toString().contains("rules=LEVEL_5"));
+        }
+    }
+
+    @Test
     void aSnapshotKeepsItsBytes() throws IOException {
         PersistentStore store = new PersistentStore();
         WRITES.forEach(store::apply);
@@ -139,7 +159,8 @@ class PersistentFormatTest {
 
         assertThat(StateCodec.read(new ByteArrayInputStream(bytes))).isEqualTo(store.state());
         assertThat(store.state().history().bytes() + " "
-                        + Rewind.plan(store.state(), "dev", 41).token())
+                        + Rewind.plan(store.state(), "dev", 41, 44, HistoryRules.LEVEL_3)
+                                .token())
                 .isEqualTo("986 b56048fb3dbb5acb4dfaea6e8657a321");
     }
 }

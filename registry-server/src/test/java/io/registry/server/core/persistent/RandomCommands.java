@@ -88,6 +88,8 @@ public final class RandomCommands {
             return SCOPES.get(random.nextInt(SCOPES.size()));
         } else if (type == ConfigVersion.Change.class) {
             return CHANGES.get(random.nextInt(CHANGES.size()));
+        } else if (type == HistoryRules.class) {
+            return random.nextBoolean() ? HistoryRules.LEVEL_3 : HistoryRules.LEVEL_5;
         } else if (type == Map.class) {
             Map<String, String> pairs = new LinkedHashMap<>();
             for (int i = random.nextInt(5); i > 0; i--) {
