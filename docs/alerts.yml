@@ -33,6 +33,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not follow the Raft log: its configuration and accounts may be out of date"
+      - alert: RegistryOtherCluster
+        expr: registry_problems{kind="other-cluster"} > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} meets a server of another cluster with the same name: clients may get different data"
       - alert: RegistryBackup
         expr: registry_problems{kind="backup"} > 0
         for: 5m

@@ -8,6 +8,7 @@ export default {
   'problem.changes-refused': 'Persistent writes fail',
   'problem.state-stale': 'Persistent state is stale',
   'problem.backup': 'Scheduled backups fail',
+  'problem.other-cluster': 'Server of another cluster',
   'problem.member-down': 'Member down',
   'problem.member-older': 'Member on an older version',
   'problem.members-differ': 'Members differ',
@@ -77,6 +78,11 @@ export default {
   'text.behind-leader':
     '{subject} does not catch up with the leader, so it sends its clients away. Its configuration, accounts and persistent instances may be {seconds} s old.',
   'advice.behind-leader': 'Look at its disk, its log, and the way from the leader to its Raft port.',
+  'text.superseded': 'Another cluster has taken the place of that of {subject}, so it sends its clients away.',
+  'advice.superseded': 'Stop it. With an empty data directory it can join the other cluster.',
+  'text.other-cluster':
+    '{subject} belongs to another cluster of the same name, and is refused. Clients that call both may get different data.',
+  'advice.other-cluster': 'Stop the one whose data is outdated. With an empty data directory it can join again.',
   'text.no-leader':
     '{subject} reaches no leader. Its configuration, accounts and persistent instances may be {seconds} s old.',
   'advice.no-leader': 'Bring back a majority of the members, and the ways between their Raft ports.',

@@ -7,6 +7,7 @@ export default {
   'problem.changes-refused': '持久化写入失败',
   'problem.state-stale': '持久化数据滞后',
   'problem.backup': '定时备份失败',
+  'problem.other-cluster': '发现其他集群的节点',
   'problem.member-down': '节点不可达',
   'problem.member-older': '节点版本较旧',
   'problem.members-differ': '节点数据不一致',
@@ -74,6 +75,10 @@ export default {
   'text.behind-leader':
     '{subject} 跟不上 Leader，已让客户端改连其他节点。其配置、账号和持久化实例可能滞后 {seconds} 秒。',
   'advice.behind-leader': '请检查其磁盘、日志，以及 Leader 到其 Raft 端口的网络。',
+  'text.superseded': '{subject} 所属的集群已被另一个集群取代，已让客户端改连其他节点。',
+  'advice.superseded': '请停止该节点。清空数据目录后，它可以加入另一个集群。',
+  'text.other-cluster': '{subject} 属于另一个同名集群，已被拒绝。同时访问两者的客户端可能得到不同的数据。',
+  'advice.other-cluster': '请停止数据已过时的一方。清空数据目录后，它可以重新加入。',
   'text.no-leader': '{subject} 连接不到 Leader，其配置、账号和持久化实例可能滞后 {seconds} 秒。',
   'advice.no-leader': '请恢复多数节点及其 Raft 端口之间的网络。',
   'text.backup-late': '{subject} 的定时备份未按时完成：{cause}。',

@@ -20,6 +20,7 @@ import io.registry.server.diagnostics.ProblemWatch;
 import io.registry.server.diagnostics.RisingCounter;
 import io.registry.server.diagnostics.Shortages;
 import io.registry.server.diagnostics.StorageProblems;
+import io.registry.server.diagnostics.StrangerProblems;
 import io.registry.server.diagnostics.SubscriberProblems;
 import io.registry.server.http.admin.NodeInfo;
 import io.registry.server.raft.RaftLog;
@@ -89,6 +90,7 @@ final class ProblemSources {
                 new NodeProblems(address, local.readiness(), local.switches()),
                 new StorageProblems(address, local.readiness(), () -> backups == null ? null : backups.problem()),
                 new MemberProblems(core.distro()::status, membership, clock),
+                new StrangerProblems(log::strangers),
                 new LossProblems(local.protection()),
                 new Shortages(address, capacity.resources, clock),
                 errors,

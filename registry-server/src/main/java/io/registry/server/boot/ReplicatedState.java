@@ -89,6 +89,7 @@ final class ReplicatedState {
         Consumer<PersistentChange> index = local.services()::changed;
         raft = new RaftLog(
                 properties.raftConfig(identity.id(), tls.raft()),
+                identity,
                 loop,
                 clock::nanos,
                 local.store(),

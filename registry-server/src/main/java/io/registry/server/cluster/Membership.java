@@ -25,6 +25,11 @@ public interface Membership {
 
     NodeId self();
 
+    /** Returns the cluster's random id; empty on a standalone node, and until this node has read it from the log. */
+    default String clusterId() {
+        return "";
+    }
+
     /**
      * Returns all members, ordered by id. All of them vote. A standalone node is the only member. The list is empty
      * until this node knows a cluster, and lacks this node before it joins and after its removal.

@@ -111,6 +111,7 @@ public record Problem(
         NOT_SERVING("not-serving"),
         CHANGES_REFUSED("changes-refused"),
         STATE_STALE("state-stale"),
+        OTHER_CLUSTER("other-cluster"),
         MEMBER_DOWN("member-down"),
         MEMBER_OLDER("member-older"),
         MEMBERS_DIFFER("members-differ"),

@@ -32,7 +32,16 @@ public final class StorageProblems implements ProblemSource {
         Staleness staleness = readiness.staleness();
         String age = "Its configuration, accounts and persistent instances may be "
                 + staleness.age().toSeconds() + " s old.";
-        if (staleness.isBehind()) {
+        if (staleness.state() == Staleness.State.SUPERSEDED) {
+            found.accept(new Problem(
+                            Kind.STATE_STALE,
+                            Severity.CRITICAL,
+                            address,
+                            "Another cluster has taken the place of this member's, so it sends its clients away.",
+                            "Stop it. With an empty data directory it can join the other cluster.",
+                            0)
+                    .because("superseded"));
+        } else if (staleness.isBehind()) {
             found.accept(new Problem(
                             Kind.STATE_STALE,
                             Severity.CRITICAL,

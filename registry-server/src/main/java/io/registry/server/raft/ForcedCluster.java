@@ -30,8 +30,8 @@ import org.apache.ratis.util.SizeInBytes;
  * Makes a stopped member the only one of its cluster, after a majority was lost. Its whole log becomes one snapshot,
  * including entries that it does not know to be committed: the lost members may have acknowledged them.
  *
- * <p>Lost members must do no harm if they return. The survivor therefore takes a new id, for which they have no entries,
- * and its log continues far beyond theirs, so that their member lists count as older.
+ * <p>Lost members must do no harm if they return. The survivor and its cluster therefore take new ids, which makes them
+ * strangers. Its log continues far beyond theirs, so that those of a version without cluster ids take its list as newer.
  *
  * <p><b>Threading</b>: one thread, which holds the lock of the data directory.
  */
@@ -170,6 +170,8 @@ public final class ForcedCluster {
     public void force(NodeId newId) throws IOException {
         ClusterMember only = new ClusterMember(newId, self.http(), self.cluster(), self.raft());
         TermIndex at = TermIndex.valueOf(last.getTerm(), last.getIndex() + INDEX_GAP);
+        String clusterId = ClusterIdentity.newId();
+        store.apply(ClusterIdentity.commit(clusterId));
         snapshots.write(store.state(), at);
         for (Path segment : segments) {
             Files.delete(segment);
@@ -181,6 +183,6 @@ public final class ForcedCluster {
                         .addPeers(RaftMember.peer(only).getRaftPeerProto()))
                 .build();
         AtomicFile.write(root.resolve("current").resolve("raft-meta.conf"), configuration.toByteArray());
-        membersFile.write(new Known(at.getIndex(), List.of(only), false));
+        membersFile.write(new Known(at.getIndex(), List.of(only), false, clusterId));
     }
 }

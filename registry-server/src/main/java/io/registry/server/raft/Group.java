@@ -2,18 +2,22 @@ package io.registry.server.raft;
 
 import io.registry.server.cluster.ClusterMember;
 import io.registry.server.core.persistent.FeatureLevel;
+import io.registry.server.raft.GroupMembership.Known;
 import io.registry.server.raft.PeerMessages.Hello;
 import io.registry.server.raft.PeerMessages.Outcome;
 import io.registry.server.raft.PeerMessages.Status;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +41,7 @@ final class Group implements Closeable {
     /** Includes the time that a joining member needs to catch up. */
     private static final int CHANGE_MILLIS = 40_000;
 
+    final Strangers strangers;
     final PeerClients clients;
 
     private final ClusterMember self;
@@ -46,12 +51,13 @@ final class Group implements Closeable {
     private volatile List<String> wanted = List.of();
     private volatile String waitingFor = "";
 
-    Group(RaftConfig config, GroupConfig group, GroupMembership membership) {
+    Group(RaftConfig config, GroupConfig group, GroupMembership membership, LongSupplier nanos) {
         this.self = config.self();
         this.cluster = config.cluster();
         this.group = group;
         this.membership = membership;
-        this.clients = new PeerClients(group.secret(), group.tls());
+        this.strangers = new Strangers(self, membership::known, nanos);
+        this.clients = new PeerClients(group.secret(), group.tls(), strangers);
     }
 
     /** Returns the addresses with which this node would form a group. Thread-safe. */
@@ -85,6 +91,7 @@ final class Group implements Closeable {
         }
         wanted = new ArrayList<>(new TreeSet<>(group.lookup().addresses()));
         List<ClusterMember> blank = new ArrayList<>();
+        List<Hello> members = new ArrayList<>();
         List<String> unreachable = new ArrayList<>();
         for (String http : wanted) {
             if (http.equals(self.http())) {
@@ -94,14 +101,19 @@ final class Group implements Closeable {
             try {
                 Hello hello = hello(raftAddress(http));
                 if (hello.isMember()) {
-                    membership.learn(hello.known().index(), hello.known().members());
-                    return Optional.of(membership.members());
+                    members.add(hello);
+                } else {
+                    check(hello, blank);
+                    blank.add(hello.self());
                 }
-                check(hello, blank);
-                blank.add(hello.self());
             } catch (IOException e) {
                 unreachable.add(http + " (" + e.getMessage() + ")");
             }
+        }
+        if (!members.isEmpty()) {
+            Known found = mostCommon(members);
+            membership.learn(found.index(), found.members());
+            return Optional.of(membership.members());
         }
         String obstacle = obstacle(unreachable);
         if (obstacle.isEmpty()) {
@@ -114,6 +126,15 @@ final class Group implements Closeable {
             LOG.info("the group is not formed yet; waiting for {}", obstacle);
         }
         return Optional.empty();
+    }
+
+    /** Returns the list that has most of the answering members: one of them may be left over from an earlier cluster. */
+    private static Known mostCommon(List<Hello> members) {
+        return Collections.max(
+                members.stream().map(Hello::known).toList(),
+                Comparator.comparingLong(list -> members.stream()
+                        .filter(member -> list.has(member.self().id()))
+                        .count()));
     }
 
     private void check(Hello hello, List<ClusterMember> others) throws IOException {
@@ -151,23 +172,28 @@ final class Group implements Closeable {
     /**
      * Fetches the member list from all known addresses. The request also announces this node's addresses.
      *
-     * @return false if every address answered and none is a member, so that the known cluster no longer exists
+     * @return false if the known cluster seems to exist no longer: every address answered and none is a member, or more
+     *     belong to another cluster than to this one
      */
     boolean fetchMembers() {
-        boolean mayExist = false;
+        int members = 0;
+        int others = 0;
+        boolean allAnswered = true;
         for (String address : addresses()) {
             try {
                 Hello hello = hello(address);
                 if (hello.isMember()) {
-                    mayExist = true;
+                    members++;
                     membership.learn(hello.known().index(), hello.known().members());
                 }
+            } catch (PeerClient.Stranger e) {
+                others++;
             } catch (IOException e) {
-                mayExist = true;
+                allAnswered = false;
                 LOG.debug("no answer from {}", address, e);
             }
         }
-        return mayExist;
+        return (members > 0 || !allAnswered) && members >= others;
     }
 
     /** Asks each member in turn to admit this node or update its addresses; returns whether the leader did. */

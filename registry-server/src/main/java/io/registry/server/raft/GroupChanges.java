@@ -176,6 +176,9 @@ final class GroupChanges {
         Hello hello;
         try {
             hello = group.hello(raft);
+        } catch (PeerClient.Stranger e) {
+            throw illegal("address: " + http + ", which belongs to another cluster (expected: a node with an empty"
+                    + " data directory)");
         } catch (IOException e) {
             throw illegal(
                     "address: " + http + ", which does not answer on its Raft port " + raft + ": " + e.getMessage()

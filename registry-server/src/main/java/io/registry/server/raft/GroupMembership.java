@@ -27,10 +27,16 @@ final class GroupMembership implements Membership {
      *
      * @param index the Raft log index that committed it; 0 for the initial list
      * @param left whether this node has been removed
+     * @param clusterId see {@link Membership#clusterId}
      */
-    record Known(long index, List<ClusterMember> members, boolean left) {
+    record Known(long index, List<ClusterMember> members, boolean left, String clusterId) {
 
         static final Known NOTHING = new Known(-1, List.of(), false);
+
+        /** A list whose cluster has no known id. */
+        Known(long index, List<ClusterMember> members, boolean left) {
+            this(index, members, left, "");
+        }
 
         Known {
             members = members.stream()
@@ -80,9 +86,9 @@ final class GroupMembership implements Membership {
                 return;
             }
             Known before = known;
-            Known updated = new Known(index, members, false);
+            Known updated = new Known(index, members, false, before.clusterId());
             if (!updated.has(self) && (before.left() || before.has(self))) {
-                updated = new Known(index, members, true);
+                updated = new Known(index, members, true, before.clusterId());
             }
             known = updated;
             List<ClusterMember> all = updated.members();
@@ -105,6 +111,21 @@ final class GroupMembership implements Membership {
             learn(index, members);
         } catch (IOException e) {
             LOG.warn("the list of members was not written: file={} cause={}", file, e.toString());
+        }
+    }
+
+    /** Adopts the cluster's id, unless this node has one. It takes effect only once it is stored. */
+    void identify(String clusterId) throws IOException {
+        lock.lock();
+        try {
+            if (file != null && known.clusterId().isEmpty()) {
+                Known identified = new Known(known.index(), known.members(), known.left(), clusterId);
+                file.write(identified);
+                known = identified;
+                LOG.info("the cluster has an id: id={}", clusterId);
+            }
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -135,6 +156,11 @@ final class GroupMembership implements Membership {
     @Override
     public NodeId self() {
         return self;
+    }
+
+    @Override
+    public String clusterId() {
+        return known.clusterId();
     }
 
     @Override

@@ -9,8 +9,6 @@ import java.nio.file.Files;
 import java.util.concurrent.ExecutorService;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The components that a cluster member needs in addition to its Raft log. */
 record GroupParts(
@@ -18,14 +16,13 @@ record GroupParts(
         Forwarding forwarding,
         CatchUp catchUp,
         LevelAgreement levels,
+        ClusterIdentity identity,
         Joining joining,
         GroupChanges asLeader,
         ClusterChanges changes,
         PeerServer port,
         InetSocketAddress listen)
         implements Closeable {
-
-    private static final Logger LOG = LoggerFactory.getLogger(GroupParts.class);
 
     /** Returns null for a standalone node. Does not open the port. */
     static <L extends Forwarding.Log & CatchUp.Log> @Nullable GroupParts of(
@@ -41,7 +38,7 @@ record GroupParts(
         if (groupConfig == null) {
             return null;
         }
-        Group group = new Group(config, groupConfig, membership);
+        Group group = new Group(config, groupConfig, membership, nanos);
         Forwarding forwarding = new Forwarding(group, log, loop, threads);
         CatchUp catchUp = new CatchUp(log, group, membership, loop, threads, nanos);
         LevelAgreement levels = new LevelAgreement(group, membership, admission.store(), catchUp, forwarding, threads);
@@ -52,12 +49,14 @@ record GroupParts(
                 forwarding,
                 catchUp,
                 levels,
+                new ClusterIdentity(membership, admission.store()),
                 new Joining(config.self(), group, membership, changes),
                 changes,
                 new ForwardedChanges(group, changes, local::member, loop, threads),
                 new PeerServer(
                         groupConfig.secret(),
                         groupConfig.tls(),
+                        group.strangers,
                         new GroupRequestHandler(config.self(), group, membership, changes, admission, local::member),
                         threads),
                 groupConfig.listen());
@@ -74,9 +73,6 @@ record GroupParts(
         if (config.group() != null && !formed && log) {
             throw new UnusableLogException("registry.cluster.members: set, and " + config.directory()
                     + " belongs to a standalone node (expected: another registry.data-dir)");
-        }
-        if (formed && !log) {
-            LOG.warn("no log yet, although the group is known: directory={}", config.directory());
         }
     }
 

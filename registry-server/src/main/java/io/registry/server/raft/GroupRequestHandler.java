@@ -35,6 +35,9 @@ final class GroupRequestHandler implements PeerServer.Handler {
     /** The timeout for a whole batch of entries; the caller does not wait longer. */
     private static final int PROPOSE_MILLIS = 3_000;
 
+    /** Servers that support a higher level introduce themselves. */
+    private static final int LAST_ANONYMOUS_LEVEL = FeatureLevel.CONDITIONAL_REMOVAL;
+
     private final ClusterMember self;
     private final Group group;
     private final GroupMembership membership;
@@ -113,6 +116,22 @@ final class GroupRequestHandler implements PeerServer.Handler {
                         List.of(changes.outcome(open, kind, new String(request, StandardCharsets.UTF_8))));
             default -> throw new IOException("request type: " + kind + " (expected: one that this member knows)");
         };
+    }
+
+    /**
+     * Once all members have been upgraded, an older caller may be a host that returned with the disk of an earlier cluster.
+     * A downgraded member is served again when the level has fallen. The requests of Ratis name their addressee, and a
+     * node that asks to join is called back.
+     */
+    @Override
+    public void checkAnonymous(int kind) throws IOException {
+        boolean needsMember = kind == PeerMessages.COMMIT_INDEX
+                || kind == PeerMessages.PROPOSE
+                || kind == PeerMessages.ADD
+                || kind == PeerMessages.REMOVE;
+        if (needsMember && FeatureLevel.of(admission.store().state()) > LAST_ANONYMOUS_LEVEL) {
+            throw new IOException("caller: a server without cluster ids (expected: the version of this cluster)");
+        }
     }
 
     /** Ratis would answer for whichever member had this address before, and its log would follow that member's leader. */

@@ -20,7 +20,7 @@ final class Joining {
         MEMBER,
         /** The node has been removed. */
         LEFT,
-        /** The node never joined the cluster that it knows, and no member of that cluster is left. */
+        /** The node never joined the cluster that it knows, which has ended or been replaced. */
         STRANDED,
         /** Ratis has closed itself, although the node is not known to have been removed. */
         CLOSED

@@ -8,6 +8,11 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +27,9 @@ import org.slf4j.LoggerFactory;
 final class LogFiles {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
+
+    /** Both groups hold the index of the first entry. */
+    private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_(?<open>\\d+)|(?<closed>\\d+)-\\d+)");
 
     private static final byte[] MAGIC = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
 
@@ -41,32 +49,52 @@ final class LogFiles {
         this.directory = directory;
     }
 
-    /** Throws {@link UnusableLogException} if a segment is corrupt. */
-    void check() throws IOException {
+    /**
+     * Throws {@link UnusableLogException} if a segment is corrupt.
+     *
+     * @return the index of each segment's last entry, by that of its first
+     */
+    NavigableMap<Long, Long> check() throws IOException {
+        NavigableMap<Long, Long> segments = new TreeMap<>();
         if (!Files.isDirectory(directory)) {
-            return;
+            return segments;
         }
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "log_*")) {
             for (Path file : files) {
-                String name = file.getFileName().toString();
-                if (name.matches("log_inprogress_\\d+")) {
-                    checkOpen(file);
-                } else if (name.matches("log_\\d+-\\d+")) {
-                    checkClosed(file);
+                Matcher name = SEGMENT.matcher(file.getFileName().toString());
+                if (name.matches()) {
+                    Scan scan = new Scan(Files.readAllBytes(file));
+                    boolean open = name.group("open") != null;
+                    if (open) {
+                        checkOpen(file, scan);
+                    } else {
+                        checkClosed(file, scan);
+                    }
+                    segments.merge(Long.parseLong(name.group(open ? "open" : "closed")), scan.lastIndex, Math::max);
                 }
             }
         }
+        return segments;
     }
 
-    private static void checkClosed(Path file) throws IOException {
-        Scan scan = new Scan(Files.readAllBytes(file));
+    /** Returns the last index that the result of {@link #check} reaches without a gap, after that of a snapshot. */
+    static long lastIndex(long snapshot, NavigableMap<Long, Long> segments) {
+        long last = snapshot;
+        for (Map.Entry<Long, Long> segment : segments.entrySet()) {
+            if (segment.getKey() <= last + 1) {
+                last = Math.max(last, segment.getValue());
+            }
+        }
+        return last;
+    }
+
+    private static void checkClosed(Path file, Scan scan) throws IOException {
         if (scan.end() < scan.used()) {
             throw damaged(file, scan.end());
         }
     }
 
-    private static void checkOpen(Path file) throws IOException {
-        Scan scan = new Scan(Files.readAllBytes(file));
+    private static void checkOpen(Path file, Scan scan) throws IOException {
         int end = scan.end();
         if (end >= scan.used()) {
             return;
@@ -88,8 +116,7 @@ final class LogFiles {
 
     private static UnusableLogException damaged(Path file, int offset) {
         return new UnusableLogException("the log is damaged: " + file + " at offset " + offset
-                + " (expected: a whole entry; restore the data directory from a backup, or, in a cluster, let this"
-                + " member join again without it)");
+                + " (expected: a whole entry; " + UnusableLogException.REMEDY + ")");
     }
 
     private static final class Scan {

@@ -15,14 +15,14 @@ import java.util.Properties;
 import java.util.TreeSet;
 
 /**
- * Stores the last committed member list. The file is outside the Raft log directory, so that a member that loses its
- * log does not act as a new node.
+ * Stores the cluster's id and the last committed member list, which a node needs before its log is open.
  *
  * <p><b>Threading</b>: one thread at a time.
  */
 final class MembersFile {
 
     private static final String PREFIX = "member.";
+    private static final String CLUSTER = "cluster";
     private static final String INDEX = "index";
     private static final String LEFT = "left";
 
@@ -47,7 +47,11 @@ final class MembersFile {
                         .toList();
         String index = properties.getProperty(INDEX, "0");
         try {
-            return new Known(Long.parseLong(index), members, Boolean.parseBoolean(properties.getProperty(LEFT)));
+            return new Known(
+                    Long.parseLong(index),
+                    members,
+                    Boolean.parseBoolean(properties.getProperty(LEFT)),
+                    properties.getProperty(CLUSTER, ""));
         } catch (NumberFormatException e) {
             throw new UnusableLogException(file + ": " + INDEX + "=" + index + " (expected: a whole number)");
         }
@@ -66,6 +70,9 @@ final class MembersFile {
                 .append('=')
                 .append(known.index())
                 .append('\n');
+        if (!known.clusterId().isEmpty()) {
+            text.append(CLUSTER).append('=').append(known.clusterId()).append('\n');
+        }
         if (known.left()) {
             text.append("# This node is not a member any more.\n").append(LEFT).append("=true\n");
         }

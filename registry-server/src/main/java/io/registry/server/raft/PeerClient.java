@@ -11,7 +11,8 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client for one member's Raft port. Each request has exclusive use of a pooled connection.
+ * A client for one member's Raft port. Each request has exclusive use of a pooled connection, on which both sides
+ * have introduced themselves. No request is sent to a node of another cluster.
  *
  * <p><b>Threading</b>: thread-safe; calls block.
  */
@@ -27,27 +28,50 @@ final class PeerClient implements Closeable {
         }
     }
 
-    /** The request was not sent, so a retry is safe. */
-    static final class Unreached extends IOException {
+    /** The request was not sent or not looked at, so a retry is safe. */
+    static class Unreached extends IOException {
 
         private static final long serialVersionUID = 1L;
 
         Unreached(IOException cause) {
             super(cause.getMessage() == null ? cause.toString() : cause.getMessage(), cause);
         }
+
+        private Unreached(String message) {
+            super(message);
+        }
     }
+
+    /** The node at the address belongs to another cluster. */
+    static final class Stranger extends Unreached {
+
+        private static final long serialVersionUID = 1L;
+
+        private Stranger() {
+            super("it belongs to another cluster");
+        }
+    }
+
+    /**
+     * A connection.
+     *
+     * @param introduced what this node has said of itself, if the callee was no stranger then
+     */
+    private record Connection(PeerSocket socket, @Nullable Introduction introduced) {}
 
     private final InetSocketAddress address;
     private final PeerSecret secret;
     private final @Nullable SocketTls tls;
-    private final ConcurrentLinkedDeque<PeerSocket> idle = new ConcurrentLinkedDeque<>();
+    private final Strangers strangers;
+    private final ConcurrentLinkedDeque<Connection> idle = new ConcurrentLinkedDeque<>();
     private volatile boolean closed;
 
     /** Connects lazily. {@code tls} is null for plain text. */
-    PeerClient(InetSocketAddress address, PeerSecret secret, @Nullable SocketTls tls) {
+    PeerClient(InetSocketAddress address, PeerSecret secret, @Nullable SocketTls tls, Strangers strangers) {
         this.address = address;
         this.secret = secret;
         this.tls = tls;
+        this.strangers = strangers;
     }
 
     /**
@@ -57,17 +81,17 @@ final class PeerClient implements Closeable {
      * @param millis the response timeout
      */
     byte[] call(int kind, byte[] request, int millis) throws IOException {
-        PeerSocket pooled = idle.pollFirst();
+        Connection pooled = idle.pollFirst();
         if (pooled != null) {
             try {
-                return exchange(pooled, kind, request, millis);
-            } catch (SocketTimeoutException | Refused e) {
+                return exchange(introduced(pooled, millis), kind, request, millis);
+            } catch (SocketTimeoutException | Refused | Stranger e) {
                 throw e;
             } catch (IOException e) {
                 // The member closed the idle connection; retry on a new one.
             }
         }
-        return exchange(connect(), kind, request, millis);
+        return exchange(connect(millis), kind, request, millis);
     }
 
     /**
@@ -76,53 +100,106 @@ final class PeerClient implements Closeable {
      * @throws Unreached if the request was not sent
      */
     byte[] callOnce(int kind, byte[] request, int millis) throws IOException {
-        PeerSocket socket = idle.pollFirst();
-        if (socket != null) {
+        Connection connection = idle.pollFirst();
+        if (connection != null) {
             try {
-                socket.send(new PeerSocket.Frame(PeerServer.PROBE, new byte[0]));
-                socket.receive(millis);
+                var unused = roundTrip(connection.socket, PeerServer.PROBE, new byte[0], millis);
+                connection = introduced(connection, millis);
+            } catch (Stranger e) {
+                throw e;
             } catch (IOException e) {
-                socket.close();
-                socket = null;
+                connection = null;
             }
         }
-        return exchange(socket == null ? connect() : socket, kind, request, millis);
+        return exchange(connection == null ? connect(millis) : connection, kind, request, millis);
     }
 
-    private PeerSocket connect() throws Unreached {
+    private Connection connect(int millis) throws Unreached {
         try {
-            return PeerSocket.connect(address, secret, tls);
+            return introduced(new Connection(PeerSocket.connect(address, secret, tls), null), millis);
+        } catch (Stranger e) {
+            throw e;
         } catch (IOException e) {
             throw new Unreached(e);
         }
     }
 
-    private byte[] exchange(PeerSocket socket, int kind, byte[] request, int millis) throws IOException {
-        PeerSocket.@Nullable Frame response = null;
-        try {
-            socket.send(new PeerSocket.Frame(kind, request));
-            response = socket.receive(millis);
-        } finally {
-            if (response == null || closed) {
-                socket.close();
-            } else {
-                idle.addFirst(socket);
-                if (closed) {
-                    close();
-                }
-            }
+    /** Makes sure that the callee knows which cluster this node belongs to now. After a failure the connection is gone. */
+    private Connection introduced(Connection connection, int millis) throws IOException {
+        Introduction own = strangers.own();
+        if (own.equals(connection.introduced)) {
+            return connection;
         }
+        PeerSocket socket = connection.socket;
+        Introduction callee;
+        try {
+            PeerSocket.Frame response = roundTrip(socket, PeerMessages.INTRODUCE, PeerMessages.encode(own), millis);
+            callee = response.kind() == PeerServer.REFUSED
+                    ? olderMember(socket, millis)
+                    : PeerMessages.introduction(response.content());
+        } catch (IOException e) {
+            socket.close();
+            throw e;
+        }
+        if (strangers.recognize(callee)) {
+            release(new Connection(socket, null));
+            throw new Stranger();
+        }
+        return new Connection(socket, own);
+    }
+
+    /** An older member knows no introductions and checks no caller, but it names its members. */
+    private Introduction olderMember(PeerSocket socket, int millis) throws IOException {
+        PeerSocket.Frame response =
+                roundTrip(socket, PeerMessages.HELLO, PeerMessages.encode(strangers.self()), millis);
+        if (response.kind() == PeerServer.REFUSED) {
+            throw new IOException(new String(response.content(), StandardCharsets.UTF_8));
+        }
+        PeerMessages.Hello hello = PeerMessages.hello(response.content());
+        return Introduction.of(hello.self(), hello.known());
+    }
+
+    private byte[] exchange(Connection connection, int kind, byte[] request, int millis) throws IOException {
+        PeerSocket.Frame response = roundTrip(connection.socket, kind, request, millis);
+        if (response.kind() == PeerServer.STRANGER) {
+            // The callee has joined another cluster since the introduction, which the next call repeats.
+            release(new Connection(connection.socket, null));
+            throw new Stranger();
+        }
+        release(connection);
         if (response.kind() == PeerServer.REFUSED) {
             throw new Refused(new String(response.content(), StandardCharsets.UTF_8));
         }
         return response.content();
     }
 
+    /** Closes the socket if it fails. */
+    private static PeerSocket.Frame roundTrip(PeerSocket socket, int kind, byte[] request, int millis)
+            throws IOException {
+        PeerSocket.@Nullable Frame response = null;
+        try {
+            socket.send(new PeerSocket.Frame(kind, request));
+            response = socket.receive(millis);
+            return response;
+        } finally {
+            if (response == null) {
+                socket.close();
+            }
+        }
+    }
+
+    private void release(Connection connection) throws IOException {
+        idle.addFirst(connection);
+        if (closed) {
+            close();
+        }
+    }
+
     @Override
     public void close() throws IOException {
         closed = true;
-        for (PeerSocket socket = idle.poll(); socket != null; socket = idle.poll()) {
-            socket.close();
+        for (Connection connection = idle.poll(); connection != null; connection = idle.poll()) {
+            connection.socket.close();
         }
     }
 }

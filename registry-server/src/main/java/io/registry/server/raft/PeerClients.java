@@ -19,16 +19,18 @@ final class PeerClients implements Closeable {
 
     private final PeerSecret secret;
     private final @Nullable SocketTls tls;
+    private final Strangers strangers;
     private final Map<String, PeerClient> byAddress = new ConcurrentHashMap<>();
 
-    PeerClients(PeerSecret secret, @Nullable SocketTls tls) {
+    PeerClients(PeerSecret secret, @Nullable SocketTls tls, Strangers strangers) {
         this.secret = secret;
         this.tls = tls;
+        this.strangers = strangers;
     }
 
     /** Returns the client to {@code host:port}. */
     PeerClient to(String address) {
-        return byAddress.computeIfAbsent(address, each -> new PeerClient(socketAddress(each), secret, tls));
+        return byAddress.computeIfAbsent(address, each -> new PeerClient(socketAddress(each), secret, tls, strangers));
     }
 
     static InetSocketAddress socketAddress(String address) {

@@ -50,6 +50,9 @@ final class PeerMessages {
     /** Requests a node's {@link Status}. */
     static final int STATUS = 11;
 
+    /** Exchanges {@link Introduction}s. Begins each connection, and is repeated when the caller's has changed. */
+    static final int INTRODUCE = 12;
+
     /**
      * The response to {@link #STATUS}.
      *
@@ -138,6 +141,27 @@ final class PeerMessages {
     static Status status(byte[] bytes) throws IOException {
         PeerProto.Status status = PeerProto.Status.parseFrom(bytes);
         return new Status(status.getFeatureLevel(), status.getHasRoom());
+    }
+
+    static byte[] encode(Introduction node) {
+        return PeerProto.Introduction.newBuilder()
+                .setHttp(node.http())
+                .setClusterId(node.clusterId())
+                .addAllMember(node.members().stream().map(NodeId::value).toList())
+                .build()
+                .toByteArray();
+    }
+
+    /** Skips unknown fields, like {@link #status}. */
+    static Introduction introduction(byte[] bytes) throws IOException {
+        PeerProto.Introduction node = PeerProto.Introduction.parseFrom(bytes);
+        if (node.getMemberList().contains("")) {
+            throw new IOException("member without an id (expected: its id)");
+        }
+        return new Introduction(
+                node.getHttp(),
+                node.getClusterId(),
+                node.getMemberList().stream().map(NodeId::new).toList());
     }
 
     static byte[] encodeEntries(List<byte[]> entries) {

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serves the Raft port. An unauthenticated connection gets no data and holds a socket and a thread for at most the
- * handshake timeout.
+ * handshake timeout. Each request of a caller that has introduced itself is refused if it belongs to another cluster.
  *
  * <p><b>Threading</b>: one acceptor thread and one thread per connection.
  */
@@ -37,11 +37,15 @@ final class PeerServer implements Closeable {
          * @throws IOException to reject it; the caller receives the message
          */
         byte[] answer(int kind, byte[] question) throws IOException;
+
+        /** Throws to reject a request of an older member, which does not say which cluster it belongs to. */
+        default void checkAnonymous(int kind) throws IOException {}
     }
 
     static final int PROBE = 255;
     static final int REFUSED = 254;
     static final int ANSWERED = 253;
+    static final int STRANGER = 252;
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
 
@@ -58,6 +62,7 @@ final class PeerServer implements Closeable {
 
     private final PeerSecret secret;
     private final @Nullable SocketTls tls;
+    private final Strangers strangers;
     private final Handler handler;
     private final ExecutorService threads;
     private final ServerSocket server;
@@ -67,10 +72,12 @@ final class PeerServer implements Closeable {
     private final RateLimitedLog refusals = new RateLimitedLog(System::nanoTime);
 
     /** Does not bind the port. {@code tls} is null for plain text. */
-    PeerServer(PeerSecret secret, @Nullable SocketTls tls, Handler handler, ExecutorService threads)
+    PeerServer(
+            PeerSecret secret, @Nullable SocketTls tls, Strangers strangers, Handler handler, ExecutorService threads)
             throws IOException {
         this.secret = secret;
         this.tls = tls;
+        this.strangers = strangers;
         this.handler = handler;
         this.threads = threads;
         this.server = new ServerSocket();
@@ -129,9 +136,13 @@ final class PeerServer implements Closeable {
     private void serve(Socket accepted) {
         try (Socket socket = accepted) {
             PeerSocket peer = admit(socket);
+            Introduction caller = null;
             while (peer != null) {
                 PeerSocket.Frame request = peer.receive(IDLE_MILLIS);
-                peer.send(answer(request));
+                if (request.kind() == PeerMessages.INTRODUCE) {
+                    caller = PeerMessages.introduction(request.content());
+                }
+                peer.send(answer(caller, request));
             }
         } catch (IOException e) {
             LOG.debug("a connection of another member has ended", e);
@@ -167,11 +178,20 @@ final class PeerServer implements Closeable {
         }
     }
 
-    private PeerSocket.Frame answer(PeerSocket.Frame request) {
+    private PeerSocket.Frame answer(@Nullable Introduction caller, PeerSocket.Frame request) {
         if (request.kind() == PROBE) {
             return new PeerSocket.Frame(PROBE, new byte[0]);
         }
+        if (caller != null && strangers.recognize(caller)) {
+            return new PeerSocket.Frame(STRANGER, PeerMessages.encode(strangers.own()));
+        }
+        if (request.kind() == PeerMessages.INTRODUCE) {
+            return new PeerSocket.Frame(ANSWERED, PeerMessages.encode(strangers.own()));
+        }
         try {
+            if (caller == null) {
+                handler.checkAnonymous(request.kind());
+            }
             return new PeerSocket.Frame(ANSWERED, handler.answer(request.kind(), request.content()));
         } catch (IOException | RuntimeException e) {
             String message = e.getMessage() == null ? e.toString() : e.getMessage();

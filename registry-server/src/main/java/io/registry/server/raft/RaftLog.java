@@ -15,6 +15,7 @@ import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.Staleness;
+import io.registry.server.storage.LogMark;
 import io.registry.server.storage.PrivateFiles;
 import java.io.IOException;
 import java.time.Duration;
@@ -71,6 +72,7 @@ public final class RaftLog implements PersistentLog {
     private final Admission admission;
     private final HistoryRoom historyRoom;
     private final LargeProposals large = new LargeProposals(Runtime.getRuntime().maxMemory());
+    private final LogContinuity continuity;
     private final GroupMembership membership;
     private final @Nullable GroupParts group;
     private final CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
@@ -89,6 +91,9 @@ public final class RaftLog implements PersistentLog {
     /** Since when this node is a member that sees no leader. On the blocking executor. */
     private long leaderlessSinceNanos;
 
+    /** Whether another cluster has taken the place of this node's. Written on the blocking executor. */
+    private volatile boolean superseded;
+
     private volatile boolean closed;
 
     /**
@@ -102,6 +107,7 @@ public final class RaftLog implements PersistentLog {
      */
     public RaftLog(
             RaftConfig config,
+            LogMark mark,
             RegistryLoop loop,
             LongSupplier nanos,
             PersistentStore store,
@@ -124,6 +130,7 @@ public final class RaftLog implements PersistentLog {
         this.historyRoom = new HistoryRoom(disk, store, this);
         this.createdNanos = nanos.getAsLong();
         this.leaderlessSinceNanos = createdNanos;
+        this.continuity = new LogContinuity(config, mark, nanos);
         this.membership = new GroupMembership(config, loop);
         this.group = GroupParts.of(config, membership, new LocalLog(), admission, loop, nanos, peers);
     }
@@ -139,6 +146,7 @@ public final class RaftLog implements PersistentLog {
         }
         blocking.execute(() -> attempt(() -> {
             GroupParts.checkDirectory(config);
+            continuity.checkUnmarked(group != null && membership.includesSelf());
             if (group == null) {
                 open(membership.members());
                 watch();
@@ -192,6 +200,7 @@ public final class RaftLog implements PersistentLog {
     }
 
     private void open(List<ClusterMember> members) throws IOException {
+        continuity.check(RaftMember.recover(config));
         OpenLog opening = new OpenLog();
         GroupTransport transport = group == null
                 ? null
@@ -226,6 +235,7 @@ public final class RaftLog implements PersistentLog {
             open.machine.betweenSnapshots(historyRoom::check);
             open.machine.compactIfDue();
             open.keepVote(member);
+            continuity.markIfDue(member);
             if (group != null) {
                 settled = watchMembership(group, open, member);
             } else if (member.isClosed()) {
@@ -241,9 +251,11 @@ public final class RaftLog implements PersistentLog {
     /** Returns false while this node is joining or looking for the leader. */
     private boolean watchMembership(GroupParts parts, OpenLog open, RaftMember member) throws IOException {
         Joining.State state = parts.joining().check(member, open.machine.isCaughtUp());
+        superseded = parts.group().strangers.holdMajority() && !parts.catchUp().seesLeader();
         switch (state) {
             case BEHIND -> {}
             case MEMBER -> {
+                parts.identity().check(member);
                 parts.levels().check();
                 if (!disk.hasRoom()) {
                     parts.asLeader().yieldToMemberWithRoom(member);
@@ -257,12 +269,16 @@ public final class RaftLog implements PersistentLog {
             }
             case STRANDED -> {
                 LOG.warn(
-                        "no member is left of the cluster that this node waited to join; forming a new one: members={}",
+                        "the cluster that this node waited to join has ended or been replaced; starting over: members={}",
                         membership.members());
                 current = null;
+                latest = null;
                 member.close();
+                continuity.reset();
                 FileUtils.deleteFully(RaftMember.directory(config));
                 membership.forget();
+                parts.group().strangers.forget();
+                superseded = false;
                 form(parts.group());
             }
         }
@@ -285,7 +301,7 @@ public final class RaftLog implements PersistentLog {
         if (!membership.includesSelf() || group.catchUp().seesLeader()) {
             leaderlessSinceNanos = now;
         }
-        return now - leaderlessSinceNanos >= LEADERLESS_MAX.toNanos();
+        return superseded && membership.includesSelf() || now - leaderlessSinceNanos >= LEADERLESS_MAX.toNanos();
     }
 
     /** Completes the start with what the local log holds, once that is replayed. */
@@ -523,7 +539,8 @@ public final class RaftLog implements PersistentLog {
     @Override
     public Staleness staleness() {
         if (group != null) {
-            return group.catchUp().staleness();
+            Staleness staleness = group.catchUp().staleness();
+            return superseded ? new Staleness(staleness.age(), Staleness.State.SUPERSEDED) : staleness;
         }
         return loaded
                 ? Staleness.NONE
@@ -541,6 +558,11 @@ public final class RaftLog implements PersistentLog {
     /** Returns the committed membership. */
     public Membership membership() {
         return membership;
+    }
+
+    /** Returns the HTTP addresses of the nodes of other clusters that this one has recently met. */
+    public List<String> strangers() {
+        return group == null ? List.of() : group.group().strangers.addresses();
     }
 
     public ClusterChanges changes() {
@@ -575,6 +597,7 @@ public final class RaftLog implements PersistentLog {
         try {
             if (open != null) {
                 open.close();
+                continuity.markNow(open);
             }
             if (group != null) {
                 group.close();

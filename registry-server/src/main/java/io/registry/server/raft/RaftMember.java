@@ -77,6 +77,19 @@ final class RaftMember implements AutoCloseable {
     }
 
     /**
+     * Removes what a crash has left unfinished. Call before {@link #open}.
+     *
+     * @return the last index up to which the files are complete; -1 if there are none
+     * @throws UnusableLogException if the files are corrupt
+     */
+    static long recover(RaftConfig config) throws IOException {
+        var segments = new LogFiles(directory(config).resolve("current")).check();
+        SnapshotFiles snapshots = new SnapshotFiles(directory(config));
+        snapshots.recover();
+        return LogFiles.lastIndex(snapshots.latestIndex(), segments);
+    }
+
+    /**
      * Opens the log, blocking while its files are read.
      *
      * @param members used if the log has no configuration yet; a node that is not listed waits to be added
@@ -90,8 +103,6 @@ final class RaftMember implements AutoCloseable {
             @Nullable GroupTransport transport)
             throws IOException {
         RaftGroupId group = groupId(config.cluster());
-        new LogFiles(directory(config).resolve("current")).check();
-        machine.files().recover();
         VoteFile vote = new VoteFile(directory(config).resolve("current"));
         vote.recover();
         if (transport != null) {

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
@@ -71,15 +72,25 @@ final class SnapshotFiles {
         }
     }
 
+    /** Returns the index of the latest snapshot's last entry; -1 if there is none. Works before Ratis opens the log. */
+    long latestIndex() throws IOException {
+        return list(snapshots, "snapshot.*").stream()
+                .map(file -> SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(
+                        file.getFileName().toString()))
+                .filter(Matcher::matches)
+                .mapToLong(name -> Long.parseLong(name.group(2)))
+                .max()
+                .orElse(-1);
+    }
+
     /** Reads a snapshot, or throws {@link UnusableLogException}. */
     static PersistentState read(SingleFileSnapshotInfo snapshot) throws UnusableLogException {
         Path file = snapshot.getFile().getPath();
         try (InputStream in = Files.newInputStream(file)) {
             return StateCodec.read(in);
         } catch (IOException | DecodeException e) {
-            throw new UnusableLogException("the snapshot cannot be read: " + file + ": " + e.getMessage()
-                    + "; restore the data directory from a backup, or, in a cluster, let this member join again"
-                    + " without it");
+            throw new UnusableLogException("the snapshot cannot be read: " + file + ": " + e.getMessage() + "; "
+                    + UnusableLogException.REMEDY);
         }
     }
 

@@ -156,10 +156,6 @@ final class StoreStateMachine extends BaseStateMachine {
         }
     }
 
-    SnapshotFiles files() {
-        return files;
-    }
-
     /** Call about once a second, not on the event loop. */
     void compactIfDue() {
         compaction.whenDue();

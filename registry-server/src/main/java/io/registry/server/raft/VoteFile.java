@@ -79,9 +79,8 @@ final class VoteFile {
             AtomicFile.write(next, Files.readAllBytes(file));
         }
         if (isEmpty(next)) {
-            throw new UnusableLogException(
-                    file + ": empty after a failed write (expected: the term and the vote; restore"
-                            + " the data directory from a backup, or, in a cluster, let this member join again without it)");
+            throw new UnusableLogException(file + ": empty after a failed write (expected: the term and the vote; "
+                    + UnusableLogException.REMEDY + ")");
         }
         AtomicFile.replace(next, kept);
         // Renaming does nothing if both names are links to one file.

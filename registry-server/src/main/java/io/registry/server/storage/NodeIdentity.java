@@ -12,22 +12,24 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.UUID;
 
 /**
  * The node's id, generated at its first start, and its generation ({@code incarnation}), incremented at every start.
- * Both are stored in the data directory, which is locked while the node runs.
+ * Both are stored in the data directory, which is locked while the node runs, in one file with the {@link LogMark}.
  *
  * <p>A copy of the directory would duplicate the id. Copies are detected by the inode of the lock file, on file systems
  * that have inodes.
  */
-public final class NodeIdentity implements AutoCloseable {
+public final class NodeIdentity implements LogMark, AutoCloseable {
 
     private static final String FILE = "node.properties";
     private static final String ID = "id";
     private static final String INCARNATION = "incarnation";
     private static final String PLACE = "place";
+    private static final String LOG_INDEX = "log-index";
     private static final String LOCK = "lock";
 
     private final Path directory;
@@ -35,8 +37,11 @@ public final class NodeIdentity implements AutoCloseable {
     private final long incarnation;
     private final FileChannel channel;
     private final FileLock lock;
+    private volatile OptionalLong reached;
 
-    private NodeIdentity(Path directory, NodeId id, long incarnation, FileChannel channel, FileLock lock) {
+    private NodeIdentity(
+            Path directory, NodeId id, long incarnation, OptionalLong reached, FileChannel channel, FileLock lock) {
+        this.reached = reached;
         this.directory = directory;
         this.id = id;
         this.incarnation = incarnation;
@@ -74,7 +79,13 @@ public final class NodeIdentity implements AutoCloseable {
             if (id == null) {
                 throw new IOException(file + ": has no " + ID + " (expected: the data directory of a node)");
             }
-            return new NodeIdentity(directory, new NodeId(id), incarnation(file, properties), channel, lock);
+            return new NodeIdentity(
+                    directory,
+                    new NodeId(id),
+                    number(file, properties, INCARNATION).orElse(0),
+                    number(file, properties, LOG_INDEX),
+                    channel,
+                    lock);
         } catch (IOException | RuntimeException e) {
             channel.close();
             throw e;
@@ -91,27 +102,29 @@ public final class NodeIdentity implements AutoCloseable {
             Path file = directory.resolve(FILE);
             Properties properties = read(file);
             String id = properties.getProperty(ID, newId().value());
-            long incarnation = incarnation(file, properties) + 1;
+            long incarnation = number(file, properties, INCARNATION).orElse(0) + 1;
             String place = place(directory.resolve(LOCK));
             String before = properties.getProperty(PLACE, place);
             if (!before.equals(place) && !moved) {
                 throw new IOException("registry.data-dir: " + directory + " is a copy (expected: the directory itself;"
                         + " where the original is used no more, start once with --registry.data-dir-moved=true)");
             }
-            write(file, id, incarnation, place);
+            OptionalLong reached = number(file, properties, LOG_INDEX);
+            NodeIdentity identity = new NodeIdentity(directory, new NodeId(id), incarnation, reached, channel, lock);
+            identity.write(identity.id, reached);
             PrivateFiles.closeDirectory(directory, file);
-            return new NodeIdentity(directory, new NodeId(id), incarnation, channel, lock);
+            return identity;
         } catch (IOException | RuntimeException e) {
             channel.close();
             throw e;
         }
     }
 
-    private static void write(Path file, String id, long incarnation, String place) throws IOException {
-        AtomicFile.write(
-                file,
-                (ID + "=" + id + "\n" + INCARNATION + "=" + incarnation + "\n" + PLACE + "=" + place + "\n")
-                        .getBytes(StandardCharsets.UTF_8));
+    private void write(NodeId node, OptionalLong logIndex) throws IOException {
+        String text = ID + "=" + node.value() + "\n" + INCARNATION + "=" + incarnation + "\n" + PLACE + "="
+                + place(directory.resolve(LOCK)) + "\n"
+                + (logIndex.isPresent() ? LOG_INDEX + "=" + logIndex.getAsLong() + "\n" : "");
+        AtomicFile.write(directory.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));
     }
 
     public static NodeId newId() {
@@ -120,7 +133,7 @@ public final class NodeIdentity implements AutoCloseable {
 
     /** Stores another id for the next start. */
     public void replaceId(NodeId next) throws IOException {
-        write(directory.resolve(FILE), next.value(), incarnation, place(directory.resolve(LOCK)));
+        write(next, reached);
     }
 
     private static FileLock lock(FileChannel channel, Path directory) throws IOException {
@@ -153,14 +166,24 @@ public final class NodeIdentity implements AutoCloseable {
         return properties;
     }
 
-    private static long incarnation(Path file, Properties properties) throws IOException {
-        String text = properties.getProperty(INCARNATION, "0");
+    private static OptionalLong number(Path file, Properties properties, String key) throws IOException {
+        String text = properties.getProperty(key);
         try {
-            return Long.parseLong(text);
+            return text == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(text));
         } catch (NumberFormatException e) {
-            throw new IOException(
-                    file + ": " + INCARNATION + "=" + text + " (expected: a whole number; restore the file)", e);
+            throw new IOException(file + ": " + key + "=" + text + " (expected: a whole number; restore the file)", e);
         }
+    }
+
+    @Override
+    public OptionalLong reached() {
+        return reached;
+    }
+
+    @Override
+    public void reach(long index) throws IOException {
+        write(id, OptionalLong.of(index));
+        reached = OptionalLong.of(index);
     }
 
     public NodeId id() {

@@ -31,7 +31,7 @@ class CatchUpTest {
     void aMemberIsCaughtUpOnlyWhileALeaderConfirmsIt() throws IOException {
         var opening = CompletableFuture.supplyAsync(() -> open(all.get(1)));
         try (LogFixture stays = open(all.get(0));
-                PeerClients clients = new PeerClients(SECRET, null)) {
+                PeerClients clients = new PeerClients(SECRET, null, GroupFixture.blankNode())) {
             try (LogFixture leaves = opening.join()) {
                 Await.until(
                         "both have caught up",

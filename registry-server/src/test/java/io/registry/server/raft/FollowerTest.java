@@ -125,7 +125,7 @@ class FollowerTest {
             }
             throw new IOException("not now");
         };
-        try (PeerServer port = new PeerServer(GroupFixture.SECRET, null, refusing, threads)) {
+        try (PeerServer port = new PeerServer(GroupFixture.SECRET, null, GroupFixture.blankNode(), refusing, threads)) {
             long begin = System.nanoTime();
             port.open(follower.listen());
             Await.until("retries", SOON, () -> requests.get() > 10);

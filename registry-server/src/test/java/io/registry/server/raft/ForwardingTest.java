@@ -56,6 +56,7 @@ class ForwardingTest {
     private final PeerServer silent = new PeerServer(
             SECRET,
             null,
+            GroupFixture.blankNode(),
             (kind, question) -> {
                 throw new IOException("nothing to say");
             },
@@ -76,7 +77,7 @@ class ForwardingTest {
                 SECRET,
                 null);
         RaftConfig config = new RaftConfig(directory.resolve("raft"), "test", self, 0, 20_000, several);
-        group = new Group(config, several, new GroupMembership(config, loop));
+        group = new Group(config, several, new GroupMembership(config, loop), System::nanoTime);
         StoreStateMachine machine = new StoreStateMachine(
                 config,
                 new PersistentStore(),

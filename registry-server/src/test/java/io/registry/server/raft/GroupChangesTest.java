@@ -176,7 +176,7 @@ class GroupChangesTest {
     }
 
     private void answering(ClusterMember node, PeerServer.Handler answers) throws IOException {
-        PeerServer server = new PeerServer(SECRET, null, answers, threads);
+        PeerServer server = new PeerServer(SECRET, null, GroupFixture.blankNode(), answers, threads);
         nodes.add(server);
         int port = PeerClients.socketAddress(node.raft()).getPort();
         server.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));

@@ -37,6 +37,7 @@ final class GroupFixture implements AutoCloseable {
         final CutProxy proxy = CutProxy.to(port);
         final Path data = directory.resolve("node" + nodes.size());
         ClusterMember member = member("node" + nodes.size());
+        LogFixture.Mark mark = new LogFixture.Mark();
         private @Nullable LogFixture running;
 
         private ClusterMember member(String id) {
@@ -63,7 +64,7 @@ final class GroupFixture implements AutoCloseable {
         }
 
         void launch() throws IOException {
-            running = LogFixture.launch(config());
+            running = LogFixture.launch(config(), mark);
         }
 
         void awaitStarted() {
@@ -83,6 +84,7 @@ final class GroupFixture implements AutoCloseable {
             stop();
             FileUtils.deleteFully(data);
             member = member(member.id() + "-next");
+            mark = new LogFixture.Mark();
         }
     }
 
@@ -93,6 +95,11 @@ final class GroupFixture implements AutoCloseable {
         for (int i = 0; i < size; i++) {
             add();
         }
+    }
+
+    /** Stands for a node that knows no cluster, and so refuses none. */
+    static Strangers blankNode() {
+        return new Strangers(LogFixture.NODE, () -> GroupMembership.Known.NOTHING, System::nanoTime);
     }
 
     Node add() {

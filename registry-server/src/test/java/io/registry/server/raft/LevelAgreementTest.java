@@ -117,6 +117,7 @@ class LevelAgreementTest {
         return new PeerServer(
                 GroupFixture.SECRET,
                 null,
+                GroupFixture.blankNode(),
                 (kind, request) -> switch (kind) {
                     case PeerMessages.HELLO ->
                         PeerMessages.encode(new PeerMessages.Hello(node.member, known, 0, List.of()));

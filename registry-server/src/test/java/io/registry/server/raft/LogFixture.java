@@ -14,6 +14,7 @@ import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.storage.LogMark;
 import io.registry.server.testkit.Await;
 import java.io.File;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -52,10 +54,11 @@ final class LogFixture implements AutoCloseable {
     private final ExecutorService blocking = Executors.newSingleThreadExecutor();
     private final ExecutorService peers = Executors.newCachedThreadPool();
 
-    private LogFixture(RaftConfig config, Consumer<PersistentChange> first) throws IOException {
+    private LogFixture(RaftConfig config, LogMark mark, Consumer<PersistentChange> first) throws IOException {
         RegistryLoop loop = new RegistryLoop(loopThread, 100_000);
         log = new RaftLog(
                 config,
+                mark,
                 loop,
                 System::nanoTime,
                 store,
@@ -66,20 +69,41 @@ final class LogFixture implements AutoCloseable {
                 unusable::add);
     }
 
+    /** Begins like that of a new directory, or of one that an older version has written. */
+    static final class Mark implements LogMark {
+
+        private volatile OptionalLong reached = OptionalLong.empty();
+
+        @Override
+        public OptionalLong reached() {
+            return reached;
+        }
+
+        @Override
+        public void reach(long index) {
+            reached = OptionalLong.of(index);
+        }
+    }
+
     static RaftConfig config(Path directory) {
         return new RaftConfig(directory, "test", NODE, 0, 20_000, null);
     }
 
     /** Begins to open a log; {@link #started} completes when it is loaded. */
     static LogFixture launch(RaftConfig config) throws IOException {
-        LogFixture fixture = new LogFixture(config, change -> {});
+        return launch(config, new Mark());
+    }
+
+    /** As {@link #launch(RaftConfig)}, for a node that remembers how far its log had reached. */
+    static LogFixture launch(RaftConfig config, LogMark mark) throws IOException {
+        LogFixture fixture = new LogFixture(config, mark, change -> {});
         fixture.started = fixture.log.start();
         return fixture;
     }
 
     /** Begins to open a log whose thread for files stays busy until the fixture is closed. */
     static LogFixture launchStalled(RaftConfig config) throws IOException {
-        LogFixture fixture = new LogFixture(config, change -> {});
+        LogFixture fixture = new LogFixture(config, new Mark(), change -> {});
         var unused = fixture.blocking.submit(() -> new CompletableFuture<>().get());
         fixture.started = fixture.log.start();
         return fixture;
@@ -94,7 +118,7 @@ final class LogFixture implements AutoCloseable {
     static LogFixture open(RaftConfig config, Consumer<PersistentChange> first) {
         LogFixture fixture;
         try {
-            fixture = new LogFixture(config, first);
+            fixture = new LogFixture(config, new Mark(), first);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -40,6 +40,41 @@ class LostMajorityTest {
     }
 
     @Test
+    void aNodeThatWaitedForTheLostClusterJoinsTheForcedOneWhileAnotherHostStaysDown() throws IOException {
+        try (GroupFixture group = new GroupFixture(directory, 3, 0)) {
+            List<Node> nodes = group.start();
+            Node survivor = nodes.get(0);
+            Node emptied = nodes.get(1);
+            nodes.get(2).stop();
+            emptied.wipe();
+            emptied.launch();
+            Await.until(
+                    "told the old list",
+                    SOON,
+                    () -> !emptied.log().membership().members().isEmpty());
+            survivor.stop();
+            force(survivor, "forced");
+            survivor.launch();
+            survivor.awaitStarted();
+
+            Await.until(
+                    "told the new list",
+                    SOON,
+                    () -> emptied.log().membership().members().equals(List.of(survivor.member)));
+            survivor.log().changes().add(emptied.member.http());
+
+            emptied.awaitStarted();
+            emptied.fixture().insist(LogFixture.put(1));
+        }
+    }
+
+    private static void force(Node survivor, String id) throws IOException {
+        ClusterMember before = survivor.member;
+        ForcedCluster.read(survivor.data.resolve("raft"), before.id()).force(new NodeId(id));
+        survivor.member = new ClusterMember(new NodeId(id), before.http(), before.cluster(), before.raft());
+    }
+
+    @Test
     void lostMembersThatReturnDoNotOverwriteTheSurvivor() throws IOException {
         try (GroupFixture group = new GroupFixture(directory, 3, 0)) {
             List<Node> nodes = group.start();
@@ -47,12 +82,9 @@ class LostMajorityTest {
             survivor.fixture().insist(LogFixture.put(1));
             nodes.forEach(Node::stop);
             // The second run stands for one that repeats an interrupted first.
-            for (String id : List.of("interrupted", "forced")) {
-                ForcedCluster.read(survivor.data.resolve("raft"), survivor.member.id())
-                        .force(new NodeId(id));
-            }
-            ClusterMember before = survivor.member;
-            survivor.member = new ClusterMember(new NodeId("forced"), before.http(), before.cluster(), before.raft());
+            ForcedCluster.read(survivor.data.resolve("raft"), survivor.member.id())
+                    .force(new NodeId("interrupted"));
+            force(survivor, "forced");
             for (Node lost : nodes.subList(0, 2)) {
                 lost.launch();
             }
@@ -61,8 +93,12 @@ class LostMajorityTest {
 
             survivor.launch();
             survivor.awaitStarted();
-            long answered = survivor.proxy.answeredBytes();
-            Await.until("they call it", SOON, () -> survivor.proxy.answeredBytes() > answered + 1_000);
+            Await.until("they call it", SOON, () -> !survivor.log().strangers().isEmpty());
+            Await.until(
+                    "they name it",
+                    SOON,
+                    () -> nodes.subList(0, 2).stream()
+                            .anyMatch(lost -> lost.log().strangers().contains(survivor.member.http())));
             survivor.fixture().insist(LogFixture.put(3));
 
             assertThat(survivor.fixture().state().service(LogFixture.SERVICE).instances())

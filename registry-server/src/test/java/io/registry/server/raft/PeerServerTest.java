@@ -44,7 +44,7 @@ class PeerServerTest {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             address = new InetSocketAddress(InetAddress.getLoopbackAddress(), free.getLocalPort());
         }
-        server = new PeerServer(SECRET, null, (kind, question) -> question, threads);
+        server = new PeerServer(SECRET, null, GroupFixture.blankNode(), (kind, question) -> question, threads);
         server.open(address);
     }
 
@@ -64,7 +64,7 @@ class PeerServerTest {
         for (int i = 0; i < 20; i++) {
             assertThat(ask(SECRET)).isEqualTo(QUESTION);
             server.close();
-            server = new PeerServer(SECRET, null, (kind, question) -> question, threads);
+            server = new PeerServer(SECRET, null, GroupFixture.blankNode(), (kind, question) -> question, threads);
             server.open(address);
         }
     }
@@ -148,7 +148,7 @@ class PeerServerTest {
     void aHandshakeThatIsRepeatedIsRefused() throws IOException {
         byte[] said;
         try (Tap tap = new Tap(address, threads)) {
-            try (PeerClient client = new PeerClient(tap.address(), SECRET, null)) {
+            try (PeerClient client = new PeerClient(tap.address(), SECRET, null, GroupFixture.blankNode())) {
                 assertThat(client.call(1, QUESTION, PATIENCE_MILLIS)).isEqualTo(QUESTION);
             }
             said = tap.captured();
@@ -169,7 +169,8 @@ class PeerServerTest {
     @Tag("long")
     void aMemberThatStopsReadingBlocksNoCallerForMinutes() throws IOException {
         CountDownLatch over = new CountDownLatch(1);
-        PeerServer deaf = new PeerServer(SECRET, null, (kind, question) -> await(over), threads);
+        PeerServer deaf =
+                new PeerServer(SECRET, null, GroupFixture.blankNode(), (kind, question) -> await(over), threads);
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             address = (InetSocketAddress) free.getLocalSocketAddress();
         }
@@ -199,7 +200,7 @@ class PeerServerTest {
     }
 
     private byte[] ask(PeerSecret secret) throws IOException {
-        try (PeerClient client = new PeerClient(address, secret, null)) {
+        try (PeerClient client = new PeerClient(address, secret, null, GroupFixture.blankNode())) {
             return client.call(1, QUESTION, PATIENCE_MILLIS);
         }
     }

@@ -187,7 +187,7 @@ class RaftTlsTest {
         byte[] question = new byte[PeerSocket.FRAME_BYTES_MAX];
         question[question.length - 1] = 1;
 
-        try (PeerClient client = new PeerClient(address, SECRET, tls)) {
+        try (PeerClient client = new PeerClient(address, SECRET, tls, GroupFixture.blankNode())) {
             assertThat(client.call(1, question, PATIENCE_MILLIS)).isEqualTo(question);
             assertThat(client.callOnce(1, question, PATIENCE_MILLIS)).isEqualTo(question);
         }
@@ -239,7 +239,7 @@ class RaftTlsTest {
     void aPortClosesThoughMembersAreConnected() throws IOException {
         SocketTls tls = tls(Step.REQUIRED, own);
         InetSocketAddress address = serve(tls);
-        try (PeerClient client = new PeerClient(address, SECRET, tls)) {
+        try (PeerClient client = new PeerClient(address, SECRET, tls, GroupFixture.blankNode())) {
             client.call(1, QUESTION.getBytes(StandardCharsets.US_ASCII), PATIENCE_MILLIS);
 
             // If this test runs first, the server of the warm-up shares its threads.
@@ -270,14 +270,15 @@ class RaftTlsTest {
         try (ServerSocket free = new ServerSocket(0, 1, host)) {
             address = new InetSocketAddress(host.getHostAddress(), free.getLocalPort());
         }
-        PeerServer server = new PeerServer(secret, tls, (kind, question) -> question, threads);
+        PeerServer server =
+                new PeerServer(secret, tls, GroupFixture.blankNode(), (kind, question) -> question, threads);
         servers.add(server);
         server.open(address);
         return address;
     }
 
     private static String ask(InetSocketAddress address, @Nullable SocketTls tls) throws IOException {
-        try (PeerClient client = new PeerClient(address, SECRET, tls)) {
+        try (PeerClient client = new PeerClient(address, SECRET, tls, GroupFixture.blankNode())) {
             return new String(
                     client.call(1, QUESTION.getBytes(StandardCharsets.US_ASCII), PATIENCE_MILLIS),
                     StandardCharsets.US_ASCII);

@@ -162,7 +162,7 @@ class SubmissionTest {
                 new ListedMembers(all.stream().map(ClusterMember::http).toList()), -1_000, address, SECRET, null);
         RaftConfig config = new RaftConfig(directory.resolve(self.id().value()), "test", self, 0, 20_000, several);
         GroupMembership membership = new GroupMembership(config, loop);
-        Group group = new Group(config, several, membership);
+        Group group = new Group(config, several, membership, System::nanoTime);
         opened.push(group);
         GroupTransport transport = new GroupTransport(group.clients, address);
         transport.addMembers(all);
@@ -186,6 +186,7 @@ class SubmissionTest {
         PeerServer server = new PeerServer(
                 SECRET,
                 null,
+                GroupFixture.blankNode(),
                 (kind, request) -> {
                     byte[] reply = handler.answer(kind, request);
                     if (lossBeginsWithAnEntry && carriesCommand(kind, request)) {

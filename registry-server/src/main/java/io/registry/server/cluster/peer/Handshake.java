@@ -23,6 +23,7 @@ final class Handshake {
     private static final int NAME_MAX = 64;
 
     private final PeerConfig config;
+    private final String clusterId;
     private final byte[] nonce;
     private byte[] transcript = new byte[0];
     private byte[] otherNonce = new byte[0];
@@ -30,13 +31,15 @@ final class Handshake {
     private long incarnation;
     private int version;
 
-    Handshake(PeerConfig config) {
-        this(config, PeerSecret.nonce());
+    /** {@code clusterId} is empty if this node knows none. */
+    Handshake(PeerConfig config, String clusterId) {
+        this(config, clusterId, PeerSecret.nonce());
     }
 
     /** For tests that need reproducible bytes. A real connection must never reuse a nonce. */
-    Handshake(PeerConfig config, byte[] nonce) {
+    Handshake(PeerConfig config, String clusterId, byte[] nonce) {
         this.config = config;
+        this.clusterId = clusterId;
         this.nonce = nonce;
     }
 
@@ -47,7 +50,8 @@ final class Handshake {
                 config.secret().cluster(),
                 config.self().value(),
                 config.incarnation(),
-                nonce));
+                nonce,
+                clusterId));
         append(hello);
         return hello;
     }
@@ -59,6 +63,7 @@ final class Handshake {
             throw new RefusedException("registry.cluster.name: " + sanitize(caller.cluster()) + " (expected: "
                     + config.secret().cluster() + ")");
         }
+        checkCluster(caller.clusterId());
         PeerConfig.Versions mine = config.versions();
         version = Math.min(mine.max(), caller.versionMax());
         if (version < Math.max(mine.min(), caller.versionMin())) {
@@ -71,8 +76,8 @@ final class Handshake {
                     "node: " + sanitize(caller.node()) + ", which is the one that was called (expected:"
                             + " another; a data directory was copied, or an address leads back to this node)");
         }
-        byte[] challenge =
-                StreamCodecs.encode(new Challenge(version, config.self().value(), config.incarnation(), nonce));
+        byte[] challenge = StreamCodecs.encode(
+                new Challenge(version, config.self().value(), config.incarnation(), nonce, clusterId));
         append(hello);
         append(challenge);
         return challenge;
@@ -81,6 +86,7 @@ final class Handshake {
     /** Caller: validates the challenge and returns its proof. */
     byte[] prove(byte[] challenge, NodeId expected) throws RefusedException {
         Challenge called = read("Challenge", challenge, StreamCodecs::challenge);
+        checkCluster(called.clusterId());
         learn(called.node(), called.incarnation(), called.nonce());
         if (!expected.equals(peer)) {
             throw new RefusedException("node: " + sanitize(called.node()) + " (expected: " + expected
@@ -133,6 +139,14 @@ final class Handshake {
         if (!PeerSecret.same(read("Proof", message, StreamCodecs::proof), expected)) {
             throw new RefusedException("proof: not of the secret of this cluster (expected: the same"
                     + " registry.cluster.secret on every member)");
+        }
+    }
+
+    /** Where an id is missing, the node ids decide: only those of members are called and admitted. */
+    private void checkCluster(String other) throws RefusedException {
+        if (!other.isEmpty() && !clusterId.isEmpty() && !other.equals(clusterId)) {
+            throw new RefusedException("cluster id: " + sanitize(other) + " (expected: " + clusterId
+                    + "; one of the nodes is left over from an earlier cluster)");
         }
     }
 

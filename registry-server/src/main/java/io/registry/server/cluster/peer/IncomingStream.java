@@ -65,7 +65,7 @@ final class IncomingStream implements PeerLink.Listener {
         this.port = port;
         this.shared = shared;
         this.host = host;
-        this.handshake = new Handshake(port.config());
+        this.handshake = port.newHandshake();
     }
 
     String remote() {

@@ -266,7 +266,7 @@ final class OutgoingStream {
     /** One connection, from name resolution to close. */
     private final class Attempt implements PeerLink.Listener {
 
-        private final Handshake handshake = new Handshake(port.config());
+        private final Handshake handshake = port.newHandshake();
         private @Nullable OutgoingLink link;
         private @Nullable Future<?> deadline;
         private boolean proved;

@@ -203,6 +203,7 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
             this.answers = answers;
             this.context = new PortContext(
                     config,
+                    membership::clusterId,
                     links.port(refusals::increment),
                     new DistroCodec(config.self(), config.incarnation(), new InstanceInterner()),
                     new Incarnations(),

@@ -9,6 +9,7 @@ import io.registry.server.net.HostResolver;
 import io.registry.server.net.RateLimitedLog;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The dependencies that all streams of a port share.
@@ -20,6 +21,7 @@ import java.util.function.LongSupplier;
  */
 record PortContext(
         PeerConfig config,
+        Supplier<String> clusterId,
         LinkPort links,
         DistroCodec codec,
         Incarnations incarnations,
@@ -31,6 +33,10 @@ record PortContext(
 
     PeerThread thread() {
         return links.thread();
+    }
+
+    Handshake newHandshake() {
+        return new Handshake(config, clusterId.get());
     }
 
     long nanos() {

@@ -13,11 +13,18 @@ final class StreamCodecs {
 
     /** Identifies the caller. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Hello(int versionMin, int versionMax, String cluster, String node, long incarnation, byte[] nonce) {}
+    record Hello(
+            int versionMin,
+            int versionMax,
+            String cluster,
+            String node,
+            long incarnation,
+            byte[] nonce,
+            String clusterId) {}
 
     /** Identifies the callee. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Challenge(int version, String node, long incarnation, byte[] nonce) {}
+    record Challenge(int version, String node, long incarnation, byte[] nonce, String clusterId) {}
 
     /** An encoded command. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -37,6 +44,7 @@ final class StreamCodecs {
                 .setNode(hello.node())
                 .setIncarnation(hello.incarnation())
                 .setNonce(ByteString.copyFrom(hello.nonce()))
+                .setClusterId(hello.clusterId())
                 .build()
                 .toByteArray();
     }
@@ -49,7 +57,8 @@ final class StreamCodecs {
                 hello.getCluster(),
                 hello.getNode(),
                 hello.getIncarnation(),
-                hello.getNonce().toByteArray());
+                hello.getNonce().toByteArray(),
+                hello.getClusterId());
     }
 
     static byte[] encode(Challenge challenge) {
@@ -58,6 +67,7 @@ final class StreamCodecs {
                 .setNode(challenge.node())
                 .setIncarnation(challenge.incarnation())
                 .setNonce(ByteString.copyFrom(challenge.nonce()))
+                .setClusterId(challenge.clusterId())
                 .build()
                 .toByteArray();
     }
@@ -68,7 +78,8 @@ final class StreamCodecs {
                 challenge.getVersion(),
                 challenge.getNode(),
                 challenge.getIncarnation(),
-                challenge.getNonce().toByteArray());
+                challenge.getNonce().toByteArray(),
+                challenge.getClusterId());
     }
 
     static byte[] encodeProof(byte[] proof) {

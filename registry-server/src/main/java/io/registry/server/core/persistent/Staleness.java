@@ -18,7 +18,9 @@ public record Staleness(Duration age, State state) {
         /** No leader is known, or one has only just appeared. The member keeps its clients: no other may be better. */
         UNCONFIRMED,
         /** A leader exists, and this member does not catch up with it. Its clients must leave. */
-        BEHIND
+        BEHIND,
+        /** Another cluster has the addresses of most members, so no leader will come. Its clients must leave too. */
+        SUPERSEDED
     }
 
     public boolean isCurrent() {
@@ -26,6 +28,6 @@ public record Staleness(Duration age, State state) {
     }
 
     public boolean isBehind() {
-        return state == State.BEHIND;
+        return state == State.BEHIND || state == State.SUPERSEDED;
     }
 }

@@ -23,14 +23,14 @@ class HandshakeTest {
     private static final PeerSecret SECRET = new PeerSecret("registry", "0123456789abcdef");
     private static final NodeId TWO = new NodeId("two");
 
-    private final Handshake caller = new Handshake(config("one", 3, SECRET, Versions.CURRENT));
-    private final Handshake called = new Handshake(config("two", 5, SECRET, Versions.CURRENT));
+    private final Handshake caller = new Handshake(config("one", 3, SECRET, Versions.CURRENT), "");
+    private final Handshake called = new Handshake(config("two", 5, SECRET, Versions.CURRENT), "");
 
     @Test
     void handshakeAndFramesHaveTheRecordedBytes() throws RefusedException, IOException {
         HexFormat hex = HexFormat.of();
-        Handshake one = new Handshake(config("one", 3, SECRET, Versions.CURRENT), hex.parseHex("03".repeat(16)));
-        Handshake two = new Handshake(config("two", 5, SECRET, Versions.CURRENT), hex.parseHex("05".repeat(16)));
+        Handshake one = new Handshake(config("one", 3, SECRET, Versions.CURRENT), "", hex.parseHex("03".repeat(16)));
+        Handshake two = new Handshake(config("two", 5, SECRET, Versions.CURRENT), "", hex.parseHex("05".repeat(16)));
 
         byte[] hello = one.hello();
         byte[] challenge = two.challenge(hello);
@@ -63,10 +63,29 @@ class HandshakeTest {
     }
 
     @Test
+    void aNodeOfAnotherClusterIsRefusedByCalleeAndByCaller() throws RefusedException {
+        PeerConfig one = config("one", 3, SECRET, Versions.CURRENT);
+        PeerConfig two = config("two", 5, SECRET, Versions.CURRENT);
+        byte[] challenge = new Handshake(two, "new").challenge(caller.hello());
+
+        assertThatThrownBy(() -> shake(new Handshake(one, "old"), new Handshake(two, "new")))
+                .hasMessageStartingWith("cluster id: old (expected: new;");
+        assertThatThrownBy(() -> new Handshake(one, "old").prove(challenge, TWO))
+                .hasMessageStartingWith("cluster id: new (expected: old;");
+    }
+
+    @Test
+    void aMemberThatKnowsNoClusterIdYetIsAccepted() throws RefusedException {
+        Handshake identified = new Handshake(config("two", 5, SECRET, Versions.CURRENT), "an id");
+
+        assertThat(shake(caller, identified)[0].peer()).isEqualTo(TWO);
+    }
+
+    @Test
     void theNewestVersionThatBothKnowIsSpoken() throws RefusedException {
         Session[] sessions = shake(
-                new Handshake(config("one", 1, SECRET, new Versions(2, 4))),
-                new Handshake(config("two", 1, SECRET, new Versions(1, 3))));
+                new Handshake(config("one", 1, SECRET, new Versions(2, 4)), ""),
+                new Handshake(config("two", 1, SECRET, new Versions(1, 3)), ""));
 
         assertThat(sessions[0].version()).isEqualTo(3);
         assertThat(sessions[1].version()).isEqualTo(3);
@@ -74,7 +93,7 @@ class HandshakeTest {
 
     @Test
     void withoutAVersionThatBothKnowNothingIsSpoken() {
-        Handshake newer = new Handshake(config("one", 1, SECRET, new Versions(2, 3)));
+        Handshake newer = new Handshake(config("one", 1, SECRET, new Versions(2, 3)), "");
 
         assertThatThrownBy(() -> called.challenge(newer.hello()))
                 .isInstanceOf(RefusedException.class)
@@ -83,7 +102,8 @@ class HandshakeTest {
 
     @Test
     void anotherClusterIsNamed() {
-        Handshake other = new Handshake(config("one", 1, new PeerSecret("a\nb", SECRET.secret()), Versions.CURRENT));
+        Handshake other =
+                new Handshake(config("one", 1, new PeerSecret("a\nb", SECRET.secret()), Versions.CURRENT), "");
 
         assertThatThrownBy(() -> called.challenge(other.hello()))
                 .isInstanceOf(RefusedException.class)
@@ -92,7 +112,7 @@ class HandshakeTest {
 
     @Test
     void aNodeDoesNotSpeakWithItself() {
-        Handshake self = new Handshake(config("two", 1, SECRET, Versions.CURRENT));
+        Handshake self = new Handshake(config("two", 1, SECRET, Versions.CURRENT), "");
 
         assertThatThrownBy(() -> called.challenge(self.hello()))
                 .isInstanceOf(RefusedException.class)
@@ -111,7 +131,7 @@ class HandshakeTest {
     @Test
     void aCallerWithoutTheSecretIsRefused() throws RefusedException {
         Handshake stranger =
-                new Handshake(config("one", 1, new PeerSecret("registry", "fedcba9876543210"), Versions.CURRENT));
+                new Handshake(config("one", 1, new PeerSecret("registry", "fedcba9876543210"), Versions.CURRENT), "");
         byte[] proof = stranger.prove(called.challenge(stranger.hello()), TWO);
 
         assertThatThrownBy(() -> called.accept(proof))
@@ -123,7 +143,7 @@ class HandshakeTest {
     @Test
     void aCalledWithoutTheSecretIsRefused() throws RefusedException {
         Handshake stranger =
-                new Handshake(config("two", 1, new PeerSecret("registry", "fedcba9876543210"), Versions.CURRENT));
+                new Handshake(config("two", 1, new PeerSecret("registry", "fedcba9876543210"), Versions.CURRENT), "");
         caller.prove(stranger.challenge(caller.hello()), TWO);
 
         assertThatThrownBy(() -> caller.confirm(stranger.proveCalled())).isInstanceOf(RefusedException.class);
@@ -133,7 +153,7 @@ class HandshakeTest {
     void aProofHoldsForItsOwnConnectionOnly() throws RefusedException {
         byte[] hello = caller.hello();
         byte[] proof = caller.prove(called.challenge(hello), TWO);
-        Handshake again = new Handshake(config("two", 5, SECRET, Versions.CURRENT));
+        Handshake again = new Handshake(config("two", 5, SECRET, Versions.CURRENT), "");
         again.challenge(hello);
 
         assertThatThrownBy(() -> again.accept(proof)).isInstanceOf(RefusedException.class);
@@ -149,8 +169,8 @@ class HandshakeTest {
 
     @Test
     void whatWasChangedBetweenThemIsNoticed() throws RefusedException {
-        byte[] hello = StreamCodecs.encode(new StreamCodecs.Hello(1, 1, "registry", "one", 99, new byte[16]));
-        Handshake honest = new Handshake(config("one", 3, SECRET, Versions.CURRENT));
+        byte[] hello = StreamCodecs.encode(new StreamCodecs.Hello(1, 1, "registry", "one", 99, new byte[16], ""));
+        Handshake honest = new Handshake(config("one", 3, SECRET, Versions.CURRENT), "");
         honest.hello();
         byte[] challenge = called.challenge(hello);
 
@@ -166,7 +186,7 @@ class HandshakeTest {
             byte[] nonsense = new byte[random.nextInt(100)];
             random.nextBytes(nonsense);
 
-            assertThatThrownBy(() -> new Handshake(config("two", 1, SECRET, Versions.CURRENT)).challenge(nonsense))
+            assertThatThrownBy(() -> new Handshake(config("two", 1, SECRET, Versions.CURRENT), "").challenge(nonsense))
                     .isInstanceOf(RefusedException.class);
         }
     }
@@ -198,8 +218,8 @@ class HandshakeTest {
         byte[] frame = frame(shake(caller, called)[0], "text");
         for (int bit = 0; bit < frame.length * 8; bit++) {
             Session[] sessions = shake(
-                    new Handshake(config("one", 3, SECRET, Versions.CURRENT)),
-                    new Handshake(config("two", 5, SECRET, Versions.CURRENT)));
+                    new Handshake(config("one", 3, SECRET, Versions.CURRENT), ""),
+                    new Handshake(config("two", 5, SECRET, Versions.CURRENT), ""));
             byte[] changed = frame(sessions[0], "text");
             changed[bit / 8] ^= (byte) (1 << (bit % 8));
 

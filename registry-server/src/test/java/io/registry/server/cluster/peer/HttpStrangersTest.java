@@ -285,7 +285,7 @@ class HttpStrangersTest {
                 new InetSocketAddress(0),
                 PeerConfig.Versions.CURRENT,
                 PeerFixture.LIMITS);
-        return new Handshake(config).hello();
+        return new Handshake(config, "").hello();
     }
 
     private static byte[] frames(byte[] frame) {

@@ -1,0 +1,33 @@
+package io.registry.server.raft;
+
+import io.registry.distro.model.NodeId;
+import io.registry.server.cluster.ClusterMember;
+import io.registry.server.raft.GroupMembership.Known;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Which cluster a node belongs to. A cluster that is built anew has the name, secret and addresses of the one before, so
+ * only this tells their members apart.
+ *
+ * @param http the node's advertised address
+ * @param clusterId empty until the node has read it from the log, and from an older member
+ * @param members empty if the node knows no cluster
+ */
+record Introduction(String http, String clusterId, List<NodeId> members) {
+
+    static Introduction of(ClusterMember node, Known known) {
+        return new Introduction(
+                node.http(),
+                known.clusterId(),
+                known.members().stream().map(ClusterMember::id).toList());
+    }
+
+    /** Where an id is missing, the members decide: their ids are random too, and no two clusters share one. */
+    boolean isStrangerTo(Introduction other) {
+        if (!clusterId.isEmpty() && !other.clusterId.isEmpty()) {
+            return !clusterId.equals(other.clusterId);
+        }
+        return !members.isEmpty() && !other.members.isEmpty() && Collections.disjoint(members, other.members);
+    }
+}

@@ -1,0 +1,91 @@
+package io.registry.server.raft;
+
+import io.registry.server.cluster.ClusterMember;
+import io.registry.server.raft.GroupMembership.Known;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells the nodes of other clusters from those of this one, and remembers the ones that it has recently met.
+ *
+ * <p><b>Threading</b>: thread-safe.
+ */
+final class Strangers {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Strangers.class);
+
+    /** A stranger at a member's address is called several times a second; this outlasts its restart. */
+    private static final Duration REMEMBERED = Duration.ofMinutes(1);
+
+    private final ClusterMember self;
+    private final Supplier<Known> known;
+    private final LongSupplier nanos;
+
+    /** When each was last met, by HTTP address. Only nodes that know the secret get here. */
+    private final Map<String, Long> metNanos = new ConcurrentHashMap<>();
+
+    Strangers(ClusterMember self, Supplier<Known> known, LongSupplier nanos) {
+        this.self = self;
+        this.known = known;
+        this.nanos = nanos;
+    }
+
+    ClusterMember self() {
+        return self;
+    }
+
+    /** Returns what this node says of itself now. */
+    Introduction own() {
+        return Introduction.of(self, known.get());
+    }
+
+    /** Returns whether a node belongs to another cluster, and remembers the answer. */
+    boolean recognize(Introduction other) {
+        Introduction own = own();
+        if (!other.isStrangerTo(own)) {
+            metNanos.remove(other.http());
+            return false;
+        }
+        if (metNanos.put(other.http(), nanos.getAsLong()) == null) {
+            LOG.warn(
+                    "refusing a node of another cluster with the same name and secret: address={} itsCluster={}"
+                            + " ownCluster={}",
+                    other.http(),
+                    describe(other),
+                    describe(own));
+        }
+        return true;
+    }
+
+    private static String describe(Introduction node) {
+        return node.clusterId().isEmpty() ? node.members().toString() : node.clusterId();
+    }
+
+    /** Returns the HTTP addresses of the strangers, in order. */
+    List<String> addresses() {
+        long now = nanos.getAsLong();
+        metNanos.values().removeIf(met -> now - met > REMEMBERED.toNanos());
+        return metNanos.keySet().stream().sorted().toList();
+    }
+
+    /** Returns whether strangers have the addresses of most members, so that this node's cluster has been replaced. */
+    boolean holdMajority() {
+        List<String> addresses = addresses();
+        List<ClusterMember> members = known.get().members();
+        long taken = members.stream()
+                .filter(member -> !member.id().equals(self.id()) && addresses.contains(member.http()))
+                .count();
+        return taken > members.size() / 2;
+    }
+
+    /** Call when this node leaves its cluster, whose strangers need not be those of the next. */
+    void forget() {
+        metNanos.clear();
+    }
+}

@@ -1,0 +1,150 @@
+package io.registry.server.raft;
+
+import static io.registry.server.raft.GroupFixture.SECRET;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.registry.server.cluster.ClusterMember;
+import io.registry.server.core.persistent.FeatureLevel;
+import io.registry.server.raft.GroupMembership.Known;
+import io.registry.server.testkit.Await;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Requests on the Raft port between nodes that know the same secret. */
+class StrangersTest {
+
+    private static final int PATIENCE_MILLIS = 20_000;
+
+    private final ClusterMember a = SubmissionTest.member("a");
+    private final ClusterMember b = SubmissionTest.member("b");
+    private final ClusterMember c = SubmissionTest.member("c");
+    private final AtomicLong nanos = new AtomicLong();
+    private final AtomicReference<Known> callerKnows = new AtomicReference<>(Known.NOTHING);
+    private final AtomicReference<Known> calleeKnows = new AtomicReference<>(Known.NOTHING);
+    private final Strangers caller = new Strangers(a, callerKnows::get, nanos::get);
+    private final Strangers callee = new Strangers(b, calleeKnows::get, nanos::get);
+    private final List<Integer> handled = new CopyOnWriteArrayList<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+
+    @AfterEach
+    void stop() {
+        threads.shutdownNow();
+    }
+
+    @ParameterizedTest(name = "the caller joins last: {0}")
+    @ValueSource(booleans = {true, false})
+    void anOpenConnectionServesNoRequestOnceItsEndsBelongToDifferentClusters(boolean callerLast) throws IOException {
+        PeerServer.Handler handler = (kind, request) -> {
+            handled.add(kind);
+            return request;
+        };
+        try (PeerServer server = new PeerServer(SECRET, null, callee, handler, threads);
+                PeerClient client = new PeerClient(address(b), SECRET, null, caller)) {
+            server.open(address(b));
+            (callerLast ? calleeKnows : callerKnows).set(new Known(0, List.of(a, b), false, "one"));
+            client.call(PeerMessages.STATUS, new byte[0], PATIENCE_MILLIS);
+
+            (callerLast ? callerKnows : calleeKnows).set(new Known(0, List.of(a, b), false, "another"));
+
+            assertThatThrownBy(() -> client.callOnce(PeerMessages.PROPOSE, new byte[0], PATIENCE_MILLIS))
+                    .isInstanceOf(PeerClient.Stranger.class);
+            assertThatThrownBy(() -> client.call(PeerMessages.COMMIT_INDEX, new byte[0], PATIENCE_MILLIS))
+                    .isInstanceOf(PeerClient.Stranger.class);
+            assertThat(handled).containsExactly(PeerMessages.STATUS);
+            assertThat(caller.addresses()).containsExactly(b.http());
+            assertThat(callee.addresses()).containsExactly(a.http());
+
+            nanos.addAndGet(Duration.ofSeconds(61).toNanos());
+            assertThat(caller.addresses()).as("a minute after the last call").isEmpty();
+        }
+    }
+
+    @ParameterizedTest(name = "it shares a member: {0}")
+    @ValueSource(booleans = {true, false})
+    void anOlderCalleeIsRecognizedByItsMembers(boolean shares) throws IOException {
+        callerKnows.set(new Known(0, List.of(a, c), false, "one"));
+        try (ServerSocket port = new ServerSocket();
+                PeerClient client = new PeerClient(address(b), SECRET, null, caller)) {
+            port.bind(address(b));
+            var unused = threads.submit(() -> serveAsOlder(port, shares ? List.of(b, c) : List.of(b)));
+
+            if (shares) {
+                client.call(PeerMessages.STATUS, new byte[0], PATIENCE_MILLIS);
+                assertThat(handled).endsWith(PeerMessages.STATUS);
+            } else {
+                assertThatThrownBy(() -> client.call(PeerMessages.STATUS, new byte[0], PATIENCE_MILLIS))
+                        .isInstanceOf(PeerClient.Stranger.class);
+                assertThat(handled).doesNotContain(PeerMessages.STATUS);
+            }
+        }
+    }
+
+    @Test
+    void anOlderCallerGetsNoCommitIndexOnceAllMembersAreUpgraded(@TempDir Path directory) throws IOException {
+        try (GroupFixture group = new GroupFixture(directory, 1, 0)) {
+            GroupFixture.Node member = group.start().get(0);
+            Await.until("upgraded", GroupFixture.SOON, () -> member.log().featureLevel() == FeatureLevel.SUPPORTED);
+
+            try (PeerSocket older = PeerSocket.connect(member.listen(), SECRET, null)) {
+                older.send(new PeerSocket.Frame(PeerMessages.COMMIT_INDEX, new byte[0]));
+                assertThat(older.receive(PATIENCE_MILLIS).kind()).isEqualTo(PeerServer.REFUSED);
+                older.send(new PeerSocket.Frame(PeerMessages.HELLO, PeerMessages.encode(a)));
+                assertThat(older.receive(PATIENCE_MILLIS).kind()).isEqualTo(PeerServer.ANSWERED);
+            }
+        }
+    }
+
+    @Test
+    void oneStrangerAmongThreeMembersIsNoMajority() {
+        callerKnows.set(new Known(0, List.of(a, b, c), false, "one"));
+
+        caller.recognize(new Introduction(b.http(), "another", List.of()));
+        caller.recognize(new Introduction("127.0.0.9:8848", "another", List.of()));
+        assertThat(caller.holdMajority()).isFalse();
+
+        caller.recognize(new Introduction(c.http(), "another", List.of()));
+        assertThat(caller.holdMajority()).isTrue();
+    }
+
+    /** Serves one connection, like a member from before introductions. */
+    private void serveAsOlder(ServerSocket port, List<ClusterMember> members) {
+        byte[] hello = PeerMessages.encode(new PeerMessages.Hello(b, new Known(0, members, false), 0, List.of()));
+        try (Socket socket = port.accept()) {
+            PeerSocket peer = PeerSocket.accept(socket, SECRET, null);
+            while (!socket.isClosed()) {
+                int kind = peer.receive(PATIENCE_MILLIS).kind();
+                handled.add(kind);
+                peer.send(
+                        kind == PeerMessages.INTRODUCE
+                                ? new PeerSocket.Frame(PeerServer.REFUSED, new byte[0])
+                                : new PeerSocket.Frame(PeerServer.ANSWERED, hello));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static InetSocketAddress address(ClusterMember member) {
+        return new InetSocketAddress(
+                InetAddress.getLoopbackAddress(),
+                PeerClients.socketAddress(member.raft()).getPort());
+    }
+}
