@@ -26,6 +26,8 @@ class PersistentFaultIT {
                 1,
                 List.of(
                         new Step(Kind.DELAY, false, 4),
+                        new Step(Kind.OLD_DISK, false, 3),
+                        new Step(Kind.LOST_LOG, true, 0),
                         new Step(Kind.ADD, false, 0),
                         new Step(Kind.REMOVE, true, 1),
                         new Step(Kind.HANG, true, 3),

@@ -42,7 +42,11 @@ final class PersistentFaults implements AutoCloseable {
         KILL_ALL,
         FULL_DISK,
         /** While a follower is down, which then has them to catch up with. */
-        LARGE_TEXTS
+        LARGE_TEXTS,
+        /** The member must not start without its log, and rejoins with an empty data directory. */
+        LOST_LOG,
+        /** A member starts with a disk of the cluster that had these addresses before, and the leader hangs. */
+        OLD_DISK
     }
 
     /**
@@ -54,6 +58,7 @@ final class PersistentFaults implements AutoCloseable {
     record Step(Kind kind, boolean leader, int size) {}
 
     private static final String MEMBERS = "/v3/admin/core/cluster/member";
+    private static final String PROBLEMS = "/v3/admin/core/state/problems";
     private static final int DISK_BYTES = 512 << 20;
 
     /** Each way. Many writes are committed in one round trip, and no election timeout passes. */
@@ -75,6 +80,7 @@ final class PersistentFaults implements AutoCloseable {
     private final NodeCalls calls = new NodeCalls();
     private final List<TestServer> byPlace = new ArrayList<>();
     private final Map<TestServer, SmallDisk> disks = new HashMap<>();
+    private final List<Path> oldDisks = new ArrayList<>();
     private final List<TestServer> killed = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
     private final Random random;
@@ -96,6 +102,9 @@ final class PersistentFaults implements AutoCloseable {
     /** Returns in words what went wrong; empty if nothing did. */
     List<String> run(List<Step> steps) {
         try {
+            if (steps.stream().anyMatch(step -> step.kind() == Kind.OLD_DISK)) {
+                rebuild();
+            }
             settle();
             writers.start();
             writers.awaitAllKinds();
@@ -157,6 +166,8 @@ final class PersistentFaults implements AutoCloseable {
                 WatchedLists.sleep(time);
             }
             case KILL_ALL -> cluster.nodes().forEach(this::kill);
+            case LOST_LOG -> loseLog(victim);
+            case OLD_DISK -> bringBackOldDisk(victim, time);
             case FULL_DISK -> fillDisk(victim, time);
             case LARGE_TEXTS -> {
                 kill(follower);
@@ -168,6 +179,58 @@ final class PersistentFaults implements AutoCloseable {
     private void kill(TestServer member) {
         member.kill();
         killed.add(member);
+    }
+
+    /** Makes way for a new cluster, and keeps the disks of this one. */
+    private void rebuild() {
+        for (TestServer node : cluster.nodes()) {
+            Await.until(
+                    "a cluster id",
+                    SETTLED,
+                    () -> !DataDirectories.clusterId(node).isEmpty());
+        }
+        cluster.nodes().forEach(this::kill);
+        cluster.nodes().forEach(node -> oldDisks.add(DataDirectories.takeOut(node)));
+    }
+
+    private void loseLog(TestServer member) {
+        kill(member);
+        DataDirectories.loseLog(member);
+        member.launch();
+        if (member.awaitExit() == 0 || !member.log().contains("is missing, although it had reached entry")) {
+            violations.add(now + ": the start without a log was not refused, see " + member.logFile());
+        }
+        DataDirectories.empty(member);
+    }
+
+    /** The writers go on calling the stranger, which must acknowledge nothing. */
+    private void bringBackOldDisk(TestServer host, Duration time) {
+        kill(host);
+        // A member that was added later gets the disk of another host.
+        DataDirectories.putIn(oldDisks.get(byPlace.indexOf(host) % oldDisks.size()), host);
+        host.launch();
+        TestServer member = without(host).get(0);
+        awaitProblem(member, "other-cluster", host);
+        awaitProblem(host, "other-cluster", member);
+        TestServer leader = leader();
+        leader.pause();
+        WatchedLists.sleep(time);
+        leader.resume();
+        writers.awaitWrite(member.address());
+        host.kill();
+        DataDirectories.empty(host);
+    }
+
+    private void awaitProblem(TestServer reporting, String kind, TestServer subject) {
+        Await.until(reporting.address() + " reports " + kind + " of " + subject.address(), START_MAX, () -> {
+            Answer answer = calls.exchange(reporting.address(), Duration.ofSeconds(10), "GET", PROBLEMS);
+            return answer.status() == 200
+                    && answer.data().values().stream()
+                            .anyMatch(problem -> problem.required("kind")
+                                            .asString()
+                                            .equals(kind)
+                                    && problem.required("subject").asString().equals(subject.address()));
+        });
     }
 
     private void settle() {

@@ -19,12 +19,13 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Three members of a released version are upgraded one after another, under {@link Writers} and {@link WatchedLists}. At
- * each stage, old and new members alike take writes of every kind. Nothing acknowledged is lost, and no list is short.
+ * each stage, old and new members alike take writes of every kind. Nothing acknowledged is lost, no list is short, and
+ * the cluster gets an id.
  */
 @Tag("long")
 class RollingUpgradeIT {
 
-    private static final String RELEASE = "85e8ea5d";
+    private static final String RELEASE = "dd614fd5";
     private static final String SERVICE = "partly-drained";
     private static final String SERVING = "10.6.0.1:8080";
     private static final String DRAINED_IP = "10.6.0.2";
@@ -46,7 +47,6 @@ class RollingUpgradeIT {
             try (WatchedLists lists = new WatchedLists(cluster);
                     LightClient provider = new LightClient(members, 1, (service, addresses) -> {});
                     Writers writers = new Writers(1, members)) {
-                writers.mindStaleCopies();
                 writers.start();
                 writers.awaitAllKinds();
                 drainAndCreateAccount(members.get(0));
@@ -65,6 +65,16 @@ class RollingUpgradeIT {
                     System.out.println("upgraded " + old.address() + ": " + writers.summary());
                 }
 
+                Await.until(
+                        "a cluster id on every member",
+                        SETTLED,
+                        () -> upgraded.stream()
+                                .noneMatch(member ->
+                                        DataDirectories.clusterId(member).isEmpty()));
+                assertThat(upgraded.stream().map(DataDirectories::clusterId).distinct())
+                        .hasSize(1);
+                assertThat(upgraded).noneMatch(member -> member.log().contains("another cluster"));
+
                 // What both versions have written to the log must load again.
                 lists.during("restart after the upgrade", () -> {
                     cluster.node(0).stop();
@@ -73,6 +83,7 @@ class RollingUpgradeIT {
                 writers.awaitAllKinds();
                 assertDrainAndAccount(members, writers);
                 writers.readFinalState();
+                writers.compareVersions();
                 System.out.println("at the end: " + writers.summary());
                 assertThat(writers.violations()).isEmpty();
                 lists.assertComplete();

@@ -58,7 +58,6 @@ final class Writers implements AutoCloseable {
     private final Queue<String> rejected = new ConcurrentLinkedQueue<>();
     private final AtomicInteger markers = new AtomicInteger();
     private volatile List<String> members;
-    private volatile boolean mindingStaleCopies;
     private volatile boolean closed;
 
     /** @param members their addresses */
@@ -77,14 +76,6 @@ final class Writers implements AutoCloseable {
     /** Sends further writes to these addresses. */
     void use(List<String> addresses) {
         members = List.copyOf(addresses);
-    }
-
-    /**
-     * Makes allowance for members that answer some writes from their local copy, as those of 85e8ea5d do: except for
-     * configuration, an object gets one write at a time, and a member catches up before it.
-     */
-    void mindStaleCopies() {
-        mindingStaleCopies = true;
     }
 
     /** Returns the time that histories are recorded in. */
@@ -249,18 +240,12 @@ final class Writers implements AutoCloseable {
     }
 
     private boolean writeThrough(String member, History history, Random random) {
-        History.Choice choice = choose(member, history, random);
-        if (!mindingStaleCopies || history.kind == Stored.CONFIGURATION) {
-            return record(history, history.next(choice), member);
-        }
-        synchronized (history) {
-            return mark(member, 0).status() == 200 && record(history, history.next(choice), member);
-        }
+        return record(history, history.next(choose(member, history, random)), member);
     }
 
-    /** Some writes of configuration are rollbacks, unless a member may be too old for them. */
+    /** Some writes of configuration are rollbacks. */
     private History.Choice choose(String member, History history, Random random) {
-        if (history.kind == Stored.CONFIGURATION && !mindingStaleCopies && random.nextInt(4) == 0) {
+        if (history.kind == Stored.CONFIGURATION && random.nextInt(4) == 0) {
             JsonNode versions = versions(member, history);
             if (versions != null && !versions.isEmpty()) {
                 JsonNode version = versions.required(random.nextInt(versions.size()));
