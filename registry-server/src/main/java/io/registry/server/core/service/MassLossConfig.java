@@ -8,7 +8,7 @@ import java.time.Duration;
  * @param percent protection starts when more than this percentage of a service is lost
  * @param instances minimum size of a protected service
  * @param addresses minimum number of distinct addresses among the lost clients
- * @param window detection window, inclusive at both ends
+ * @param window detection window, inclusive at both ends; the heartbeat interval of lost clients is added
  * @param hold maximum retention time
  * @param rememberedMax limit on tracked lost instances across all services; further ones are not retained
  */

@@ -7,6 +7,7 @@ import io.registry.distro.model.ClientId;
 import io.registry.distro.port.DistroClock;
 import io.registry.distro.port.DistroTimer;
 import io.registry.distro.task.DelayTaskEngine;
+import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.client.Publication;
 import io.registry.server.core.client.Published;
 import io.registry.server.core.event.EventBus;
@@ -29,11 +30,12 @@ import org.pcollections.TreePMap;
  * Keeps lost instances listed for a while when most of a service disappears at once (Eureka's self-preservation). If
  * many instances on several addresses vanish without deregistering, a network failure is the likelier cause.
  *
- * <p>An instance is lost when its last publisher times out, disconnects, or expires as an orphan. Deregistered
- * instances are never retained. All losses within the window count together: when they cross the threshold, instances
- * that were already removed are listed again, so the result does not depend on how the losses were batched.
+ * <p>An instance is lost when its last publisher times out, disconnects, or expires as an orphan. A heartbeat instance
+ * is lost as soon as missed heartbeats make it unhealthy, and is retained as it was before. Deregistered instances are
+ * never retained. All losses within the window count together: when they cross the threshold, instances that were
+ * already removed are listed again, so the result does not depend on how the losses were batched.
  *
- * <p>An instance is released when it is published again or deregistered. Protection of a service ends when no lost
+ * <p>An instance is released when it is published again, sends a heartbeat or is deregistered. Protection of a service ends when no lost
  * instance remains, when losses stay at or below the threshold for a window, when the retention time expires, or when
  * an operator ends it. A released instance must register again before it can be retained again.
  *
@@ -66,7 +68,7 @@ public final class MassLossProtection {
     /**
      * The effect of a change.
      *
-     * @param held the retained publications, to be listed with the live ones
+     * @param held the retained publications, to be listed with the live ones and in place of their clients' unhealthy ones
      * @param visible whether the list changed; false if every lost instance is retained
      * @param released whether a retained instance left the list
      */
@@ -92,7 +94,8 @@ public final class MassLossProtection {
 
     /** Returns whether a change must be passed to {@link #changed}. */
     public boolean concerns(ServiceKey service, Cause cause) {
-        return (LOSSES.contains(cause) && config.enabled()) || (!watched.isEmpty() && watched.containsKey(service));
+        return ((LOSSES.contains(cause) || cause == Cause.HEARTBEAT_MISSED) && config.enabled())
+                || (!watched.isEmpty() && watched.containsKey(service));
     }
 
     /**
@@ -108,9 +111,11 @@ public final class MassLossProtection {
             @Nullable Publication now,
             Cause cause) {
         Published old = before.get(client);
+        Cause loss = old == null ? null : lossCause(old.publication(), now, cause);
+        boolean newLoss = old != null && loss != null && ServiceLosses.isLive(client, old.publication());
         ServiceLosses losses = watched.get(service);
         if (losses == null) {
-            if (old == null || now != null) {
+            if (!newLoss) {
                 return Verdict.NOTHING_HELD;
             }
             losses = new ServiceLosses(before, clock.monotonicMillis());
@@ -122,20 +127,47 @@ public final class MassLossProtection {
         }
         boolean wasHeld = losses.active != null;
         boolean visible = true;
-        if (now != null) {
-            losses.publishes(client, old == null ? null : old.publication(), now);
-        } else if (old != null && LOSSES.contains(cause)) {
+        String why = "deregistered";
+        if (old != null && loss != null) {
             int room = config.rememberedMax() - remembered;
-            visible = !losses.loses(client, old, cause, clock.monotonicMillis(), room) || !wasHeld;
+            visible = !losses.loses(client, old, loss, clock.monotonicMillis(), room) || !wasHeld;
+            why = "more is lost than is remembered";
+        } else if (now != null) {
+            losses.publishes(client, old == null ? null : old.publication(), now);
+            why = "its client is back without it";
         } else if (old != null) {
-            losses.leaves(old.publication());
+            losses.leaves(client, old.publication());
         }
-        String why = now == null ? "more is lost than is remembered" : "its client is back without it";
         boolean released = publishReleased(service, losses, why, null);
         boolean missing = losses.lost() > 0;
-        check(service, losses, now == null && LOSSES.contains(cause) ? cause : null);
+        check(service, losses, newLoss ? loss : null);
         boolean isHeld = losses.active != null;
         return new Verdict(losses.held(), visible || wasHeld != isHeld, released || (missing && wasHeld && !isHeld));
+    }
+
+    /**
+     * Returns the cause to report if a change is a loss, otherwise null. A timeout that arrives merged with a new
+     * registration is none, because retaining the old instance would undo that registration.
+     */
+    private static @Nullable Cause lossCause(Publication old, @Nullable Publication now, Cause cause) {
+        if (now == null) {
+            return LOSSES.contains(cause) ? cause : null;
+        }
+        boolean turnsUnhealthy = cause == Cause.HEARTBEAT_MISSED
+                && old instanceof InstanceBytes before
+                && now instanceof InstanceBytes after
+                && before.instance().healthy()
+                && before.instance().withHealthy(false).equals(after.instance());
+        return turnsUnhealthy ? Cause.TIMED_OUT : null;
+    }
+
+    /**
+     * Heartbeats are spread over their interval, and so are the timeouts after one failure and the heartbeats after its
+     * end. Clients choose the interval, so it is capped.
+     */
+    private long windowMillis(ServiceLosses losses) {
+        return config.window().toMillis()
+                + Math.min(losses.intervalMillis(), config.hold().toMillis());
     }
 
     /**
@@ -147,8 +179,8 @@ public final class MassLossProtection {
         long now = clock.monotonicMillis();
         ServiceLosses.Active active = losses.active;
         if (active == null) {
-            losses.forgetBefore(now - config.window().toMillis());
-            if (now - losses.latestMillis() > config.window().toMillis()) {
+            losses.forgetBefore(now - windowMillis(losses));
+            if (now - losses.latestMillis() > windowMillis(losses)) {
                 drop(service, losses);
                 return;
             }
@@ -167,7 +199,7 @@ public final class MassLossProtection {
     }
 
     private boolean isMassLoss(ServiceLosses losses, long now) {
-        int had = losses.had(now, config.window().toMillis());
+        int had = losses.had(now, windowMillis(losses));
         return had >= config.instances()
                 && losses.addresses() >= config.addresses()
                 && config.exceedsThreshold(losses.lost(), had);
@@ -188,7 +220,7 @@ public final class MassLossProtection {
         if (active.recoveredMillis == null) {
             active.recoveredMillis = now;
         }
-        return now - active.recoveredMillis >= config.window().toMillis() ? "enough are back" : null;
+        return now - active.recoveredMillis >= windowMillis(losses) ? "enough are back" : null;
     }
 
     private void begin(ServiceKey service, ServiceLosses losses, Cause cause, long now) {
@@ -241,11 +273,11 @@ public final class MassLossProtection {
         ServiceLosses.Active active = losses.active;
         long due;
         if (active == null) {
-            due = losses.latestMillis() + config.window().toMillis() + 1;
+            due = losses.latestMillis() + windowMillis(losses) + 1;
         } else {
             due = active.beganMillis + config.hold().toMillis();
             if (active.recoveredMillis != null) {
-                due = Math.min(due, active.recoveredMillis + config.window().toMillis());
+                due = Math.min(due, active.recoveredMillis + windowMillis(losses));
             }
         }
         deadlines.submit(service, Duration.ofMillis(due - now), () -> due(service));
@@ -306,7 +338,7 @@ public final class MassLossProtection {
         }
     }
 
-    /** Ends protection of a service and returns the number of instances removed; 0 if it was not protected. */
+    /** Ends protection of a service and returns the number of instances released; 0 if it was not protected. */
     public int release(ServiceKey service) {
         ServiceLosses losses = watched.get(service);
         if (losses == null || losses.active == null) {

@@ -9,7 +9,7 @@ import java.util.List;
  * A snapshot of a service under mass-loss protection.
  *
  * @param lost the retained instances, in the order of their loss
- * @param living number of published instances
+ * @param living number of published instances, without unhealthy heartbeat instances
  * @param addresses number of distinct addresses among the lost clients
  * @param sinceMillis start of protection, in epoch milliseconds
  * @param endsInMillis maximum remaining time

@@ -2,9 +2,11 @@ package io.registry.server.core.service;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
+import io.registry.api.model.PreservedMetadata;
 import io.registry.distro.model.Cause;
 import io.registry.distro.model.ClientId;
 import io.registry.server.core.client.ConnectionIds;
+import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.client.Publication;
 import io.registry.server.core.client.Published;
@@ -26,7 +28,8 @@ import org.pcollections.TreePMap;
  * Tracks the live and recently lost instances of one service. An instance counts once, however many clients publish it.
  *
  * <p>An instance is lost from the loss of its last publisher until any client publishes it again. Its publication is
- * stored so that it can be listed at the same position.
+ * stored so that it can be listed at the same position. An unhealthy heartbeat client is no publisher in this sense: it is
+ * lost when it misses its heartbeats, and not again when it is removed.
  *
  * <p><b>Bounds</b>: lost instances never outnumber the recent peak of live ones; the oldest are dropped first.
  *
@@ -47,6 +50,7 @@ final class ServiceLosses {
     private int mostBefore;
     private long mostSinceMillis;
     private long latestMillis;
+    private long intervalMillis;
 
     /** Null unless protection is active. */
     @Nullable
@@ -73,10 +77,20 @@ final class ServiceLosses {
     }
 
     ServiceLosses(Map<ClientId, Published> published, long nowMillis) {
-        published.values().forEach(each -> count(each.publication()));
+        published.forEach((client, each) -> count(client, each.publication()));
         most = living.size();
         mostSinceMillis = nowMillis;
         latestMillis = nowMillis;
+    }
+
+    /** Returns whether a publication counts as live. */
+    static boolean isLive(ClientId client, Publication publication) {
+        return publication.instances().get(0).instance().healthy() || !HeartbeatIds.isBeat(client);
+    }
+
+    /** Returns the longest heartbeat interval among the clients lost so far; 0 if all of them were connections. */
+    long intervalMillis() {
+        return intervalMillis;
     }
 
     /**
@@ -111,9 +125,9 @@ final class ServiceLosses {
 
     /** Records a publication. Its instances are no longer lost. */
     void publishes(ClientId client, @Nullable Publication before, Publication now) {
-        count(now);
+        count(client, now);
         if (before != null) {
-            uncount(before);
+            uncount(client, before);
         }
         most = Math.max(most, living.size());
         drop(client);
@@ -129,8 +143,9 @@ final class ServiceLosses {
     }
 
     /** Records a deregistration. */
-    void leaves(Publication before) {
-        uncount(before);
+    void leaves(ClientId client, Publication before) {
+        uncount(client, before);
+        drop(client);
     }
 
     /**
@@ -140,8 +155,15 @@ final class ServiceLosses {
      * @return true if all its instances are now tracked as lost: they fit, and no other client publishes them
      */
     boolean loses(ClientId client, Published before, Cause cause, long nowMillis, int room) {
+        if (!isLive(client, before.publication())) {
+            return losses.containsKey(client);
+        }
         latestMillis = nowMillis;
-        Set<InstanceKey> gone = uncount(before.publication());
+        if (HeartbeatIds.isBeat(client)) {
+            Instance instance = before.publication().instances().get(0).instance();
+            intervalMillis = Math.max(intervalMillis, PreservedMetadata.intervalMillis(instance.metadata()));
+        }
+        Set<InstanceKey> gone = uncount(client, before.publication());
         if (gone.isEmpty() || gone.size() > room) {
             return false;
         }
@@ -225,14 +247,20 @@ final class ServiceLosses {
         }
     }
 
-    private void count(Publication publication) {
+    private void count(ClientId client, Publication publication) {
+        if (!isLive(client, publication)) {
+            return;
+        }
         for (InstanceBytes instance : publication.instances()) {
             living.merge(instance.instance().key(), 1, Integer::sum);
         }
     }
 
     /** Returns the instances that have no publisher left. */
-    private Set<InstanceKey> uncount(Publication publication) {
+    private Set<InstanceKey> uncount(ClientId client, Publication publication) {
+        if (!isLive(client, publication)) {
+            return Set.of();
+        }
         Set<InstanceKey> gone = new LinkedHashSet<>();
         for (InstanceBytes instance : publication.instances()) {
             InstanceKey key = instance.instance().key();

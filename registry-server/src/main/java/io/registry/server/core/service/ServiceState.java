@@ -17,7 +17,7 @@ import org.pcollections.TreePMap;
  * @param revision from a node-wide counter, so a recreated service never has a lower revision than before
  * @param ephemeral the service's kind; instances of the other kind are hidden
  * @param publications ephemeral publications by client
- * @param held publications retained by mass-loss protection; they share no client or instance with live ones
+ * @param held publications retained by mass-loss protection; each is listed in place of its client's unhealthy one
  * @param persistent persistent instances by {@code ip:port}
  * @param stored the service's state in the persistent store
  * @param drains all drains in force, including those that cover nothing here

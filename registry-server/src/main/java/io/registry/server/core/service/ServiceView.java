@@ -335,7 +335,7 @@ public final class ServiceView {
         Map<InstanceKey, Candidate> newest = new LinkedHashMap<>();
         Map<InstanceKey, Candidate> copies = new LinkedHashMap<>();
         // Retained instances keep their position, so equal lists have equal bytes.
-        TreePMap<ClientId, Published> shown = state.held().plusAll(state.publications());
+        TreePMap<ClientId, Published> shown = state.publications().plusAll(state.held());
         for (Published published : shown.values()) {
             for (InstanceBytes instance : published.publication().instances()) {
                 (MirrorIds.isCopy(instance.instance()) ? copies : newest)

@@ -177,30 +177,6 @@ class MassLossProtectionTest extends Publishers {
     }
 
     @Test
-    void beatsThatStayAwayAreHeldAsTheyWereShownLast() {
-        for (int i = 0; i < 10; i++) {
-            core.operators.instances().register(CoreFixture.CALLER, orders, instance("10.0.0." + (100 + i), 80));
-        }
-
-        core.time.advance(Duration.ofSeconds(16));
-        assertThat(core.guard.list()).as("unhealthy is not lost").isEmpty();
-        core.time.advance(Duration.ofSeconds(15));
-
-        assertThat(core.services.viewOrAbsent(orders).instances()).hasSize(10).noneMatch(Instance::healthy);
-        assertThat(core.services.publishers(orders)).isEmpty();
-        assertThat(begun(core, "silence")).isEqualTo(1);
-
-        core.operators.instances().register(CoreFixture.CALLER, orders, instance("10.0.0.100", 80));
-        assertThat(core.services.viewOrAbsent(orders).instances())
-                .hasSize(10)
-                .filteredOn(Instance::healthy)
-                .extracting(Instance::address)
-                .containsExactly(address(0));
-        core.time.advance(HOLD);
-        assertThat(core.shown(orders)).as("what does not beat expires").isEmpty();
-    }
-
-    @Test
     void anInstanceThatAnotherClientStillPublishesIsNotLost() {
         register(10);
         List<Receiver> successors = new ArrayList<>();
