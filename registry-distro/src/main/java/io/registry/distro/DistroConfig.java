@@ -6,7 +6,7 @@ import java.time.Duration;
  * Timeouts and limits of replication.
  *
  * @param ownerLease how long a record survives its owner's last message, or a restart of this node. Default 60 s:
- *     enough for every SDK to reconnect and register again
+ *     enough for every SDK to reconnect and register again, and for a heartbeat to give up on a frozen member
  * @param drainGrace how long a connection's record survives a migration, or its owner's shutdown or restart. Default 30
  *     s, as for heartbeat clients. SDKs close the old connection at once and register up to 3 s later, but a mass
  *     migration to busy or newly started members took 26 s. Capped at {@code ownerLease}; otherwise members that marked

@@ -168,6 +168,16 @@ public final class DistroProtocol<K, D> {
     }
 
     /**
+     * Returns for how long after its last heartbeat no client may time out, whatever its own timeouts: one owner lease
+     * while a member may be frozen or has just resumed, otherwise 0. A frozen member accepts connections and answers
+     * nothing. nacos-client 1.x picks a random member for each heartbeat, waits 50 s for the answer, and sends no other
+     * heartbeat on that thread meanwhile.
+     */
+    public long heartbeatGraceMillis() {
+        return ownership.heartbeatGraceMillis();
+    }
+
+    /**
      * Returns the node that should own the heartbeat client at {@code ip:port}. Nodes may briefly disagree, so the
      * receiver of a forwarded request must handle it regardless.
      */

@@ -30,6 +30,9 @@ final class Ownership<K, D> {
     /** A returning member reaches all others within this many member timeouts; each stream has its own backoff. */
     private static final int RETURN_SEEN = 2;
 
+    /** A member that is silent for longer is taken for dead: it refuses connections, so no heartbeat waits for it. */
+    private static final Duration FROZEN_MAX = Duration.ofMinutes(5);
+
     /** Ten years: timers and messages cannot hold every timeout that a client can set. */
     private static final long LIFETIME_MILLIS_MAX = Duration.ofDays(3_650).toMillis();
 
@@ -66,6 +69,17 @@ final class Ownership<K, D> {
     boolean isSeenByAll(NodeId member) {
         return members.isUpFor(
                 member, RETURN_SEEN * node.sync().memberDownAfter().toMillis(), node.nowMillis());
+    }
+
+    /** See {@link DistroProtocol#heartbeatGraceMillis}. */
+    long heartbeatGraceMillis() {
+        long nowMillis = node.nowMillis();
+        long returnMillis = RETURN_SEEN * node.sync().memberDownAfter().toMillis();
+        boolean resumed = nowMillis - node.ports().clock().standstill().overMillis() <= returnMillis
+                && !members.others().isEmpty();
+        return resumed || members.hasStalledMember(FROZEN_MAX.toMillis(), returnMillis, nowMillis)
+                ? node.config().ownerLease().toMillis()
+                : 0;
     }
 
     /** Stores the deadline of an orphan that a peer reports during loading. The record follows. */
@@ -192,10 +206,15 @@ final class Ownership<K, D> {
     /** Marks a record from its owner's last message on, or from now on if {@code owner} is null. */
     Orphan silent(DistroRecord<D> record, @Nullable Member owner) {
         long lastSeenMillis = node.nowMillis() - (owner == null ? 0 : owner.silentMillis());
-        if (record.kind() == ClientKind.BEAT) {
-            return until(record, lastSeenMillis + lifetimeMillis(record), Reason.OWNER_DOWN);
-        }
         boolean leaving = owner != null && owner.leaving();
+        if (record.kind() == ClientKind.BEAT) {
+            Orphan usual = until(record, lastSeenMillis + lifetimeMillis(record), Reason.OWNER_DOWN);
+            // The owner may be frozen, with the client's heartbeat waiting at it.
+            long graceEndMillis = lastSeenMillis + node.config().ownerLease().toMillis();
+            return owner == null || leaving || graceEndMillis <= usual.dueMillis()
+                    ? usual
+                    : usual.postponedTo(graceEndMillis);
+        }
         long leaseMillis = leaving
                 ? node.nowMillis() - lastSeenMillis + node.config().drainGrace().toMillis()
                 : node.config().ownerLease().toMillis();

@@ -14,8 +14,8 @@ import java.time.Duration;
  *     ms
  * @param batchMax the maximum number of records, or parts of records, per message. Default 512
  * @param batchBytesMax the approximate maximum message size; larger records are sent in chunks. Default 1 MiB
- * @param beatExpiry how long a heartbeat client's record survives its owner's last message, unless its own delete
- *     timeout is longer. Default 30 s, as for a client that stops sending heartbeats
+ * @param beatExpiry how long a heartbeat client's record survives as an orphan, unless its own delete timeout is
+ *     longer, or the lease of an owner that may be frozen. Default 30 s, as for a client that stops sending heartbeats
  * @param loadDeadline the time after which a node becomes ready even if loading is incomplete. Default 30 s
  * @param deltaFrom the number of parts from which changes are sent as deltas. Default 8; smaller records gain little
  */

@@ -175,7 +175,7 @@ class DistroOrphanTest {
         Version later =
                 new Version(own.version().contentTime() + 1, own.version().contentTime() + 1, 0, B, 1);
         a.receive(fromB(BEAT, ClientKind.BEAT, later, UP, Cause.PUBLISHED));
-        a.time.pass(Duration.ofSeconds(31));
+        a.time.pass(DistroConfig.defaults().ownerLease().plusSeconds(1));
         assertThat(a.node.record(BEAT)).isNull();
 
         a.receive(own);

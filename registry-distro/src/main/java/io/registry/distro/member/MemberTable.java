@@ -34,6 +34,7 @@ public final class MemberTable {
         private long lastSeenMillis;
         private boolean up;
         private long upSinceMillis;
+        private long resumedMillis = Long.MIN_VALUE / 2;
         private NodeState state = NodeState.LOADING;
         private boolean leaving;
 
@@ -75,6 +76,9 @@ public final class MemberTable {
         Entry entry = others.get(node);
         if (entry == null || incarnation < entry.incarnation) {
             return SenderStatus.STALE;
+        }
+        if (incarnation == entry.incarnation && isStalled(entry, nowMillis)) {
+            entry.resumedMillis = nowMillis;
         }
         entry.lastSeenMillis = nowMillis;
         if (incarnation > entry.incarnation) {
@@ -135,6 +139,23 @@ public final class MemberTable {
     /** Whether all other members have been up for the given time without an outage or restart. */
     public boolean areUpFor(long millis, long nowMillis) {
         return others.keySet().stream().allMatch(node -> isUpFor(node, millis, nowMillis));
+    }
+
+    /**
+     * Whether another member may be frozen, or has just resumed.
+     *
+     * @param silentMillisMax a member that has been silent for longer is taken for dead
+     * @param resumedMillisMax how long a member counts after its silence, unless it has restarted
+     */
+    public boolean hasStalledMember(long silentMillisMax, long resumedMillisMax, long nowMillis) {
+        return others.values().stream()
+                .anyMatch(entry -> (isStalled(entry, nowMillis) && nowMillis - entry.lastSeenMillis <= silentMillisMax)
+                        || nowMillis - entry.resumedMillis <= resumedMillisMax);
+    }
+
+    /** Half the timeout suffices, because a client's own timeout may end before the member counts as down. */
+    private boolean isStalled(Entry entry, long nowMillis) {
+        return entry.incarnation > 0 && !entry.leaving && nowMillis - entry.lastSeenMillis > downAfterMillis / 2;
     }
 
     /** Returns a member's latest known incarnation, or 0. */

@@ -58,13 +58,24 @@ class OrphanTimeoutTest {
     private long sinceMillis;
 
     @Test
-    void itIsUnhealthyAfterThirtySecondsAndRemovedAfterItsDeleteTimeout() {
+    void itIsUnhealthyAfterTheOwnerLeaseAndRemovedAfterItsDeleteTimeout() {
         register(NINETY_SECONDS);
+        killOwner();
+
+        assertAt(58, Listed.HEALTHY);
+        assertAt(61, Listed.UNHEALTHY);
+        assertAt(88, Listed.UNHEALTHY);
+        assertAt(91, Listed.ABSENT);
+    }
+
+    @Test
+    void itIsUnhealthyAfterThirtySecondsIfItsOwnerShutDownGracefully() {
+        register(NINETY_SECONDS);
+        trio.node(1).loop.post(trio.node(1).distro::leave);
         killOwner();
 
         assertAt(28, Listed.HEALTHY);
         assertAt(31, Listed.UNHEALTHY);
-        assertAt(88, Listed.UNHEALTHY);
         assertAt(91, Listed.ABSENT);
     }
 
@@ -83,8 +94,8 @@ class OrphanTimeoutTest {
         register(Map.of(HEART_BEAT_TIMEOUT, "6000", IP_DELETE_TIMEOUT, "9000"));
         killOwner();
 
-        assertAt(28, Listed.HEALTHY);
-        assertAt(31, Listed.ABSENT);
+        assertAt(58, Listed.HEALTHY);
+        assertAt(61, Listed.ABSENT);
     }
 
     @Test
@@ -125,15 +136,15 @@ class OrphanTimeoutTest {
     void anOwnerThatReturnsRestoresItsHealth() {
         register(NINETY_SECONDS);
         killOwner();
-        for (int second = 10; second <= 50; second += 10) {
+        for (int second = 10; second <= 70; second += 10) {
             beat(1);
             advanceTo(second);
         }
-        assertAt(50, Listed.UNHEALTHY);
+        assertAt(70, Listed.UNHEALTHY);
 
         trio.cutOff.clear();
 
-        assertAt(54, Listed.HEALTHY);
+        assertAt(74, Listed.HEALTHY);
     }
 
     @Test

@@ -109,10 +109,23 @@ record NamingPlan(
                 gentle.config());
     }
 
-    /** Three nodes and steady clients, for {@link MemberCutOff}. */
+    /**
+     * Three nodes and steady clients, for {@link MemberCutOff}. The owner lease equals the heartbeat timeout; a longer
+     * one would delay the timeouts that this plan is about.
+     */
     static NamingPlan cut() {
-        return new NamingPlan(
-                3, 2, 12, 12, 0, Duration.ofSeconds(100), Mischief.NONE, false, 0, false, DistroConfig.defaults());
+        DistroConfig usual = DistroConfig.defaults();
+        DistroConfig config = new DistroConfig(
+                Duration.ofSeconds(15),
+                usual.drainGrace(),
+                usual.tombstoneTtl(),
+                usual.tombstoneTtlAway(),
+                usual.tombstonesMax(),
+                usual.withdrawalQuiet(),
+                usual.withdrawalRefusal(),
+                usual.driftAlarm(),
+                usual.sync());
+        return new NamingPlan(3, 2, 12, 12, 0, Duration.ofSeconds(100), Mischief.NONE, false, 0, false, config);
     }
 
     /** Nothing goes wrong. */

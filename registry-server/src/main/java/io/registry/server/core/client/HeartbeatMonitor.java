@@ -31,6 +31,9 @@ public final class HeartbeatMonitor {
     /** The recheck interval while expiry is suspended, or after a failed check. */
     private static final long RECHECK_MILLIS = 5_000;
 
+    /** The recheck interval of an overdue instance during a grace period, which may end at any time. */
+    private static final long GRACE_RECHECK_MILLIS = 500;
+
     /** The maximum interval between checks, since an operator may change an instance's timeouts. */
     private static final long CHECK_MILLIS_MAX = 60_000;
 
@@ -42,6 +45,11 @@ public final class HeartbeatMonitor {
 
         /** Returns an instance's current timeouts. Called for every check. */
         Timeouts times(ClientId client);
+
+        /** Returns for how long after its last heartbeat no instance times out at present; usually 0. */
+        default long graceMillis() {
+            return 0;
+        }
 
         /** Called once each time an instance exceeds its heartbeat timeout. */
         void unhealthy(ClientId client);
@@ -246,6 +254,11 @@ public final class HeartbeatMonitor {
     private void check(Lease entry, long now) {
         Timeouts times = listener.times(entry.client);
         long idleMillis = now - entry.lastMillis;
+        boolean isOverdue = !times.exempt() && idleMillis > times.firstMillis();
+        if (isOverdue && !entry.timedOut && idleMillis <= listener.graceMillis()) {
+            scheduleAt(entry, now + GRACE_RECHECK_MILLIS);
+            return;
+        }
         boolean isExpired = !times.exempt() && idleMillis > times.deleteMillis();
         if (isExpired && listener.mayExpire()) {
             listener.expired(entry.client);

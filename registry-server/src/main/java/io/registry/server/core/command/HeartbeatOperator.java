@@ -170,6 +170,11 @@ public final class HeartbeatOperator {
         }
 
         @Override
+        public long graceMillis() {
+            return distro.heartbeatGraceMillis();
+        }
+
+        @Override
         public void unhealthy(ClientId client) {
             ServiceKey service = monitor.service(client);
             if (service != null) {
