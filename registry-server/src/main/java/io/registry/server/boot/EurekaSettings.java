@@ -11,8 +11,9 @@ final class EurekaSettings {
 
     private EurekaSettings() {}
 
-    /** Returns the extra port for clients that keep Eureka's address. */
+    /** Returns the extra port for clients and probes that keep Eureka's address. */
     static Optional<ExtraPort> read(Settings settings) {
-        return settings.optionalPort(PORT).map(port -> new ExtraPort(PORT, port, "", EurekaFeature.PREFIX));
+        return settings.optionalPort(PORT)
+                .map(port -> new ExtraPort(PORT, port, "", EurekaFeature.PREFIX, "/actuator/health"));
     }
 }

@@ -28,7 +28,7 @@ final class HttpPorts extends TomcatServletWebServerFactory {
     protected void customizeConnector(Connector main) {
         super.customizeConnector(main);
         // Eureka's clients know no context path, also on the main port.
-        PrefixAlias.install(main, EurekaFeature.PREFIX, RegistryNode.CONTEXT_PATH + EurekaFeature.PREFIX);
+        PrefixAlias.install(main, "", RegistryNode.CONTEXT_PATH, List.of(EurekaFeature.PREFIX));
         for (ExtraConnector extra : extras) {
             super.customizeConnector(extra);
             extra.configure(capacity);

@@ -5,6 +5,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.Buckets;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.NodeId;
+import io.registry.server.core.client.EurekaMark;
 import io.registry.server.core.event.Origin;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,9 @@ public sealed interface PeerCommand {
 
         int port();
 
+        /** Tells Eureka's instances at one address apart; empty for other protocols. */
+        String eurekaId();
+
         /** Returns {@code ip:port}, which determines the responsible member. */
         default String address() {
             return ip() + ":" + port();
@@ -53,14 +57,23 @@ public sealed interface PeerCommand {
         public int port() {
             return instance.port();
         }
+
+        @Override
+        public String eurekaId() {
+            return EurekaMark.isOn(instance) ? instance.id() : "";
+        }
     }
 
     /** Deregisters an address. */
-    record Deregister(Origin origin, ServiceKey service, String ip, int port) implements OfInstance {
+    record Deregister(Origin origin, ServiceKey service, String ip, int port, String eurekaId) implements OfInstance {
+
+        public Deregister(Origin origin, ServiceKey service, String ip, int port) {
+            this(origin, service, ip, port, "");
+        }
 
         @Override
         public Deregister through(NodeId node) {
-            return new Deregister(origin.through(node), service, ip, port);
+            return new Deregister(origin.through(node), service, ip, port, eurekaId);
         }
     }
 
@@ -70,11 +83,16 @@ public sealed interface PeerCommand {
             ServiceKey service,
             String ip,
             int port,
-            @Nullable Instance full) implements OfInstance {
+            @Nullable Instance full,
+            String eurekaId) implements OfInstance {
+
+        public Heartbeat(Origin origin, ServiceKey service, String ip, int port, @Nullable Instance full) {
+            this(origin, service, ip, port, full, "");
+        }
 
         @Override
         public Heartbeat through(NodeId node) {
-            return new Heartbeat(origin.through(node), service, ip, port, full);
+            return new Heartbeat(origin.through(node), service, ip, port, full, eurekaId);
         }
     }
 

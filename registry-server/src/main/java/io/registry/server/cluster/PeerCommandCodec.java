@@ -109,6 +109,7 @@ final class PeerCommandCodec {
             out.setService(ValueCodecs.toMessage(forwarded.service()))
                     .setIp(forwarded.ip())
                     .setPort(forwarded.port())
+                    .setEurekaId(forwarded.eurekaId())
                     .setOrigin(toMessage(forwarded.origin()));
         }
         if (command instanceof PeerCommand.Register register) {
@@ -155,10 +156,16 @@ final class PeerCommandCodec {
         ForwardProto.Command in = Messages.parse(ForwardProto.Command.parser(), ByteBuffer.wrap(bytes));
         return switch (in.getKind()) {
             case REGISTER -> new PeerCommand.Register(origin(in), service(in), instance(in));
-            case DEREGISTER -> new PeerCommand.Deregister(origin(in), service(in), in.getIp(), in.getPort());
+            case DEREGISTER ->
+                new PeerCommand.Deregister(origin(in), service(in), in.getIp(), in.getPort(), in.getEurekaId());
             case HEARTBEAT ->
                 new PeerCommand.Heartbeat(
-                        origin(in), service(in), in.getIp(), in.getPort(), in.hasInstance() ? instance(in) : null);
+                        origin(in),
+                        service(in),
+                        in.getIp(),
+                        in.getPort(),
+                        in.hasInstance() ? instance(in) : null,
+                        in.getEurekaId());
             case DIGEST -> new PeerCommand.Digest(service(in));
             case AWAIT_SUBSCRIBERS ->
                 fromMessage(required(in.hasAwaitSubscribers(), in.getAwaitSubscribers(), "a write to await"));

@@ -1,32 +1,45 @@
 package io.registry.server.eureka;
 
+import io.registry.server.codec.Sha256;
 import io.registry.server.eureka.ListedInstance.Action;
+import io.registry.server.http.RecordJson;
+import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongUnaryOperator;
 
 /**
  * The latest change of each instance within the last three minutes, found by comparing successive lists. A request for
  * a delta carries no position, so members need not agree: each sees every lasting change.
  *
- * <p><b>Threading</b>: one thread at a time.
+ * <p>An instance that moves to another address or vip is also removed from the old one, for the clients that keep
+ * instances by those.
+ *
+ * <p><b>Bounds</b>: beyond its room, the oldest changes go, and the history is incomplete for a window.
+ *
+ * <p><b>Threading</b>: one thread at a time; {@link #bytes} from any.
  */
 final class Changes {
 
     /** Six polls of a client, and Eureka's own window. */
     static final Duration WINDOW = Duration.ofMinutes(3);
 
-    /** Every client fetches the changes at every poll; so many take about 10 MB. */
-    static final int COUNT_MAX = 10_000;
+    private record Key(String id, Delta.Place place) {
 
-    private record Key(String application, String id) {}
+        static Key of(ListedInstance instance) {
+            return new Key(instance.id(), Delta.Place.of(instance));
+        }
+    }
 
-    private record Change(ListedInstance instance, long atNanos) {}
+    /** {@code bytes} and {@code digest} are those of the instance's JSON. */
+    private record Change(ListedInstance instance, long atNanos, int bytes, long digest) {}
+
+    private final LongUnaryOperator room;
 
     /** The oldest first. */
     private final Map<Key, Change> latest = new LinkedHashMap<>();
@@ -34,8 +47,12 @@ final class Changes {
     /** Changes up to this time may be missing. */
     private long gapNanos;
 
-    Changes(long nowNanos) {
-        gapNanos = nowNanos;
+    private volatile long bytes;
+
+    /** {@code room} gives the bytes that may be kept, for those that are. */
+    Changes(long nowNanos, LongUnaryOperator room) {
+        this.gapNanos = nowNanos;
+        this.room = room;
     }
 
     /** Records the differences between two lists. */
@@ -46,37 +63,52 @@ final class Changes {
             List<ListedInstance> old = before.application(application);
             List<ListedInstance> current = after.application(application);
             if (!old.equals(current)) {
-                compare(application, old, current, nowNanos);
+                compare(old, current, nowNanos);
             }
         }
+        long left = latest.values().stream().mapToLong(Change::bytes).sum();
+        long bytesMax = room.applyAsLong(bytes);
+        for (Iterator<Change> oldest = latest.values().iterator(); left > bytesMax; oldest.remove()) {
+            Change dropped = oldest.next();
+            gapNanos = dropped.atNanos();
+            left -= dropped.bytes();
+        }
+        bytes = left;
     }
 
-    private void compare(String application, List<ListedInstance> before, List<ListedInstance> after, long nowNanos) {
-        Map<String, ListedInstance> left = new LinkedHashMap<>();
-        before.forEach(each -> left.put(each.id(), each));
+    private void compare(List<ListedInstance> before, List<ListedInstance> after, long nowNanos) {
+        Map<Key, ListedInstance> left = new LinkedHashMap<>();
+        before.forEach(each -> left.put(Key.of(each), each));
         for (ListedInstance instance : after) {
-            ListedInstance old = left.remove(instance.id());
+            Key key = Key.of(instance);
+            ListedInstance old = left.remove(key);
             if (!instance.equals(old)) {
-                add(application, instance.as(old == null ? Action.ADDED : Action.MODIFIED), nowNanos);
+                // A client that missed the removal still has the instance.
+                boolean known = old != null || latest.containsKey(key);
+                add(key, instance.as(known ? Action.MODIFIED : Action.ADDED), nowNanos);
             }
         }
-        left.values().forEach(gone -> add(application, gone.as(Action.DELETED), nowNanos));
+        left.forEach((key, gone) -> add(key, gone.as(Action.DELETED), nowNanos));
     }
 
-    private void add(String application, ListedInstance instance, long nowNanos) {
-        Key key = new Key(application, instance.id());
+    private void add(Key key, ListedInstance instance, long nowNanos) {
+        byte[] json = RecordJson.bytes(instance.info());
+        long digest = ByteBuffer.wrap(Sha256.of(json)).getLong();
         latest.remove(key);
-        latest.put(key, new Change(instance, nowNanos));
-        if (latest.size() > COUNT_MAX) {
-            Iterator<Change> oldest = latest.values().iterator();
-            gapNanos = oldest.next().atNanos();
-            oldest.remove();
-        }
+        latest.put(key, new Change(instance, nowNanos, json.length, digest));
     }
 
     /** Forgets the changes before the window; returns whether there were any. */
     boolean expire(long nowNanos) {
-        return latest.values().removeIf(change -> nowNanos - change.atNanos() > WINDOW.toNanos());
+        boolean any = latest.values().removeIf(change -> nowNanos - change.atNanos() > WINDOW.toNanos());
+        if (any) {
+            bytes = latest.values().stream().mapToLong(Change::bytes).sum();
+        }
+        return any;
+    }
+
+    long bytes() {
+        return bytes;
     }
 
     /** Returns whether no change within the window is missing. */
@@ -84,13 +116,11 @@ final class Changes {
         return nowNanos - gapNanos >= WINDOW.toNanos();
     }
 
-    /**
-     * Lists the changes, removals last. A client drops an application that a removal empties, and at the next addition
-     * adopts the whole element, with the removed instances in it.
-     */
-    Listing listing() {
-        return Listing.of(latest.values().stream()
-                .map(Change::instance)
-                .sorted(Comparator.comparing(each -> each.action() == Action.DELETED)));
+    /** Returns the changes, which have led to the list {@code all}. */
+    Delta delta(Listing all) {
+        long digest = latest.values().stream().mapToLong(Change::digest).sum();
+        // Positive, and exact also for a client that reads it as a double.
+        String version = String.valueOf(digest >>> 11);
+        return Delta.of(Listing.of(latest.values().stream().map(Change::instance)), all, version);
     }
 }

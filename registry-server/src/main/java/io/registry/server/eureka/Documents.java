@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The encoded responses of one scope, which all callers with the same question and the same rights share. That of an
@@ -58,12 +59,23 @@ final class Documents {
 
     /** Returns the shared response for a snapshot's version; {@code content} writes it if there is none yet. */
     Response get(Key key, long version, Consumer<BodyWriter> content) {
+        Body.Edition edition = edition(key, version, content);
+        limit.check(edition.plainBytes());
+        return Objects.requireNonNull(edition.response());
+    }
+
+    /** Like {@link #get}, but returns null for a response beyond the limit. */
+    @Nullable
+    Response getIfItFits(Key key, long version, Consumer<BodyWriter> content) {
+        return edition(key, version, content).response();
+    }
+
+    private Body.Edition edition(Key key, long version, Consumer<BodyWriter> content) {
         Document document = documents.get(key);
         if (document == null || document.version() != version) {
             document = encodeOnce(key, version, content);
         }
-        limit.check(document.edition().plainBytes());
-        return Objects.requireNonNull(document.edition().response());
+        return document.edition();
     }
 
     long bytes() {

@@ -4,6 +4,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.server.http.Dialect;
 import io.registry.server.http.RecordJson;
 import io.registry.server.http.Response;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,11 @@ enum EurekaDialect implements Dialect {
         @Override
         public Response error(int status, ErrorCode code, String message) {
             return Response.json(status, RecordJson.bytes(new EurekaBodies.Refusal(message)));
+        }
+
+        @Override
+        public List<String> bodyTypes() {
+            return List.of("application/json", "application/xml", "text/xml");
         }
     };
 

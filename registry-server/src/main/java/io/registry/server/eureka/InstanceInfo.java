@@ -1,5 +1,6 @@
 package io.registry.server.eureka;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,9 +13,11 @@ record InstanceInfo(
         @Nullable String instanceId,
         @Nullable String hostName,
         @Nullable String app,
+        @Nullable String appGroupName,
         @Nullable String ipAddr,
+        @Nullable String sid,
         @Nullable String status,
-        @Nullable String overriddenStatus,
+        @JsonAlias("overriddenstatus") @Nullable String overriddenStatus,
         @Nullable Port port,
         @Nullable Port securePort,
         @Nullable Integer countryId,
@@ -30,7 +33,8 @@ record InstanceInfo(
         @Nullable String isCoordinatingDiscoveryServer,
         @Nullable String lastUpdatedTimestamp,
         @Nullable String lastDirtyTimestamp,
-        @Nullable String actionType) {
+        @Nullable String actionType,
+        @Nullable String asgName) {
 
     record Port(
             @JsonProperty("$") @Nullable Integer number,
@@ -43,9 +47,25 @@ record InstanceInfo(
 
     record DataCenter(
             @JsonProperty("@class") @Nullable String type,
-            @Nullable String name) {
+            @Nullable String name,
+            @Nullable Map<String, String> metadata) {
 
-        static final DataCenter OWN = new DataCenter("com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo", "MyOwn");
+        static final String AMAZON = "Amazon";
+        static final String NETFLIX = "Netflix";
+
+        /** The key in the metadata of an Amazon data center that identifies an instance without an id. */
+        static final String INSTANCE_ID = "instance-id";
+
+        static final DataCenter OWN = named("MyOwn");
+
+        /** Clients load the class that a list names, so it is never the one that a registration gave. */
+        static DataCenter named(String name) {
+            return new DataCenter("com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo", name, null);
+        }
+
+        static DataCenter amazon(Map<String, String> metadata) {
+            return new DataCenter("com.netflix.appinfo.AmazonInfo", AMAZON, metadata);
+        }
     }
 
     record Lease(

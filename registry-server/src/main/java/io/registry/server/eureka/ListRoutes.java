@@ -22,8 +22,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The calls that read. Lists come from a snapshot, and leave out what the caller may not discover. */
 final class ListRoutes {
@@ -129,13 +131,20 @@ final class ListRoutes {
         View view = view(call);
         Snapshot snapshot = view.snapshot();
         // Only an empty list has the hash of one, so that hash cannot hide a missed change.
-        boolean fetchAll = !snapshot.all().isEmpty() && (!snapshot.complete() || random.getAsDouble() < REPAIR_SHARE);
-        return view.document(
-                fetchAll ? FETCH_ALL : "delta",
-                writer -> writer.applications(
-                        WITH_DELTAS,
-                        fetchAll ? FETCH_ALL : view.all().hash(),
-                        snapshot.changes().without(view.hidden())));
+        boolean isEmpty = snapshot.all().isEmpty()
+                || view.hidden().size() == snapshot.services().size();
+        boolean fetchAll = !isEmpty && (!snapshot.complete() || random.getAsDouble() < REPAIR_SHARE);
+        Response delta = view.documentIfItFits(fetchAll ? FETCH_ALL : "delta", writer -> {
+            Listing entries = snapshot.delta().entries().without(view.hidden());
+            writer.applications(
+                    entries.isEmpty() ? WITH_DELTAS : snapshot.delta().version(),
+                    fetchAll ? FETCH_ALL : view.all().hash(),
+                    entries);
+        });
+        // After an error, clients would keep their list and ask for the delta again.
+        return delta != null
+                ? delta
+                : view.document("no delta", writer -> writer.applications(WITH_DELTAS, FETCH_ALL, Listing.EMPTY));
     }
 
     private Response vip(HttpCall call, boolean secure) {
@@ -151,10 +160,12 @@ final class ListRoutes {
         View view = view(call);
         String name = EurekaPaths.application(call);
         List<ListedInstance> instances = view.snapshot().all().application(name);
-        if (instances.isEmpty()) {
-            throw new RegistryException(ErrorCode.NOT_FOUND, "no such application: " + MetadataText.abbreviate(name));
-        }
-        List<ListedInstance> shown = permitted(call, instances, view.hidden());
+        List<ListedInstance> shown = permitted(
+                call,
+                instances,
+                view.hidden(),
+                () -> new RegistryException(
+                        ErrorCode.NOT_FOUND, "no such application: " + MetadataText.abbreviate(name)));
         return view.document("apps/" + name, writer -> writer.application(name, shown));
     }
 
@@ -172,14 +183,11 @@ final class ListRoutes {
         String id = call.variable(ID);
         List<ListedInstance> found =
                 candidates.filter(each -> each.id().equals(id)).toList();
-        if (found.isEmpty()) {
-            throw EurekaPaths.unknownInstance(call);
-        }
         Set<ServiceKey> services = found.stream().map(ListedInstance::service).collect(Collectors.toSet());
-        ListedInstance newest =
-                permitted(call, found, permissions.hidden(call, EurekaPaths.scope(call), services)).stream()
-                        .reduce(ListedInstance::newer)
-                        .orElseThrow();
+        Set<ServiceKey> hidden = permissions.hidden(call, EurekaPaths.scope(call), services);
+        ListedInstance newest = permitted(call, found, hidden, () -> EurekaPaths.unknownInstance(call)).stream()
+                .reduce(ListedInstance::newer)
+                .orElseThrow();
         Encoding encoding = Encoding.of(call);
         try (Body body = new Body(encoding, Long.MAX_VALUE, Body.Edition.NONE)) {
             encoding.writer(body).instance(newest);
@@ -187,8 +195,12 @@ final class ListRoutes {
         }
     }
 
-    /** Returns the instances that the caller may see, and denies the call if there is none. */
-    private List<ListedInstance> permitted(HttpCall call, List<ListedInstance> instances, Set<ServiceKey> hidden) {
+    /** Returns the instances that the caller may see, and throws {@code absent} if there is none. */
+    private List<ListedInstance> permitted(
+            HttpCall call, List<ListedInstance> instances, Set<ServiceKey> hidden, Supplier<RegistryException> absent) {
+        if (instances.isEmpty()) {
+            throw absent.get();
+        }
         List<ListedInstance> shown = instances.stream()
                 .filter(each -> !hidden.contains(each.service()))
                 .toList();
@@ -196,7 +208,8 @@ final class ListRoutes {
         permissions.require(
                 call,
                 Rule.DISCOVER,
-                (shown.isEmpty() ? instances : shown).get(0).service());
+                (shown.isEmpty() ? instances : shown).get(0).service(),
+                absent);
         if (shown.isEmpty()) {
             throw new RegistryException(ErrorCode.OVERLOADED, "permissions have just changed, try again");
         }
@@ -214,6 +227,12 @@ final class ListRoutes {
 
         Response document(String question, Consumer<BodyWriter> content) {
             return snapshot.documents().get(new Documents.Key(question, hidden, encoding), snapshot.version(), content);
+        }
+
+        @Nullable
+        Response documentIfItFits(String question, Consumer<BodyWriter> content) {
+            return snapshot.documents()
+                    .getIfItFits(new Documents.Key(question, hidden, encoding), snapshot.version(), content);
         }
 
         Listing all() {

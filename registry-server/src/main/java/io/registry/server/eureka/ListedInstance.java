@@ -1,27 +1,31 @@
 package io.registry.server.eureka;
 
 import io.registry.api.model.Instance;
+import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
-import io.registry.server.core.client.EurekaMark;
+import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.eureka.InstanceInfo.DataCenter;
 import io.registry.server.eureka.InstanceInfo.Lease;
 import io.registry.server.eureka.InstanceInfo.Port;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * An instance of any protocol, as Eureka's clients see it.
  *
  * @param instance with overrides and drains applied
+ * @param stored the metadata that Eureka's protocol has registered; empty for an instance of another protocol
  * @param action what a delta says about it; {@code ADDED} in other lists
  */
-record ListedInstance(ServiceKey service, String id, Instance instance, Status status, Action action) {
+record ListedInstance(
+        ServiceKey service, String id, Instance instance, Map<String, String> stored, Status status, Action action) {
 
     enum Action {
         ADDED,
@@ -29,44 +33,60 @@ record ListedInstance(ServiceKey service, String id, Instance instance, Status s
         DELETED
     }
 
-    /** Eureka's default, which nothing reads. */
-    private static final int COUNTRY = 1;
-
-    /** Lists a service. Names with a colon or a comma, such as Dubbo's, are no vips: only Eureka's own are shown. */
+    /**
+     * Lists a service. An application that registers over two protocols is listed once. Names with a colon or a comma,
+     * such as Dubbo's, are no vips: only Eureka's own instances are shown.
+     */
     static List<ListedInstance> of(ServiceView view) {
         ServiceKey service = view.key();
-        boolean isVip = service.name().indexOf(':') < 0 && service.name().indexOf(',') < 0;
+        Map<InstanceKey, Instance> others = new LinkedHashMap<>();
+        view.instancesWithoutEureka().forEach(each -> others.put(each.key(), each));
+        Set<InstanceKey> covered = new HashSet<>();
         List<ListedInstance> listed = new ArrayList<>();
-        for (Instance instance : view.instances()) {
-            if (isVip || EurekaMark.isOn(instance)) {
-                boolean healthy =
-                        instance.healthy() || view.payload(Selection.ALL).reachProtectionThreshold();
-                listed.add(of(service, instance, healthy));
+        for (Instance registered : view.ephemeral() ? view.eurekaInstances() : List.<Instance>of()) {
+            Instance shown = view.withOverrides(registered);
+            Instance twin = others.get(shown.key());
+            if (twin != null && twin.healthy() && !MirrorIds.isCopy(twin) && isOutOfService(twin)) {
+                shown = shown.with(shown.weight(), false, shown.metadata());
             }
+            listed.add(ofEureka(service, shown, registered.metadata(), isHealthy(view, shown)));
+            if (shown.healthy() || twin == null || !twin.healthy()) {
+                covered.add(shown.key());
+            }
+        }
+        if (service.name().indexOf(':') < 0 && service.name().indexOf(',') < 0) {
+            others.keySet().removeAll(covered);
+            others.values().forEach(each -> listed.add(of(service, each, isHealthy(view, each))));
         }
         return listed;
     }
 
-    /** {@code healthy} also holds for an unhealthy instance of a service that has reached its protection threshold. */
+    /** Lists an instance of another protocol. The ids that Nacos clients see contain {@code #}, which would end a URL. */
     static ListedInstance of(ServiceKey service, Instance instance, boolean healthy) {
-        return new ListedInstance(service, id(service, instance), instance, status(instance, healthy), Action.ADDED);
+        String id = instance.ip() + ":" + service.name() + ":" + instance.port()
+                + (instance.cluster().equals(Instance.DEFAULT_CLUSTER) ? "" : ":" + instance.cluster());
+        return new ListedInstance(service, id, instance, Map.of(), status(instance, Status.UP, healthy), Action.ADDED);
     }
 
-    /** The ids that Nacos clients see contain {@code #}, which would end a URL. */
-    private static String id(ServiceKey service, Instance instance) {
-        if (EurekaMark.isOn(instance)) {
-            return instance.id();
-        }
-        String id = instance.ip() + ":" + service.name() + ":" + instance.port();
-        return instance.cluster().equals(Instance.DEFAULT_CLUSTER) ? id : id + ":" + instance.cluster();
+    static ListedInstance ofEureka(ServiceKey service, Instance shown, Map<String, String> stored, boolean healthy) {
+        Status status = status(shown, StoredFields.status(stored), healthy);
+        return new ListedInstance(service, shown.id(), shown, stored, status, Action.ADDED);
     }
 
-    private static Status status(Instance instance, boolean healthy) {
-        Status reported = StoredFields.status(instance.metadata());
+    /** Also holds for an unhealthy instance of a service that has reached its protection threshold. */
+    private static boolean isHealthy(ServiceView view, Instance instance) {
+        return instance.healthy() || view.payload(Selection.ALL).reachProtectionThreshold();
+    }
+
+    private static boolean isOutOfService(Instance instance) {
+        return !instance.enabled() || instance.weight() == 0;
+    }
+
+    private static Status status(Instance instance, Status reported, boolean healthy) {
         if (reported != Status.UP) {
             return reported;
         }
-        if (!instance.enabled() || instance.weight() == 0) {
+        if (isOutOfService(instance)) {
             return Status.OUT_OF_SERVICE;
         }
         return healthy ? Status.UP : Status.DOWN;
@@ -78,69 +98,117 @@ record ListedInstance(ServiceKey service, String id, Instance instance, Status s
     }
 
     ListedInstance as(Action other) {
-        return new ListedInstance(service, id, instance, status, other);
+        return new ListedInstance(service, id, instance, stored, status, other);
     }
 
     /** Returns whether one of its comma-separated vips is this one, in any case. */
     boolean hasVip(String vip, boolean secure) {
-        String vips = instance.metadata().get(secure ? StoredFields.SECURE_VIP : StoredFields.VIP);
-        return vips == null
-                ? service.name().equalsIgnoreCase(vip)
-                : Arrays.stream(vips.split(",", -1))
-                        .anyMatch(each -> each.trim().equalsIgnoreCase(vip));
+        return StoredFields.vips(vips(secure)).anyMatch(vip::equalsIgnoreCase);
+    }
+
+    String vips(boolean secure) {
+        return stored.getOrDefault(secure ? StoredFields.SECURE_VIP : StoredFields.VIP, service.name());
+    }
+
+    /** Returns the field {@code port}, which is not the one to call if the instance is secure. */
+    int plainPortNumber() {
+        return Objects.requireNonNull(plainPort().number());
+    }
+
+    private Port plainPort() {
+        int disabled = storedPort(StoredFields.DISABLED_PORT);
+        if (disabled >= 0) {
+            return Port.of(disabled, false);
+        }
+        int other = storedPort(StoredFields.OTHER_PORT);
+        return isSecure() && other >= 0 ? Port.of(other, true) : Port.of(instance.port(), !isSecure());
     }
 
     InstanceInfo info() {
-        Map<String, String> stored = instance.metadata();
-        boolean secure = "true".equals(stored.get(StoredFields.SECURE));
-        long other = StoredFields.natural(stored.get(StoredFields.OTHER_PORT));
-        boolean hasOther = other >= 0 && other <= StoredFields.PORT_MAX;
-        Port called = Port.of(instance.port(), true);
-        Port second = hasOther
-                ? Port.of((int) other, secure)
-                : Port.of(secure ? instance.port() : StoredFields.USUAL_SECURE_PORT, false);
+        boolean secure = isSecure();
         String changed = String.valueOf(Math.max(0, dirty()));
+        String healthCheck = isEureka() ? null : DerivedUrls.healthCheck(instance, secure);
         return new InstanceInfo(
                 id,
                 instance.ip(),
                 Scope.application(service.name()),
+                stored.get(StoredFields.APP_GROUP),
                 stored.getOrDefault(StoredFields.IP, instance.ip()),
+                stored.get(StoredFields.SID),
                 status.name(),
                 Objects.requireNonNullElse(StoredFields.override(stored), Status.UNKNOWN)
                         .name(),
-                secure ? second : called,
-                secure ? called : second,
-                COUNTRY,
-                DataCenter.OWN,
+                plainPort(),
+                securePort(),
+                storedNumber(StoredFields.COUNTRY, StoredFields.USUAL_COUNTRY),
+                dataCenter(),
                 // The times of a lease differ between members, and would make every heartbeat a change.
                 new Lease(
                         seconds(instance.heartBeatIntervalMillis()),
-                        seconds(instance.heartBeatTimeoutMillis()),
+                        storedNumber(StoredFields.DURATION, seconds(instance.heartBeatTimeoutMillis())),
                         0L,
                         0L,
                         0L,
                         0L),
                 metadata(),
-                stored.get(StoredFields.HOME_PAGE),
+                isEureka() ? stored.get(StoredFields.HOME_PAGE) : DerivedUrls.homePage(instance, secure),
                 stored.get(StoredFields.STATUS_PAGE),
-                stored.get(StoredFields.HEALTH_CHECK),
+                stored.getOrDefault(StoredFields.HEALTH_CHECK, healthCheck),
                 stored.get(StoredFields.SECURE_HEALTH_CHECK),
-                stored.getOrDefault(StoredFields.VIP, service.name()),
-                stored.getOrDefault(StoredFields.SECURE_VIP, service.name()),
+                vips(false),
+                vips(true),
                 "false",
                 changed,
                 changed,
-                action.name());
+                action.name(),
+                stored.get(StoredFields.ASG));
+    }
+
+    private boolean isEureka() {
+        return !stored.isEmpty();
+    }
+
+    private boolean isSecure() {
+        return "true".equals(instance.metadata().get(StoredFields.SECURE));
+    }
+
+    private Port securePort() {
+        if (isSecure()) {
+            return Port.of(instance.port(), true);
+        }
+        int other = storedPort(StoredFields.OTHER_PORT);
+        return Port.of(other < 0 ? StoredFields.USUAL_SECURE_PORT : other, false);
+    }
+
+    private int storedPort(String key) {
+        int port = storedNumber(key, -1);
+        return port <= StoredFields.PORT_MAX ? port : -1;
+    }
+
+    private int storedNumber(String key, int otherwise) {
+        long number = StoredFields.natural(stored.get(key));
+        return number < 0 || number > Integer.MAX_VALUE ? otherwise : (int) number;
+    }
+
+    private DataCenter dataCenter() {
+        String name = stored.get(StoredFields.DATA_CENTER);
+        if (!DataCenter.AMAZON.equals(name)) {
+            return DataCenter.NETFLIX.equals(name) ? DataCenter.named(DataCenter.NETFLIX) : DataCenter.OWN;
+        }
+        Map<String, String> metadata = StoredFields.under(StoredFields.AMAZON_PREFIX, stored);
+        metadata.putIfAbsent(DataCenter.INSTANCE_ID, id);
+        return DataCenter.amazon(metadata);
     }
 
     private Map<String, String> metadata() {
         Map<String, String> shown = new LinkedHashMap<>(instance.metadata());
-        shown.keySet().removeIf(EurekaMark.isOn(instance) ? StoredFields::isReserved : StoredFields::isHidden);
+        shown.keySet().removeIf(isEureka() ? StoredFields::isReserved : StoredFields::isHidden);
+        shown.putAll(StoredFields.under(StoredFields.RESERVED_PREFIX, stored));
         return shown;
     }
 
     private long dirty() {
-        return StoredFields.dirty(instance.metadata());
+        return StoredFields.dirty(stored);
     }
 
     private static int seconds(long millis) {

@@ -9,27 +9,59 @@ import io.registry.server.auth.Credentials;
 import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
 import io.registry.server.http.HttpCall;
+import io.registry.server.http.MetadataText;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Authorizes calls on the services that they really touch. A path names only an application, in any case, so the routes
  * require just a login and their handlers ask here. A client with an unknown id so gets the 404 that makes it register.
+ *
+ * <p>A service that the caller may not discover is answered like one that does not exist, so that names cannot be probed.
  */
 record Permissions(AccessPolicy policy) {
 
     /** Rejects the call, and audits that, unless its caller may do this with the service. */
     void require(HttpCall call, Rule rule, ServiceKey service) {
-        if (!policy.readsResource(rule)) {
-            return;
-        }
-        Attempt attempt = new Attempt(
-                Credentials.of(null, call.remoteAddress()), call.origin(), call.method() + " " + call.path(), service);
-        String refusal = policy.decideAgain(attempt, call.caller(), rule, Resource.of(service))
-                .refusal();
+        String refusal = refusal(call, rule, service);
         if (refusal != null) {
             throw new RegistryException(ErrorCode.FORBIDDEN, refusal);
         }
+    }
+
+    /** Like {@link #require}, for a service that the call did not name. Throws {@code absent} if it is hidden. */
+    void require(HttpCall call, Rule rule, ServiceKey service, Supplier<RegistryException> absent) {
+        String refusal = refusal(call, rule, service);
+        if (refusal != null) {
+            throw policy.mayRead(call.caller(), Resource.of(service))
+                    ? new RegistryException(ErrorCode.FORBIDDEN, refusal)
+                    : absent.get();
+        }
+    }
+
+    /** Clients find an instance by its vips, so each is a name that the caller must be allowed to register. */
+    void requireVips(HttpCall call, Scope scope, Registration registration) {
+        registration.otherVips().forEach(vip -> {
+            String refusal = refusal(call, Rule.REGISTER, scope.service(vip));
+            if (refusal != null) {
+                throw new RegistryException(
+                        ErrorCode.FORBIDDEN,
+                        refusal + " vip: " + MetadataText.abbreviate(vip)
+                                + " (expected: a name that the user may register)");
+            }
+        });
+    }
+
+    private @Nullable String refusal(HttpCall call, Rule rule, ServiceKey service) {
+        if (!policy.readsResource(rule)) {
+            return null;
+        }
+        Attempt attempt = new Attempt(
+                Credentials.of(null, call.remoteAddress()), call.origin(), call.method() + " " + call.path(), service);
+        return policy.decideAgain(attempt, call.caller(), rule, Resource.of(service))
+                .refusal();
     }
 
     /** Returns those of a scope's services that a list must not show to the caller. */

@@ -7,14 +7,15 @@ import io.registry.api.model.PreservedMetadata;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.TruthWords;
 import io.registry.server.core.client.MirrorIds;
+import io.registry.server.eureka.InstanceInfo.DataCenter;
 import io.registry.server.eureka.InstanceInfo.Lease;
 import io.registry.server.eureka.InstanceInfo.Port;
 import io.registry.server.http.Params;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,8 @@ record Registration(ServiceKey service, Instance instance) {
 
     private static final int DURATION_SECONDS = 90;
 
+    private static final String USUAL_SID = "na";
+
     /** What cannot arrive as a segment of a path. */
     private static final Pattern UNROUTABLE = Pattern.compile("^\\.|[/\\\\;\\p{Cntrl}]");
 
@@ -46,14 +49,21 @@ record Registration(ServiceKey service, Instance instance) {
             throw refusal("app", app, application + ", as in the path");
         }
         String host = hostName(info);
-        String id = isBlank(info.instanceId()) ? host : required("instanceId", info.instanceId());
+        Map<String, String> amazon = amazonMetadata(info.dataCenterInfo());
+        String id = Stream.of(info.instanceId(), amazon.get(DataCenter.INSTANCE_ID))
+                .filter(each -> !isBlank(each))
+                .findFirst()
+                .orElse(host);
         if (UNROUTABLE.matcher(id).find()) {
             throw refusal("instanceId", id, "no dot at the start, and no / \\ ; or control character");
         }
         String name = serviceName(app, info.vipAddress());
 
-        Map<String, String> metadata = new LinkedHashMap<>(Objects.requireNonNullElse(info.metadata(), Map.of()));
-        metadata.keySet().removeIf(StoredFields::isReserved);
+        Map<String, String> metadata = new LinkedHashMap<>();
+        putAll(
+                info.metadata(),
+                key -> StoredFields.isReserved(key) ? StoredFields.RESERVED_PREFIX + key : key,
+                metadata);
         int port = putPorts(info, metadata);
         putLease(info.leaseInfo(), metadata);
         putDirty(info.lastDirtyTimestamp(), metadata);
@@ -64,13 +74,32 @@ record Registration(ServiceKey service, Instance instance) {
         putUnless("", StoredFields.STATUS_PAGE, info.statusPageUrl(), metadata);
         putUnless("", StoredFields.HEALTH_CHECK, info.healthCheckUrl(), metadata);
         putUnless("", StoredFields.SECURE_HEALTH_CHECK, info.secureHealthCheckUrl(), metadata);
+        putUnless("", StoredFields.APP_GROUP, info.appGroupName(), metadata);
+        putUnless("", StoredFields.ASG, info.asgName(), metadata);
+        putUnless(USUAL_SID, StoredFields.SID, info.sid(), metadata);
+        putUnless(
+                String.valueOf(StoredFields.USUAL_COUNTRY),
+                StoredFields.COUNTRY,
+                Objects.toString(info.countryId(), ""),
+                metadata);
+        putUnless("", StoredFields.DATA_CENTER, dataCenterName(info.dataCenterInfo()), metadata);
+        putAll(amazon, key -> StoredFields.AMAZON_PREFIX + key, metadata);
         Status status = info.status() == null ? Status.UP : Status.parse("instance.status", info.status());
         Instance instance =
                 Instance.builder(host, port).id(id).metadata(metadata).build();
         if (MirrorIds.isCopy(instance)) {
             throw refusal("instanceId", id, "another start than mirror:, which marks the copies of a mirror");
         }
-        return new Registration(scope.service(name), instance).withStatus(status, null);
+        return new Registration(scope.service(name), instance).withStatus(status, sentOverride(info));
+    }
+
+    /** Returns the names besides its own application under which clients find it. */
+    Stream<String> otherVips() {
+        String application = Scope.application(service.name());
+        return Stream.of(StoredFields.VIP, StoredFields.SECURE_VIP)
+                .flatMap(key -> StoredFields.vips(instance.metadata().getOrDefault(key, service.name())))
+                .filter(vip -> !Scope.application(vip).equals(application))
+                .distinct();
     }
 
     Status ownStatus() {
@@ -124,14 +153,32 @@ record Registration(ServiceKey service, Instance instance) {
     /** Spring's vip is the application's name as it is written, which is what Nacos consumers ask for. */
     private static String serviceName(String app, @Nullable String vips) {
         String application = Scope.application(app);
-        return Stream.concat(
-                        vips == null
-                                ? Stream.empty()
-                                : Arrays.stream(vips.split(",", -1)).map(String::trim),
-                        Stream.of(app.toLowerCase(Locale.ROOT)))
+        return Stream.concat(StoredFields.vips(Objects.toString(vips, "")), Stream.of(app.toLowerCase(Locale.ROOT)))
                 .filter(name -> Scope.application(name).equals(application))
                 .findFirst()
                 .orElse(app);
+    }
+
+    /** {@code UNKNOWN} stands for none, and {@code UP} would change nothing. */
+    private static @Nullable Status sentOverride(InstanceInfo info) {
+        String text = info.overriddenStatus();
+        Status sent = text == null || text.isBlank() ? Status.UNKNOWN : Status.parse("instance.overriddenStatus", text);
+        return sent == Status.UNKNOWN || sent == Status.UP ? null : sent;
+    }
+
+    /** Returns null for {@code MyOwn}, and for any name that would make Java's clients discard a list. */
+    private static @Nullable String dataCenterName(@Nullable DataCenter center) {
+        return Stream.of(DataCenter.AMAZON, DataCenter.NETFLIX)
+                .filter(name -> center != null && name.equalsIgnoreCase(center.name()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** No other kind of data center has metadata. */
+    private static Map<String, String> amazonMetadata(@Nullable DataCenter center) {
+        return center != null && DataCenter.AMAZON.equals(dataCenterName(center))
+                ? Objects.requireNonNullElse(center.metadata(), Map.of())
+                : Map.of();
     }
 
     private static String hostName(InstanceInfo info) {
@@ -150,10 +197,16 @@ record Registration(ServiceKey service, Instance instance) {
         Port secure = info.securePort();
         if (secure != null && isEnabled("securePort", secure, false)) {
             metadata.put(StoredFields.SECURE, "true");
+            int called = number("securePort", secure);
             if (plain != null && isEnabled("port", plain, true)) {
                 metadata.put(StoredFields.OTHER_PORT, String.valueOf(number("port", plain)));
+            } else if (plain != null && plain.number() != null && plain.number() != called) {
+                metadata.put(StoredFields.DISABLED_PORT, String.valueOf(number("port", plain)));
             }
-            return number("securePort", secure);
+            return called;
+        }
+        if (plain != null && !isEnabled("port", plain, true)) {
+            metadata.put(StoredFields.DISABLED_PORT, String.valueOf(number("port", plain)));
         }
         if (secure != null && secure.number() != null && secure.number() != StoredFields.USUAL_SECURE_PORT) {
             metadata.put(StoredFields.OTHER_PORT, String.valueOf(number("securePort", secure)));
@@ -188,6 +241,9 @@ record Registration(ServiceKey service, Instance instance) {
         metadata.put(PreservedMetadata.HEART_BEAT_INTERVAL, String.valueOf(intervalMillis));
         metadata.put(PreservedMetadata.HEART_BEAT_TIMEOUT, String.valueOf(timeoutMillis));
         metadata.put(PreservedMetadata.IP_DELETE_TIMEOUT, String.valueOf(2 * timeoutMillis));
+        if (durationMillis != timeoutMillis) {
+            metadata.put(StoredFields.DURATION, String.valueOf(durationMillis / 1_000));
+        }
     }
 
     /** To Eureka's clients a time of 0 or less means the default. */
@@ -203,6 +259,15 @@ record Registration(ServiceKey service, Instance instance) {
             throw refusal("lastDirtyTimestamp", timestamp, "epoch milliseconds");
         }
         metadata.put(StoredFields.DIRTY, timestamp);
+    }
+
+    private static void putAll(
+            @Nullable Map<String, String> sent, UnaryOperator<String> storedKey, Map<String, String> metadata) {
+        Objects.requireNonNullElse(sent, Map.<String, String>of()).forEach((key, value) -> {
+            if (!StoredFields.isVoid(key)) {
+                metadata.put(storedKey.apply(key), value);
+            }
+        });
     }
 
     private static void putUnless(String derived, String key, @Nullable String value, Map<String, String> metadata) {

@@ -5,11 +5,9 @@ import static io.registry.server.eureka.EurekaPaths.ID;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.api.model.Instance;
 import io.registry.server.auth.Rule;
 import io.registry.server.core.command.HeartbeatResult;
 import io.registry.server.core.command.InstanceOperator;
-import io.registry.server.core.command.InstanceRef;
 import io.registry.server.http.AccessGuard;
 import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
@@ -19,13 +17,15 @@ import io.registry.server.http.Param;
 import io.registry.server.http.Response;
 import io.registry.server.http.RouteGroup;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The calls that write. They reach only Eureka's own registrations, and only by id: a late cancellation must not remove
- * the successor at the same address.
+ * another instance at the same address.
  */
 final class RegistrationRoutes {
 
@@ -61,7 +61,9 @@ final class RegistrationRoutes {
         routes.speaking(EurekaDialect.REGISTRATION)
                 .post(
                         "/apps/{app}",
-                        Operation.of("Registers an instance.", counters.counting("register", this::register))
+                        Operation.of(
+                                        "Registers an instance, from JSON or XML.",
+                                        counters.counting("register", this::register))
                                 .params(scope)
                                 .params(APP)
                                 .body(EurekaBodies.InstanceBody.class)
@@ -100,9 +102,9 @@ final class RegistrationRoutes {
         try {
             Scope scope = EurekaPaths.scope(call);
             String application = EurekaPaths.application(call);
-            InstanceInfo info =
-                    call.lenientJson(EurekaBodies.InstanceBody.class).instance();
-            Registration sent = Registration.of(scope, application, info);
+            Registration sent = Registration.of(scope, application, body(call));
+            permissions.require(call, Rule.REGISTER, sent.service());
+            permissions.requireVips(call, scope, sent);
             replace(call, registrations.all(scope, application, sent.instance().id()), sent);
             return REGISTERED;
         } catch (RegistryException e) {
@@ -113,26 +115,33 @@ final class RegistrationRoutes {
         }
     }
 
+    private static InstanceInfo body(HttpCall call) {
+        String type = call.header("Content-Type").split(";", 2)[0].strip();
+        boolean isXml = type.toLowerCase(Locale.ROOT).endsWith("/xml");
+        return (isXml ? call.with(XmlReader.toJson(call.body())) : call)
+                .lenientJson(EurekaBodies.InstanceBody.class)
+                .instance();
+    }
+
     /** An override outlasts the registrations of its id. */
     private void replace(HttpCall call, List<Registration> earlier, Registration sent) {
-        permissions.require(call, Rule.REGISTER, sent.service());
         List<Registration> elsewhere =
                 earlier.stream().filter(each -> !sent.replaces(each)).toList();
         elsewhere.forEach(each -> permissions.require(call, Rule.REGISTER, each.service()));
-        store(
-                call,
-                earlier.isEmpty()
-                        ? sent
-                        : sent.withStatus(sent.ownStatus(), earlier.get(0).override()));
+        Status override = earlier.isEmpty() ? null : earlier.get(0).override();
+        store(call, override == null ? sent : sent.withStatus(sent.ownStatus(), override));
         elsewhere.forEach(each -> remove(call, each));
     }
 
     private Response renew(HttpCall call) {
         Long dirty = call.params().get(DIRTY);
-        Registration known = find(call);
-        if (known == null || isOutdated(known, dirty) || !beat(call, known)) {
+        Supplier<RegistryException> unknown = () -> {
             counters.unknown.increment();
-            throw new RegistryException(ErrorCode.INSTANCE_NOT_FOUND, "unknown or outdated; register again");
+            return new RegistryException(ErrorCode.INSTANCE_NOT_FOUND, "unknown or outdated; register again");
+        };
+        Registration known = find(call, unknown);
+        if (isOutdated(known, dirty) || !beat(call, known)) {
+            throw unknown.get();
         }
         return OK;
     }
@@ -144,9 +153,7 @@ final class RegistrationRoutes {
     }
 
     private boolean beat(HttpCall call, Registration known) {
-        Instance instance = known.instance();
-        HeartbeatResult result =
-                call.await(instances.beat(call.origin(), known.service(), instance.ip(), instance.port(), null));
+        HeartbeatResult result = call.await(instances.renew(call.origin(), known.service(), known.instance()));
         return result.code() == HeartbeatResult.OK;
     }
 
@@ -156,7 +163,8 @@ final class RegistrationRoutes {
         if (known.isEmpty()) {
             throw EurekaPaths.unknownInstance(call);
         }
-        known.forEach(each -> permissions.require(call, Rule.REGISTER, each.service()));
+        known.forEach(each ->
+                permissions.require(call, Rule.REGISTER, each.service(), () -> EurekaPaths.unknownInstance(call)));
         known.forEach(each -> remove(call, each));
         return OK;
     }
@@ -185,21 +193,18 @@ final class RegistrationRoutes {
     }
 
     private Response rewrite(HttpCall call, UnaryOperator<Registration> change) {
-        Registration known = find(call);
-        if (known == null) {
-            throw EurekaPaths.unknownInstance(call);
-        }
-        store(call, change.apply(known));
+        store(call, change.apply(find(call, () -> EurekaPaths.unknownInstance(call))));
         return OK;
     }
 
-    /** Returns the registration that the path names, or null. Rejects a caller that may not change it. */
-    private @Nullable Registration find(HttpCall call) {
+    /** Returns the registration that the path names. Rejects a caller that may not change it. */
+    private Registration find(HttpCall call, Supplier<RegistryException> absent) {
         Registration known =
                 registrations.find(EurekaPaths.scope(call), EurekaPaths.application(call), call.variable(ID));
-        if (known != null) {
-            permissions.require(call, Rule.REGISTER, known.service());
+        if (known == null) {
+            throw absent.get();
         }
+        permissions.require(call, Rule.REGISTER, known.service(), absent);
         return known;
     }
 
@@ -208,8 +213,6 @@ final class RegistrationRoutes {
     }
 
     private void remove(HttpCall call, Registration registration) {
-        Instance instance = registration.instance();
-        InstanceRef address = new InstanceRef(instance.ip(), instance.port(), null, true);
-        call.await(instances.deregister(call.origin(), registration.service(), address));
+        call.await(instances.cancel(call.origin(), registration.service(), registration.instance()));
     }
 }

@@ -1,7 +1,6 @@
 package io.registry.server.eureka;
 
 import io.registry.api.model.ServiceKey;
-import io.registry.server.core.client.EurekaMark;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.core.service.ServiceView;
@@ -73,8 +72,7 @@ final class Registrations {
     private Map<String, List<Registration>> index(ServiceView view) {
         Index index = indexes.get(view.key());
         if (index == null || index.revision() != view.revision()) {
-            Map<String, List<Registration>> byId = view.heartbeatInstances().stream()
-                    .filter(EurekaMark::isOn)
+            Map<String, List<Registration>> byId = view.eurekaInstances().stream()
                     .map(instance -> new Registration(view.key(), instance))
                     .collect(Collectors.groupingBy(each -> each.instance().id()));
             index = new Index(view.revision(), byId);

@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,14 +49,20 @@ final class ScopeWatch {
     private volatile @Nullable Taken latest;
     private volatile long usedNanos;
 
-    ScopeWatch(Scope scope, Discovery discovery, LongSupplier nanos, ListLimit limit, Documents documents) {
+    ScopeWatch(
+            Scope scope,
+            Discovery discovery,
+            LongSupplier nanos,
+            ListLimit limit,
+            Documents documents,
+            LongUnaryOperator roomForChanges) {
         this.scope = scope;
         this.discovery = discovery;
         this.nanos = nanos;
         this.limit = limit;
         this.documents = documents;
         this.usedNanos = nanos.getAsLong();
-        this.changes = new Changes(usedNanos);
+        this.changes = new Changes(usedNanos, roomForChanges);
     }
 
     /** Returns a recent snapshot, or throws if the scope has too many instances. */
@@ -75,6 +82,10 @@ final class ScopeWatch {
 
     Documents documents() {
         return documents;
+    }
+
+    long changeBytes() {
+        return changes.bytes();
     }
 
     private boolean isRecent(Taken taken) {
@@ -136,7 +147,7 @@ final class ScopeWatch {
         }
         return new Snapshot(
                 before.all(),
-                before.changes(),
+                before.delta(),
                 before.services(),
                 changes.isComplete(nowNanos),
                 before.version(),
@@ -144,11 +155,11 @@ final class ScopeWatch {
     }
 
     private Snapshot snapshot(Listing all, long version, long nowNanos) {
-        Listing recent = changes.listing();
+        Delta delta = changes.delta(all);
         Set<ServiceKey> keys = new HashSet<>(services.keySet());
-        recent.instances().forEach(each -> keys.add(each.service()));
+        delta.entries().instances().forEach(each -> keys.add(each.service()));
         documents.age(version);
-        return new Snapshot(all, recent, keys, changes.isComplete(nowNanos), version, documents);
+        return new Snapshot(all, delta, keys, changes.isComplete(nowNanos), version, documents);
     }
 
     private Listing all() {

@@ -7,14 +7,14 @@ import java.util.Set;
  * What Eureka's clients see of one scope at one moment. A delta takes its entries and its hash from the same snapshot.
  *
  * @param services those of all instances in both lists
- * @param complete whether {@code changes} has all changes of its window
+ * @param complete whether {@code delta} has all changes of its window
  * @param version changes with either list
  * @param documents those of the scope
  */
 record Snapshot(
-        Listing all, Listing changes, Set<ServiceKey> services, boolean complete, long version, Documents documents) {
+        Listing all, Delta delta, Set<ServiceKey> services, boolean complete, long version, Documents documents) {
 
     static Snapshot empty(Documents documents) {
-        return new Snapshot(Listing.EMPTY, Listing.EMPTY, Set.of(), true, 0, documents);
+        return new Snapshot(Listing.EMPTY, Delta.EMPTY, Set.of(), true, 0, documents);
     }
 }

@@ -14,6 +14,9 @@ import java.util.function.LongSupplier;
  */
 final class Snapshots {
 
+    /** Every client fetches the changes at every poll. */
+    private static final long CHANGE_BYTES_MAX = 10 * 1024 * 1024;
+
     private final Discovery discovery;
     private final LongSupplier nanos;
     private final ListLimit limit;
@@ -36,7 +39,9 @@ final class Snapshots {
             return Snapshot.empty(new Documents(limit, size -> {}));
         }
         watch = watches.computeIfAbsent(
-                scope, any -> new ScopeWatch(scope, discovery, nanos, limit, new Documents(limit, this::makeRoom)));
+                scope,
+                any -> new ScopeWatch(
+                        scope, discovery, nanos, limit, new Documents(limit, this::makeRoom), this::roomForChanges));
         sweep.schedule();
         return watch.snapshot();
     }
@@ -45,6 +50,17 @@ final class Snapshots {
         return watches.values().stream()
                 .mapToLong(watch -> watch.documents().bytes())
                 .sum();
+    }
+
+    /**
+     * Returns how many bytes of changes a scope may keep that now has {@code ownBytes}: what the others leave of one
+     * budget, and always an equal share. The others give way at their next change.
+     */
+    private long roomForChanges(long ownBytes) {
+        long budget = Math.min(CHANGE_BYTES_MAX, limit.bytesMax() / 2);
+        long others =
+                watches.values().stream().mapToLong(ScopeWatch::changeBytes).sum() - ownBytes;
+        return Math.min(budget, Math.max(budget - others, budget / Math.max(1, watches.size())));
     }
 
     /**

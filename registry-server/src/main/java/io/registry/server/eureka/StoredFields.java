@@ -1,13 +1,16 @@
 package io.registry.server.eureka;
 
 import io.registry.server.core.client.EurekaMark;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metadata keys under which an instance keeps Eureka's fields. Any client can write anything there, so the readers
- * ignore a value that does not parse.
+ * The metadata keys under which an instance keeps Eureka's fields. They count only as Eureka's protocol has registered
+ * them: not on an instance of another protocol, and not in an operator's override.
  */
 final class StoredFields {
 
@@ -22,6 +25,24 @@ final class StoredFields {
     /** The plain port if it is enabled beside the secure one; without {@link #SECURE}, the disabled secure port. */
     static final String OTHER_PORT = "eureka.port";
 
+    /** The plain port if it is disabled, unless that follows from {@link #SECURE}. */
+    static final String DISABLED_PORT = "eureka.disabledPort";
+
+    /** The duration of the lease in seconds, if the timeout is longer. */
+    static final String DURATION = "eureka.durationInSecs";
+
+    static final String APP_GROUP = "eureka.appGroupName";
+    static final String ASG = "eureka.asgName";
+    static final String SID = "eureka.sid";
+    static final String COUNTRY = "eureka.countryId";
+    static final String DATA_CENTER = "eureka.dataCenter";
+
+    /** Precedes each key in the metadata of an Amazon data center. */
+    static final String AMAZON_PREFIX = "eureka.amazon.";
+
+    /** Precedes each key of the client's metadata that means something else to this server. */
+    static final String RESERVED_PREFIX = "eureka.metadata.";
+
     static final String IP = "eureka.ipAddr";
     static final String VIP = "eureka.vipAddress";
     static final String SECURE_VIP = "eureka.secureVipAddress";
@@ -33,6 +54,7 @@ final class StoredFields {
     /** Makes Spring Cloud Alibaba call the instance over TLS. */
     static final String SECURE = "secure";
 
+    static final int USUAL_COUNTRY = 1;
     static final int USUAL_SECURE_PORT = 443;
     static final int PORT_MAX = 65_535;
 
@@ -40,14 +62,35 @@ final class StoredFields {
 
     private StoredFields() {}
 
-    /** Returns whether Eureka's clients never see a key. Jackson writes {@code @class} into an empty map. */
+    /** Returns whether a key is part of no list. Jackson writes {@code @class} into an empty map. */
+    static boolean isVoid(String key) {
+        return key.isEmpty() || key.equals("@class");
+    }
+
+    /** Returns whether Eureka's clients do not see a stored key as metadata. */
     static boolean isHidden(String key) {
-        return key.isEmpty() || key.startsWith("eureka.") || key.startsWith("preserved.") || key.equals("@class");
+        return isVoid(key) || key.startsWith("eureka.") || key.startsWith("preserved.");
     }
 
     /** Returns whether a key is not Eureka's clients' to set. */
     static boolean isReserved(String key) {
         return isHidden(key) || key.equals(SECURE);
+    }
+
+    /** Returns the entries whose keys have a prefix, without it. */
+    static Map<String, String> under(String prefix, Map<String, String> metadata) {
+        Map<String, String> found = new LinkedHashMap<>();
+        metadata.forEach((key, value) -> {
+            if (key.startsWith(prefix)) {
+                found.put(key.substring(prefix.length()), value);
+            }
+        });
+        return found;
+    }
+
+    /** Splits a list of vips. */
+    static Stream<String> vips(String list) {
+        return Arrays.stream(list.split(",", -1)).map(String::trim).filter(vip -> !vip.isEmpty());
     }
 
     static Status ownStatus(Map<String, String> metadata) {

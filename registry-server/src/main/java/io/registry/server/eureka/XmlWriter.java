@@ -5,6 +5,7 @@ import io.registry.server.eureka.InstanceInfo.Lease;
 import io.registry.server.eureka.InstanceInfo.Port;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +48,9 @@ final class XmlWriter implements BodyWriter {
         element("instanceId", info.instanceId());
         element("hostName", info.hostName());
         element("app", info.app());
+        element("appGroupName", info.appGroupName());
         element("ipAddr", info.ipAddr());
+        element("sid", info.sid());
         element("status", info.status());
         element("overriddenstatus", info.overriddenStatus());
         port("port", Objects.requireNonNull(info.port()));
@@ -55,9 +58,7 @@ final class XmlWriter implements BodyWriter {
         element("countryId", info.countryId());
         dataCenter(Objects.requireNonNull(info.dataCenterInfo()));
         lease(Objects.requireNonNull(info.leaseInfo()));
-        xml.append("<metadata>");
-        Objects.requireNonNull(info.metadata()).forEach((key, value) -> element(name(key), value));
-        xml.append("</metadata>");
+        metadata(info.metadata());
         element("homePageUrl", info.homePageUrl());
         element("statusPageUrl", info.statusPageUrl());
         element("healthCheckUrl", info.healthCheckUrl());
@@ -68,6 +69,7 @@ final class XmlWriter implements BodyWriter {
         element("lastUpdatedTimestamp", info.lastUpdatedTimestamp());
         element("lastDirtyTimestamp", info.lastDirtyTimestamp());
         element("actionType", info.actionType());
+        element("asgName", info.asgName());
         end("instance");
     }
 
@@ -78,7 +80,16 @@ final class XmlWriter implements BodyWriter {
     private void dataCenter(DataCenter center) {
         xml.append("<dataCenterInfo class=\"" + center.type() + "\">");
         element("name", center.name());
+        metadata(center.metadata());
         xml.append("</dataCenterInfo>");
+    }
+
+    private void metadata(@Nullable Map<String, String> metadata) {
+        if (metadata != null) {
+            xml.append("<metadata>");
+            metadata.forEach((key, value) -> element(name(key), value));
+            xml.append("</metadata>");
+        }
     }
 
     private void lease(Lease lease) {

@@ -69,6 +69,37 @@ class EurekaClusterTest {
         }
     }
 
+    @Test
+    void replicasAtOneAddressOutlastARestartOfAllMembers() {
+        try (TestCluster cluster = TestCluster.start(3)) {
+            List<Integer> replicas = List.of(0, 1, 2);
+            replicas.forEach(
+                    each -> assertThat(register(cluster.node(each), each, 80)).isEqualTo(204));
+            awaitHash(cluster.node(0), "UP_3_");
+            assertThat(status(cluster.node(0), "PUT", 2, "/status?value=OUT_OF_SERVICE"))
+                    .isEqualTo(200);
+            cluster.nodes().forEach(member -> awaitHash(member, "OUT_OF_SERVICE_1_UP_2_"));
+
+            cluster.nodes().forEach(TestServer::stop);
+            cluster.nodes().forEach(TestServer::launch);
+            cluster.nodes().forEach(TestServer::awaitReady);
+
+            for (int each : replicas) {
+                TestServer member = cluster.node(each);
+                awaitHash(member, "OUT_OF_SERVICE_1_UP_2_");
+                Await.until("a heartbeat for " + each, SOON, () -> {
+                    int status = status(member, "PUT", each, "");
+                    if (status == 404) {
+                        assertThat(register(member, each, 80)).isIn(204, 503);
+                    }
+                    return status == 200;
+                });
+            }
+            assertThat(status(cluster.node(2), "DELETE", 1, "")).isEqualTo(200);
+            cluster.nodes().forEach(member -> awaitHash(member, "OUT_OF_SERVICE_1_UP_1_"));
+        }
+    }
+
     private void awaitHash(TestServer member, String hash) {
         Await.until(
                 hash + " on " + member.address(),
@@ -77,13 +108,17 @@ class EurekaClusterTest {
     }
 
     private int register(TestServer member, int port) {
-        var instance = EurekaMember.instance("orders", "i" + port, "web", port);
+        return register(member, port, port);
+    }
+
+    private int register(TestServer member, int number, int port) {
+        var instance = EurekaMember.instance("orders", "i" + number, "web", port);
         instance.putObject("leaseInfo").put("durationInSecs", 3_600);
         return send(member, "POST", "/ORDERS", EurekaMember.body(instance)).statusCode();
     }
 
-    private int status(TestServer member, String method, int port, String rest) {
-        return send(member, method, "/ORDERS/i" + port + rest, "").statusCode();
+    private int status(TestServer member, String method, int number, String rest) {
+        return send(member, method, "/ORDERS/i" + number + rest, "").statusCode();
     }
 
     private HttpResponse<String> send(TestServer member, String method, String path, String body) {

@@ -46,7 +46,7 @@ class EurekaWireTest {
 
     /** The statuses in which we differ from Eureka on purpose; the recordings say why under {@code ours}. */
     private static final Map<String, Integer> OUR_STATUS =
-            Map.of("EU-21", 400, "EU-28", 400, "EU-37", 200, "EU-39", 400, "EU-59", 204, "EU-61", 204, "EU-67", 415);
+            Map.of("EU-21", 400, "EU-28", 400, "EU-37", 200, "EU-39", 400, "EU-59", 204, "EU-61", 204);
 
     private static final Map<String, String> OUR_INSTANCE_STATUS =
             Map.of("EU-36", "UP", "EU-46", "OUT_OF_SERVICE", "EU-48", "DOWN");
@@ -124,8 +124,17 @@ class EurekaWireTest {
                 "DELETE /apps/CART/twin/status",
                 "PUT /apps/CART/twin/metadata?a=b")) {
             String[] words = call.split(" ", 2);
-            assertBare(send(words[0], SCOPED + words[1], SHOP, ""), 403);
+            HttpResponse<String> hidden = send(words[0], SCOPED + words[1], SHOP, "");
+            HttpResponse<String> absent = send(words[0], "/eureka/ns/dev/EMPTY" + words[1], SHOP, "");
+            assertBare(hidden, 404);
+            assertBare(absent, 404);
+            assertThat(hidden.headers().allValues("Registry-Error"))
+                    .as(call)
+                    .isEqualTo(absent.headers().allValues("Registry-Error"));
         }
+        asAdministrator("POST", "/nacos/v3/auth/permission?role=shops&action=discover&resource=dev:SHOP:naming/Vault");
+        assertBare(send("PUT", SCOPED + "/apps/VAULT/secret", SHOP, ""), 403);
+        assertBare(send("DELETE", SCOPED + "/apps/VAULT/secret", SHOP, ""), 403);
         assertThat(register(SHOP, instance("cart", "new", "web-4", 80))).isEqualTo(403);
         // This would remove the instance that has the id now.
         assertThat(register(SHOP, instance("Cart", "twin", "web-4", 80))).isEqualTo(403);
@@ -135,6 +144,32 @@ class EurekaWireTest {
         assertBare(send("DELETE", SCOPED + "/apps/CART/mine", SHOP, ""), 200);
         Await.until("the audit log has the cancellation", SOON, () -> audited().contains("\"gone\""));
         assertThat(audited()).contains("\"came\"", "eureka.override", "GET " + SCOPED + "/apps/VAULT");
+    }
+
+    @Test
+    void eachVipNeedsThePermissionToRegisterIt() {
+        String apps = "/eureka/ns/dev/VIPS/apps/";
+        String team = basic("team:password-of-team");
+        asAdministrator("POST", "/nacos/v3/auth/user?username=team&password=password-of-team");
+        asAdministrator("POST", "/nacos/v3/auth/role?username=team&role=teams");
+        asAdministrator(
+                "POST", "/nacos/v3/auth/permission?role=teams&action=register&resource=dev:VIPS:naming/reports*");
+
+        for (ObjectNode foreign : List.of(
+                instance("reports", "a", "web-1", 80).put("vipAddress", "payments"),
+                instance("reports", "a", "web-1", 80).put("vipAddress", "reports, payments"),
+                instance("reports", "a", "web-1", 80).put("secureVipAddress", "payments"),
+                instance("reports,payments", "a", "web-1", 80).without("vipAddress"))) {
+            HttpResponse<String> response =
+                    send("POST", apps + foreign.get("app").asString(), team, EurekaMember.body(foreign));
+            assertBare(response, 403);
+            assertThat(response.headers().firstValue("Registry-Error").orElse(""))
+                    .contains("vip: payments");
+        }
+        assertBare(send("GET", apps + "REPORTS/a", Administrator.AUTHORIZATION, ""), 404);
+
+        ObjectNode own = instance("reports", "a", "web-1", 80).put("secureVipAddress", "REPORTS,reports.example.test");
+        assertBare(send("POST", apps + "REPORTS", team, EurekaMember.body(own)), 204);
     }
 
     @Test
@@ -156,13 +191,21 @@ class EurekaWireTest {
     }
 
     @Test
-    void theExtraPortServesEurekaAndNothingElse() {
+    void theExtraPortServesEurekaAndItsHealthAndNothingElse() {
         String extra = "http://127.0.0.1:" + extraPort;
 
         assertThat(Stream.of("/eureka/apps", "/nacos/v1/ns/service/list", "/eureka/../v1/ns/service/list")
                         .map(path -> exchange(Administrator.request(URI.create(extra + path)))
                                 .statusCode()))
                 .containsExactly(200, 404, 404);
+        assertThat(Stream.of(
+                                "/actuator/health",
+                                "/actuator/health/readiness",
+                                "/actuator/prometheus",
+                                "/actuator/health/../prometheus")
+                        .map(path -> exchange(HttpRequest.newBuilder(URI.create(extra + path)))
+                                .statusCode()))
+                .containsExactly(200, 200, 404, 404);
     }
 
     private List<String> expected(String id, JsonNode call) {

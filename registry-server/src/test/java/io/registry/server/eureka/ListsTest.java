@@ -83,6 +83,61 @@ class ListsTest {
         assertThat(shown.get("securePort")).hasToString("{\"$\":8443,\"@enabled\":\"true\"}");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            127.0.0.1 | zone                               | a       | http://127.0.0.1:80/  | http://127.0.0.1:80/actuator/health
+            ::1       | secure                             | true    | https://[::1]:80/     | https://[::1]:80/actuator/health
+            web       | management.port                    | 81      | http://web:80/        | http://web:81/actuator/health
+            web       | management.context-path            | /admin/ | http://web:80/        | http://web:80/admin/actuator/health
+            web       | management.endpoints.web.base-path | /       | http://web:80/        | http://web:80/health
+            web       | management.context-path            | @other  | http://web:80/        | http://web:80/actuator/health
+            """)
+    void aNacosInstanceHasAHomePageAndAHealthCheck(String host, String key, String value, String home, String health) {
+        register("orders", Instance.builder(host, 80).metadata(key, value).build());
+
+        assertThat(rows(eureka.get("/apps"), "homePageUrl", "healthCheckUrl")).containsExactly(home + " " + health);
+    }
+
+    @Test
+    void eurekasKeysCountOnlyAsItsProtocolHasRegisteredThem() {
+        Map<String, String> forged = Map.of(
+                "eureka.status",
+                "UP",
+                "eureka.vipAddress",
+                "payments",
+                "eureka.secureVipAddress",
+                "payments",
+                "eureka.ipAddr",
+                "127.0.0.66");
+        register("reports", Instance.builder("plain", 80).metadata(forged).build());
+        register(
+                "reports",
+                Instance.builder("generated", 80)
+                        .metadata(forged)
+                        .metadata("preserved.instance.id.generator", "snowflake")
+                        .build());
+        core.operators
+                .connections()
+                .register(
+                        CoreFixture.CALLER,
+                        core.connect("sdk").client,
+                        service("reports"),
+                        Instance.builder("connected", 80)
+                                .id("chosen")
+                                .metadata(forged)
+                                .build());
+        eureka.register(instance("reports", "a", "updated", 80));
+        core.operators.instances().update(service("reports"), CoreFixture.at("updated", 80), 1, true, forged);
+
+        assertThat(rows(eureka.get("/apps"), "instanceId", "ipAddr", "vipAddress", "secureVipAddress"))
+                .containsExactlyInAnyOrder(
+                        "a updated reports reports",
+                        "plain:reports:80 plain reports reports",
+                        "generated:reports:80 generated reports reports",
+                        "connected:reports:80 connected reports reports");
+        assertThat(rows(eureka.get("/vips/payments"), "instanceId")).isEmpty();
+    }
+
     @Test
     void twoInstancesWithOneIdCountOnce() {
         eureka.register(instance("orders", "127.0.0.1:orders:80", "web-1", 80).put("lastDirtyTimestamp", 5));

@@ -30,6 +30,9 @@ class MappingTest {
             StoredFields.OVERRIDE,
             StoredFields.DIRTY,
             StoredFields.OTHER_PORT,
+            StoredFields.DISABLED_PORT,
+            StoredFields.COUNTRY,
+            StoredFields.DATA_CENTER,
             StoredFields.VIP,
             StoredFields.SECURE,
             PreservedMetadata.HEART_BEAT_INTERVAL,
@@ -43,7 +46,11 @@ class MappingTest {
 
             Registration stored = Registration.of(Scope.DEFAULT, "ORDERS", sent);
 
-            assertThat(ListedInstance.of(stored.service(), stored.instance(), true)
+            assertThat(ListedInstance.ofEureka(
+                                    stored.service(),
+                                    stored.instance(),
+                                    stored.instance().metadata(),
+                                    true)
                             .info())
                     .as("seed %d", seed)
                     .isEqualTo(sent);
@@ -88,7 +95,10 @@ class MappingTest {
                     .metadata(metadata)
                     .build();
             ServiceKey service = Scope.DEFAULT.service("x" + RandomText.whole(random));
-            Listing listing = Listing.of(Stream.of(ListedInstance.of(service, instance, random.nextBoolean())));
+            Listing listing = Listing.of(Stream.of(
+                    random.nextBoolean()
+                            ? ListedInstance.of(service, instance, random.nextBoolean())
+                            : ListedInstance.ofEureka(service, instance, metadata, random.nextBoolean())));
 
             JsonNode shown =
                     RecordJson.MAPPER.readTree(encode(listing, true)).at("/applications/application/0/instance/0");
@@ -118,26 +128,30 @@ class MappingTest {
         }
     }
 
-    /** Sets every field that is kept, and the others as we send them. */
+    /** Sets every field that is the client's, and the others as we send them. */
     private static InstanceInfo registration(Random random) {
         String host = pick(random, "web-1.example.test", "127.0.0.9", "::1");
         boolean secure = random.nextBoolean();
         int securePort = random.nextBoolean() ? 443 : random.nextInt(65_536);
         int interval = 1 + random.nextInt(60);
         String dirty = String.valueOf(random.nextLong(1L << 42));
+        Map<String, String> metadata = metadata(random);
+        metadata.put(pick(random, "zone", "secure", "eureka.vipAddress", "preserved.ip.delete.timeout"), "1");
         return new InstanceInfo(
                 "i" + RandomText.whole(random).replaceAll("[/\\\\;\\p{Cntrl}]", ""),
                 host,
                 "ORDERS",
+                random.nextBoolean() ? null : "SHOP",
                 pick(random, host, "127.0.0.8"),
+                random.nextBoolean() ? null : "s-1",
                 pick(random, "UP", "UP", "DOWN", "STARTING", "OUT_OF_SERVICE", "UNKNOWN"),
                 "UNKNOWN",
-                secure && random.nextBoolean() ? Port.of(securePort, false) : Port.of(random.nextInt(65_536), true),
+                Port.of(random.nextBoolean() ? securePort : random.nextInt(65_536), random.nextBoolean()),
                 Port.of(securePort, secure),
-                1,
-                DataCenter.OWN,
-                new Lease(interval, 2 * interval + random.nextInt(100), 0L, 0L, 0L, 0L),
-                metadata(random),
+                random.nextInt(3),
+                dataCenter(random),
+                new Lease(interval, 1 + random.nextInt(200), 0L, 0L, 0L, 0L),
+                metadata,
                 url(random),
                 url(random),
                 url(random),
@@ -147,7 +161,15 @@ class MappingTest {
                 "false",
                 dirty,
                 dirty,
-                "ADDED");
+                "ADDED",
+                random.nextBoolean() ? null : "orders-v1");
+    }
+
+    private static DataCenter dataCenter(Random random) {
+        Map<String, String> metadata = metadata(random);
+        metadata.put("instance-id", "i-" + random.nextInt(100));
+        return List.of(DataCenter.OWN, DataCenter.named("Netflix"), DataCenter.amazon(metadata))
+                .get(random.nextInt(3));
     }
 
     private static Map<String, String> metadata(Random random) {

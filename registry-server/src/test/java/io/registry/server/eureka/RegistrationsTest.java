@@ -104,10 +104,93 @@ class RegistrationsTest {
 
         eureka.register(instance("Orders", "b", "web-1", 80));
 
+        assertThat(consumersSee()).containsExactly("web-1:80");
+        assertThat(eureka.status("DELETE", A)).isEqualTo(200);
         assertThat(eureka.status("PUT", A)).isEqualTo(404);
         assertThat(eureka.status("DELETE", A)).isEqualTo(404);
         assertThat(consumersSee()).containsExactly("web-1:80");
         assertThat(eureka.rejections("unknown")).isOne();
+    }
+
+    @Test
+    void anAmazonInstanceWithoutAnIdIsKnownByThatOfItsMachine() {
+        ObjectNode sent = a().without("instanceId");
+        sent.putObject("dataCenterInfo")
+                .put("@class", "org.example.Any")
+                .put("name", "Amazon")
+                .putObject("metadata")
+                .put("instance-id", "i-0abc");
+
+        eureka.register(sent);
+
+        assertThat(eureka.status("PUT", "/apps/ORDERS/i-0abc")).isEqualTo(200);
+        assertThat(eureka.get("/apps/ORDERS/i-0abc").at("/instance/dataCenterInfo"))
+                .hasToString("""
+                {"@class":"com.netflix.appinfo.AmazonInfo","name":"Amazon","metadata":{"instance-id":"i-0abc"}}""");
+        assertThat(eureka.status("DELETE", "/apps/ORDERS/i-0abc")).isEqualTo(200);
+        assertThat(consumersSee()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"overriddenStatus", "overriddenstatus"})
+    void anOverrideInARegistrationCountsUnlessThereIsOne(String field) {
+        eureka.register(a().put(field, "OUT_OF_SERVICE"));
+        eureka.register(a().put(field, "DOWN"));
+
+        assertThat(statusOfA()).isEqualTo("OUT_OF_SERVICE");
+        assertThat(consumersSee()).isEmpty();
+    }
+
+    @Test
+    void anInstanceRegistersInTheXmlInWhichItIsListed() {
+        ObjectNode sent = a().put("appGroupName", "SHOP").put("asgName", "orders-v1");
+        sent.putObject("securePort").put("$", 8443).put("@enabled", "true");
+        sent.putObject("metadata").put("a_b/c", " <&> ").put("empty", "").put("port", "1");
+        sent.putObject("dataCenterInfo")
+                .put("name", "Amazon")
+                .putObject("metadata")
+                .put("ami-id", "ami-1");
+        eureka.register(sent);
+        JsonNode listed = eureka.get(A);
+        String xml = eureka.send("GET", A, Map.of(), "").body();
+        eureka.status("DELETE", A);
+
+        assertThat(postXml(xml).status()).isEqualTo(204);
+
+        assertThat(eureka.get(A)).isEqualTo(listed);
+    }
+
+    @Test
+    void emptyElementsOfARegistrationAreAbsentFields() {
+        assertThat(postXml("""
+                <?xml version="1.0" encoding="UTF-8"?>
+                <instance>
+                  <instanceId/> <app>ORDERS</app> <hostName>a</hostName> <overriddenstatus></overriddenstatus>
+                  <port enabled="true"> 80 </port> <securePort enabled="false"/> <leaseInfo/>
+                  <dataCenterInfo><name>MyOwn</name><metadata/></dataCenterInfo> <metadata class="none"> </metadata>
+                </instance>
+                """).status()).isEqualTo(204);
+
+        assertThat(statusOfA()).isEqualTo("UP");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''                                                       | body: malformed
+            <instance><app>ORDERS</instance>                         | body: malformed at line 1
+            <!DOCTYPE a [<!ENTITY b "c">]><instance>&b;</instance>   | without a DOCTYPE
+            <?xml version="1.0" encoding="none"?><instance/>         | expected: an instance in XML
+            <a><a><a><a><a><a><a><a><a><a>                           | more than 8 levels
+            <application><name>ORDERS</name></application>           | body.instance
+            <instance><app>ORDERS</app></instance>                   | hostName
+            <instance><port>eighty</port></instance>                 | body.instance.port
+            """)
+    void malformedXmlIsRefusedWithItsReason(String xml, String reason) {
+        Response response = postXml(xml);
+
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.body()).contains(reason);
+        assertThat(core.services.serviceCount()).isZero();
     }
 
     @Test
@@ -177,7 +260,7 @@ class RegistrationsTest {
         eureka.status("PUT", A + "/metadata?colour=blue&accessToken=secret");
 
         Instance registered =
-                core.services.viewOrAbsent(ORDERS).heartbeatInstances().get(0);
+                core.services.viewOrAbsent(ORDERS).eurekaInstances().get(0);
         assertThat(registered.weight()).isOne();
         assertThat(registered.metadata()).containsKey("colour").doesNotContainKeys("canary", "accessToken");
     }
@@ -265,6 +348,7 @@ class RegistrationsTest {
             hostName           | null                      | instance.hostName': absent
             hostName           | "a b"                     | instance.hostName': a b
             status             | "SIDEWAYS"                | instance.status': SIDEWAYS (expected: one of
+            overriddenStatus   | "SIDEWAYS"                | instance.overriddenStatus': SIDEWAYS
             port               | 80                        | body.instance.port
             port               | null                      | instance.port.$': absent
             port               | {"$":65536}               | instance.port.$': 65536
@@ -292,6 +376,10 @@ class RegistrationsTest {
         assertThat(response.status()).isEqualTo(400);
         assertThat(response.length()).isZero();
         assertThat(response.headers().get("Registry-Error")).contains("expected:");
+    }
+
+    private Response postXml(String xml) {
+        return eureka.send("POST", "/apps/ORDERS", Map.of("Content-Type", "application/xml; charset=UTF-8"), xml);
     }
 
     private static int portOfFirstMember(Trio trio) {

@@ -1,6 +1,7 @@
 package io.registry.server.core.client;
 
 import io.registry.api.model.Instance;
+import io.registry.api.model.PreservedMetadata;
 
 /** Tells an instance that was registered over Eureka's protocol from other heartbeat instances, on any member. */
 public final class EurekaMark {
@@ -10,10 +11,12 @@ public final class EurekaMark {
 
     private EurekaMark() {}
 
+    /** Over Nacos's HTTP API an instance gets an id only from a generator, which no Eureka registration names. */
     public static boolean isOn(Instance instance) {
         return instance.ephemeral()
                 && !instance.id().isEmpty()
                 && !MirrorIds.isCopy(instance)
-                && instance.metadata().containsKey(KEY);
+                && instance.metadata().containsKey(KEY)
+                && !instance.metadata().containsKey(PreservedMetadata.INSTANCE_ID_GENERATOR);
     }
 }

@@ -10,6 +10,7 @@ import io.registry.distro.model.ClientId;
 import io.registry.distro.model.Timeouts;
 import io.registry.server.cluster.PeerCommand;
 import io.registry.server.core.client.ClientData;
+import io.registry.server.core.client.EurekaMark;
 import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.client.HeartbeatMonitor;
 import io.registry.server.core.client.InstanceBytes;
@@ -26,6 +27,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Registers, renews and expires HTTP heartbeat instances on the responsible member.
+ *
+ * <p>An address has one record, and a further one for each of Eureka's instances that found that record taken. One member
+ * is responsible for all of them, and chooses among them in {@link #clientOf}. So an instance that is alone at its
+ * address is stored as every version stores it.
  *
  * <p><b>Threading</b>: on the loop, unless noted.
  */
@@ -71,20 +76,75 @@ public final class HeartbeatOperator {
     Supplier<HeartbeatResult> prepare(PeerCommand.OfInstance command) {
         ServiceKey service = command.service();
         if (command instanceof PeerCommand.Heartbeat heartbeat) {
-            return () -> heartbeat(service, command.ip(), command.port(), heartbeat.full());
+            return () -> heartbeat(soleClientOf(command), service, command.ip(), command.port(), heartbeat.full());
         }
         if (command instanceof PeerCommand.Register register) {
             InstanceBytes instance = InstanceBytes.of(register.instance(), service);
-            return () -> register(service, command.ip(), command.port(), instance);
+            return () -> {
+                ClientId client = soleClientOf(command);
+                if (command.eurekaId().isEmpty()) {
+                    moveEurekaAside(client, service);
+                }
+                return register(client, service, instance);
+            };
         }
-        return () -> deregister(HeartbeatIds.of(service, command.ip(), command.port()));
+        return () -> deregister(soleClientOf(command));
     }
 
-    private HeartbeatResult register(ServiceKey service, String ip, int port, InstanceBytes instance) {
+    /** Returns the client whose record a command concerns, by the records that this member has. */
+    ClientId clientOf(PeerCommand.OfInstance command) {
+        ServiceKey service = command.service();
+        ClientId first = HeartbeatIds.of(service, command.ip(), command.port());
+        if (command.eurekaId().isEmpty()) {
+            return first;
+        }
+        InstanceBytes holder = instanceOf(first, service);
+        if (holder != null
+                && EurekaMark.isOn(holder.instance())
+                && holder.instance().id().equals(command.eurekaId())) {
+            return first;
+        }
+        ClientId further = furtherClient(command);
+        return holder == null && instanceOf(further, service) == null ? first : further;
+    }
+
+    /** Also withdraws a second record of the same instance, which a partition or an older member can leave. */
+    private ClientId soleClientOf(PeerCommand.OfInstance command) {
+        ClientId client = clientOf(command);
+        if (!command.eurekaId().isEmpty()) {
+            ClientId further = furtherClient(command);
+            if (!further.equals(client) && instanceOf(further, command.service()) != null) {
+                deregister(further);
+            }
+        }
+        return client;
+    }
+
+    private static ClientId furtherClient(PeerCommand.OfInstance command) {
+        return HeartbeatIds.further(command.service(), command.ip(), command.port(), command.eurekaId());
+    }
+
+    private @Nullable InstanceBytes instanceOf(ClientId client, ServiceKey service) {
+        Publication publication = ephemeral.data(client).about(service);
+        return publication == null ? null : publication.instances().get(0);
+    }
+
+    /** An application that also registers over Nacos's API keeps its Eureka registration, and so its status override. */
+    private void moveEurekaAside(ClientId client, ServiceKey service) {
+        InstanceBytes holder = instanceOf(client, service);
+        if (holder != null
+                && EurekaMark.isOn(holder.instance())
+                && holder.instance().healthy()) {
+            Instance instance = holder.instance();
+            register(HeartbeatIds.further(service, instance.ip(), instance.port(), instance.id()), service, holder);
+        }
+    }
+
+    private HeartbeatResult register(ClientId client, ServiceKey service, InstanceBytes instance) {
         loop.assertInLoop();
-        ClientId client = HeartbeatIds.of(service, ip, port);
         ephemeral.publishHeartbeatInstance(client, service, instance);
-        monitor.registered(client, service, ip, port);
+        monitor.registered(
+                client, service, instance.instance().ip(), instance.instance().port());
         return DONE;
     }
 
@@ -96,9 +156,9 @@ public final class HeartbeatOperator {
         return DONE;
     }
 
-    private HeartbeatResult heartbeat(ServiceKey service, String ip, int port, @Nullable Instance full) {
+    private HeartbeatResult heartbeat(
+            ClientId client, ServiceKey service, String ip, int port, @Nullable Instance full) {
         loop.assertInLoop();
-        ClientId client = HeartbeatIds.of(service, ip, port);
         Publication publication = ephemeral.data(client).about(service);
         if (publication == null) {
             return unknown(client, service, full);

@@ -72,7 +72,7 @@ public final class InstanceOperator {
         this.overrides = overrides;
     }
 
-    /** Registers an instance, replacing the one at the same address. */
+    /** Registers an instance, replacing the one at the same address. One of Eureka's replaces only itself. */
     public CompletionStage<@Nullable Void> register(Origin origin, ServiceKey service, Instance instance) {
         if (instance.ephemeral()) {
             return done(router.run(heartbeats.registration(origin, service, instance)));
@@ -124,10 +124,31 @@ public final class InstanceOperator {
         // Prefer the caller's flag: the instance may not be replicated yet, or be hidden by the other kind.
         boolean meantEphemeral = instance.ephemeral() == null ? !isPersistent(service) : instance.ephemeral();
         if (meantEphemeral) {
-            return done(router.run(new PeerCommand.Deregister(origin, service, instance.ip(), instance.port())));
+            return deregisterAddress(origin, service, instance.ip(), instance.port());
         }
         PersistentCommand command = new PersistentCommand.RemoveInstance(service, instance.ip(), instance.port());
         return done(origins.proposing(origin, service, instance.toString(), () -> log.propose(command)));
+    }
+
+    private CompletionStage<@Nullable Void> deregisterAddress(Origin origin, ServiceKey service, String ip, int port) {
+        List<Instance> further = services.viewOrAbsent(service).furtherEurekaInstances(ip, port);
+        CompletionStage<@Nullable Void> all = done(router.run(new PeerCommand.Deregister(origin, service, ip, port)));
+        for (Instance each : further) {
+            all = all.thenCompose(ignored -> cancel(origin, service, each));
+        }
+        return all;
+    }
+
+    /** Deregisters one of Eureka's instances, and leaves the others at its address. */
+    public CompletionStage<@Nullable Void> cancel(Origin origin, ServiceKey service, Instance instance) {
+        return done(
+                router.run(new PeerCommand.Deregister(origin, service, instance.ip(), instance.port(), instance.id())));
+    }
+
+    /** Renews the lease of one of Eureka's instances. */
+    public CompletionStage<HeartbeatResult> renew(Origin origin, ServiceKey service, Instance instance) {
+        return router.run(
+                new PeerCommand.Heartbeat(origin, service, instance.ip(), instance.port(), null, instance.id()));
     }
 
     /** Returns false for an unknown service. */

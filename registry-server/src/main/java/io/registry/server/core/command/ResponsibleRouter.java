@@ -16,7 +16,6 @@ import io.registry.server.cluster.PeerCallException;
 import io.registry.server.cluster.PeerCommand;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.core.client.ClientData;
-import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.event.Failures;
 import io.registry.server.core.event.Origins;
 import io.registry.server.core.event.RegistryLoop;
@@ -49,7 +48,7 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
     private final PendingReplication waits;
 
     /** The local result, or the member to forward to. */
-    private record Turn(@Nullable HeartbeatResult result, NodeId node) {}
+    private record Turn(@Nullable HeartbeatResult result, NodeId node, ClientId client) {}
 
     public ResponsibleRouter(
             NodeId self,
@@ -71,13 +70,13 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
     /** Fails with a {@link RegistryException} if the command is rejected or the responsible member is unreachable. */
     CompletionStage<HeartbeatResult> run(PeerCommand.OfInstance command) {
         Supplier<HeartbeatResult> work = heartbeats.prepare(command);
-        ClientId client = clientOf(command);
         return loop.call(() -> {
+                    ClientId client = heartbeats.clientOf(command);
                     NodeId node = distro.routeOf(client, command.address());
-                    return new Turn(node.equals(self) ? origins.during(command.origin(), work) : null, node);
+                    return new Turn(node.equals(self) ? origins.during(command.origin(), work) : null, node, client);
                 })
                 .thenCompose(turn -> turn.result() == null
-                        ? forward(turn.node(), command)
+                        ? forward(turn.node(), turn.client(), command)
                         : CompletableFuture.completedFuture(turn.result()));
     }
 
@@ -97,8 +96,9 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
                 throw new RegistryException(
                         ErrorCode.UNREACHABLE, "node " + self + " is catching up with the other members after a pause");
             }
+            ClientId client = heartbeats.clientOf(command);
             HeartbeatResult result = origins.during(command.origin(), work);
-            DistroRecord<ClientData> known = distro.known(clientOf(command));
+            DistroRecord<ClientData> known = distro.known(client);
             return new InstanceReply(
                     known == null ? 0 : known.version().contentTime(),
                     known == null ? 0 : known.version().renewedTime(),
@@ -108,12 +108,12 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
         });
     }
 
-    private CompletionStage<HeartbeatResult> forward(NodeId node, PeerCommand.OfInstance command) {
+    private CompletionStage<HeartbeatResult> forward(NodeId node, ClientId client, PeerCommand.OfInstance command) {
         return members.ask(node, PeerCall.FORWARD, command.through(self))
                 .exceptionally(failure -> {
                     throw forClient(node, Failures.cause(failure));
                 })
-                .thenCompose(reply -> replicated(command, reply))
+                .thenCompose(reply -> replicated(client, command, reply))
                 .thenApply(reply -> new HeartbeatResult(reply.code(), reply.intervalMillis(), reply.light()));
     }
 
@@ -133,22 +133,19 @@ public final class ResponsibleRouter implements DistroListener<ServiceKey, Clien
     }
 
     /** Waits until the command's write is replicated to this node. Heartbeats do not wait. */
-    private CompletionStage<InstanceReply> replicated(PeerCommand.OfInstance command, InstanceReply reply) {
+    private CompletionStage<InstanceReply> replicated(
+            ClientId client, PeerCommand.OfInstance command, InstanceReply reply) {
         if (command instanceof PeerCommand.Heartbeat) {
             return CompletableFuture.completedFuture(reply);
         }
         CompletableFuture<@Nullable Void> replicated = new CompletableFuture<>();
-        loop.post(() -> waits.await(
-                clientOf(command), reply.contentTime(), REPLICATION_TIMEOUT, isKnown -> replicated.complete(null)));
+        loop.post(() ->
+                waits.await(client, reply.contentTime(), REPLICATION_TIMEOUT, isKnown -> replicated.complete(null)));
         return replicated.thenApply(ignored -> reply);
     }
 
     @Override
     public void changed(DistroChange<ServiceKey, ClientData> change) {
         waits.changed(change.client());
-    }
-
-    private static ClientId clientOf(PeerCommand.OfInstance command) {
-        return HeartbeatIds.of(command.service(), command.ip(), command.port());
     }
 }

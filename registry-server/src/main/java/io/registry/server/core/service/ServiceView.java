@@ -4,10 +4,9 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
-import io.registry.distro.model.Version;
+import io.registry.server.core.client.EurekaMark;
 import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.client.InstanceBytes;
-import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.client.Published;
 import io.registry.server.core.persistent.ClusterConfig;
 import io.registry.server.core.persistent.PersistentState;
@@ -15,7 +14,6 @@ import io.registry.server.core.persistent.ServiceMetadata;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -128,9 +126,32 @@ public final class ServiceView {
         return list;
     }
 
-    /** Returns the instances that HTTP heartbeats keep, as registered; also those that a connection's instance hides. */
-    public List<Instance> heartbeatInstances() {
-        return instancesOf(state.held().plusAll(state.publications()), HeartbeatIds::isBeat);
+    /** Returns Eureka's instances as they were registered. Unlike {@link #instances}, they may share an address. */
+    public List<Instance> eurekaInstances() {
+        return listed().entrySet().stream()
+                .filter(ServiceView::isEureka)
+                .map(each -> first(each.getValue()).instance())
+                .toList();
+    }
+
+    /** Returns those of Eureka's instances at an address that have {@link HeartbeatIds#further} records. */
+    public List<Instance> furtherEurekaInstances(String ip, int port) {
+        String start = HeartbeatIds.startOfFurther(ip, port);
+        return state.publications().tailMap(new ClientId(start)).entrySet().stream()
+                .takeWhile(each -> each.getKey().value().startsWith(start))
+                .filter(ServiceView::isEureka)
+                .map(each -> first(each.getValue()).instance())
+                .toList();
+    }
+
+    /** Returns what {@link #instances} would be without Eureka's. */
+    public List<Instance> instancesWithoutEureka() {
+        if (!state.ephemeral() || listed().entrySet().stream().noneMatch(ServiceView::isEureka)) {
+            return instances();
+        }
+        return onePerAddress(false).stream()
+                .map(each -> withOverrides(each.instance()))
+                .toList();
     }
 
     /** Applies this service's overrides, and then the drains, to an instance. */
@@ -141,11 +162,7 @@ public final class ServiceView {
 
     /** Returns the ephemeral instances that some clients publish, as they were registered. */
     public List<Instance> publishedBy(Predicate<ClientId> clients) {
-        return instancesOf(state.publications(), clients);
-    }
-
-    private static List<Instance> instancesOf(Map<ClientId, Published> publications, Predicate<ClientId> clients) {
-        return publications.entrySet().stream()
+        return state.publications().entrySet().stream()
                 .filter(each -> clients.test(each.getKey()))
                 .flatMap(each -> each.getValue().publication().instances().stream())
                 .map(InstanceBytes::instance)
@@ -321,40 +338,35 @@ public final class ServiceView {
             all = new ArrayList<>(
                     state.publications().firstEntry().getValue().publication().instances());
         } else {
-            all = newest();
+            all = onePerAddress(true);
         }
         return all;
     }
 
-    /**
-     * An old connection and its successor may publish the same instance. The newer version wins. A mirror's copy yields
-     * to an instance that is registered here, unless only the copy is healthy: its provider has moved away then.
-     */
-    private List<InstanceBytes> newest() {
-        record Candidate(Version version, InstanceBytes instance) {}
-        Map<InstanceKey, Candidate> newest = new LinkedHashMap<>();
-        Map<InstanceKey, Candidate> copies = new LinkedHashMap<>();
-        // Retained instances keep their position, so equal lists have equal bytes.
-        TreePMap<ClientId, Published> shown = state.publications().plusAll(state.held());
-        for (Published published : shown.values()) {
-            for (InstanceBytes instance : published.publication().instances()) {
-                (MirrorIds.isCopy(instance.instance()) ? copies : newest)
-                        .merge(
-                                instance.instance().key(),
-                                new Candidate(published.version(), instance),
-                                (a, b) -> a.version().compareTo(b.version()) >= 0 ? a : b);
+    /** Retained instances keep their position, so equal lists have equal bytes. */
+    private TreePMap<ClientId, Published> listed() {
+        return state.publications().plusAll(state.held());
+    }
+
+    /** A connection may send any id and metadata, so the mark alone does not tell. */
+    private static boolean isEureka(Map.Entry<ClientId, Published> published) {
+        return EurekaMark.isOn(first(published.getValue()).instance()) && HeartbeatIds.isBeat(published.getKey());
+    }
+
+    private static InstanceBytes first(Published published) {
+        return published.publication().instances().get(0);
+    }
+
+    private List<InstanceBytes> onePerAddress(boolean withEureka) {
+        AddressChoice choice = new AddressChoice();
+        for (Map.Entry<ClientId, Published> each : listed().entrySet()) {
+            if (!isEureka(each)) {
+                choice.add(each.getValue());
+            } else if (withEureka) {
+                choice.addEureka(each.getValue());
             }
         }
-        copies.forEach((address, candidate) -> newest.merge(
-                address,
-                candidate,
-                (here, copy) -> copy.instance().instance().healthy()
-                                && !here.instance().instance().healthy()
-                        ? copy
-                        : here));
-        List<InstanceBytes> all = new ArrayList<>(newest.size());
-        newest.values().forEach(candidate -> all.add(candidate.instance()));
-        return all;
+        return choice.chosen();
     }
 
     private InstanceBytes overridden(InstanceBytes registered) {

@@ -176,6 +176,15 @@ final class InstanceRows {
         return concerned.entrySet().stream().flatMap(each -> of(each.getKey(), wanted, each.getValue()).stream());
     }
 
+    /** Of Eureka's replicas at one address, the row describes the one that consumers get. */
+    private static boolean isShown(Instance registered, ServiceView view) {
+        if (!EurekaMark.isOn(registered)) {
+            return false;
+        }
+        Instance shown = view.instance(registered.ip(), registered.port(), registered.cluster());
+        return shown != null && shown.id().equals(registered.id());
+    }
+
     private List<Row> of(ServiceKey service, Predicate<InstanceKey> wanted, List<RecentChanges.Departure> departures) {
         ServiceName name = ServiceName.of(service);
         ServiceView view = local.services().viewOrAbsent(service);
@@ -188,7 +197,11 @@ final class InstanceRows {
         for (ClientCatalog.Published each : clients.publishedIn(service)) {
             Instance instance = each.instance();
             if (wanted.test(instance.key())) {
-                (MirrorIds.isCopy(instance) ? copies : published).put(instance.key(), each);
+                (MirrorIds.isCopy(instance) ? copies : published)
+                        .merge(
+                                instance.key(),
+                                each,
+                                (first, second) -> isShown(first.instance(), view) ? first : second);
                 if (instance.ephemeral() && !view.ephemeral()) {
                     rows.put(instance.key(), row(name, instance.key(), State.HIDDEN, each, null, null));
                 }

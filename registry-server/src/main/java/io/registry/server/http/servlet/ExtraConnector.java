@@ -23,18 +23,18 @@ public class ExtraConnector extends Connector {
     /** Takes the port's number, and shares the capacity of the main port. Call after any other customization. */
     public final void configure(HttpCapacity main) {
         setPort(extra.port());
-        PrefixAlias.install(this, extra.contextPath() + extra.prefix(), contextPath + extra.prefix());
+        PrefixAlias.install(this, extra.contextPath(), contextPath, extra.prefixes());
         ReservedPaths paths = main.paths().moved(contextPath, extra.contextPath());
         ((TomcatProtocol) getProtocolHandler())
                 .limit(new HttpCapacity(main.connections(), main.counters(), paths, main.reserve()));
     }
 
     private boolean serves(String uri) {
-        return (uri + "/").startsWith(contextPath + extra.prefix() + "/");
+        return extra.prefixes().stream().anyMatch(prefix -> (uri + "/").startsWith(contextPath + prefix + "/"));
     }
 
     /**
-     * Answers 404 where a request to an extra port lies outside of its prefix.
+     * Answers 404 where a request to an extra port lies outside of its prefixes.
      *
      * <p><b>Threading</b>: stateless.
      */
@@ -50,7 +50,7 @@ public class ExtraConnector extends Connector {
             if (request.getConnector() instanceof ExtraConnector port
                     && !(port.serves(request.getRequestURI()) && port.serves(request.getDecodedRequestURI()))) {
                 String advice = "not served on this port (expected: a path under " + port.extra.contextPath()
-                        + port.extra.prefix() + "; the API and the console are on the main HTTP port, under "
+                        + port.extra.prefixes().get(0) + "; the API and the console are on the main HTTP port, under "
                         + port.contextPath + "/)\n";
                 ResponseWriter.write(io.registry.server.http.Response.text(404, advice), response);
             } else {
