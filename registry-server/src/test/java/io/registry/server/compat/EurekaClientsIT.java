@@ -136,6 +136,8 @@ class EurekaClientsIT {
                 .isEqualTo(200);
         String registration = """
                 {"instance":{"instanceId":"far","app":"ORDERS","vipAddress":"Orders","hostName":"127.0.0.1",
+                "appGroupName":"SHOP","asgName":"orders-v1","sid":"s-1","countryId":49,
+                "dataCenterInfo":{"name":"Amazon","metadata":{"instance-id":"i-1","availability-zone":"far"}},
                 "securePort":{"$":%d,"@enabled":"true"},"leaseInfo":{"durationInSecs":3600},"metadata":%s}}
                 """.formatted(Ports.free(), metadata);
         assertThat(status("POST", eureka + "/apps/ORDERS", registration)).isEqualTo(204);

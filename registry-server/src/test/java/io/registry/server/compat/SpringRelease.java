@@ -20,6 +20,19 @@ record SpringRelease(String boot, String cloud, String alibaba) {
                         + "</dependencies>");
     }
 
+    /** Compiles Eureka's own server. */
+    ForeignApplication compileEurekaServer() {
+        return ForeignApplication.compile(
+                "eureka-server",
+                cloud,
+                "<dependencyManagement><dependencies>\n"
+                        + bom("org.springframework.boot:spring-boot-dependencies", boot)
+                        + bom("org.springframework.cloud:spring-cloud-dependencies", cloud)
+                        + "</dependencies></dependencyManagement><dependencies>\n"
+                        + dependency("org.springframework.cloud:spring-cloud-starter-netflix-eureka-server", "")
+                        + "</dependencies>");
+    }
+
     private static String bom(String name, String version) {
         return dependency(name, "<version>" + version + "</version><type>pom</type><scope>import</scope>");
     }
