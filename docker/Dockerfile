@@ -11,7 +11,7 @@ RUN apt-get update \
 # Deployments that were made for Nacos mount volumes under /home/nacos, and its operator runs bin/docker-startup.sh.
 RUN groupadd --system --gid 10001 registry \
  && useradd --system --uid 10001 --gid registry --home-dir /opt/registry registry \
- && install --directory --owner=registry --group=registry /opt/registry/bin /data \
+ && install --directory --owner=registry --group=registry /opt/registry /opt/registry/bin /data \
     /home/nacos /home/nacos/bin /home/nacos/conf /home/nacos/data \
  && ln -s registry /opt/registry/bin/docker-startup.sh \
  && ln -s /opt/registry/bin/registry /home/nacos/bin/docker-startup.sh
