@@ -55,6 +55,32 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>io.registry</groupId>
+      <artifactId>registry-benchmark</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.registry</groupId>
+      <artifactId>registry-distro</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- What the Java examples of the manual are compiled against. -->
     <dependency>
       <groupId>io.registry</groupId>

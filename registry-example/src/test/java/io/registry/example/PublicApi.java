@@ -14,24 +14,37 @@ import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.JavaParameterizedType;
 import com.tngtech.archunit.core.domain.JavaType;
+import com.tngtech.archunit.core.domain.JavaTypeVariable;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.jar.JarFile;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.asm.ClassReader;
+import org.springframework.asm.ClassVisitor;
+import org.springframework.asm.MethodVisitor;
+import org.springframework.asm.Opcodes;
+import org.springframework.asm.SpringAsmInfo;
 
 /**
- * The types and members that applications can use, each with the traits that a compiled program may rely on. A change
- * is compatible if it removes no declaration and no trait, and leaves nothing new for an application to implement.
+ * The types and members that applications can use, each with the traits that its sources or classes may rely on. A change
+ * is compatible if it removes no declaration and no trait, and leaves nothing new for an application to implement. A
+ * new enum constant, record component or permitted subtype is compatible.
  *
  * @param declarations the traits by type name, or by {@code type#member}
  */
@@ -41,15 +54,26 @@ record PublicApi(SortedMap<String, Set<String>> declarations) {
     private static final String IMPLEMENTED = "implemented";
     private static final String TRAITS = " = ";
 
-    /** Prints the list of a release, given its library jars. Run it without their dependencies on the class path. */
-    public static void main(String[] jars) throws IOException {
-        List<JavaClass> classes = new ArrayList<>();
-        for (String each : jars) {
-            try (JarFile jar = new JarFile(Path.of(each).toFile())) {
-                classes.addAll(new ClassFileImporter().importJar(jar));
+    /** Prints the list of a release, given its built checkout. Keep the modules and their dependencies off the class path. */
+    public static void main(String[] args) throws IOException {
+        ofModules(Path.of(args[0])).lines().forEach(System.out::println);
+    }
+
+    /** Reads every module but the server, so that a new one cannot be forgotten. */
+    static PublicApi ofModules(Path root) throws IOException {
+        List<Path> classes;
+        try (Stream<Path> modules = Files.list(root)) {
+            classes = modules.filter(module -> Files.isDirectory(module.resolve("src/main/java")))
+                    .filter(module -> !module.endsWith("registry-server"))
+                    .map(module -> module.resolve("target/classes"))
+                    .toList();
+        }
+        for (Path each : classes) {
+            if (!Files.isDirectory(each)) {
+                throw new IOException(each + ": missing (expected: a module that is built before registry-example)");
             }
         }
-        of(classes).lines().forEach(System.out::println);
+        return of(new ClassFileImporter().importPaths(classes));
     }
 
     /** Returns whether a package is a part of the client that applications must not use. */
@@ -91,7 +115,7 @@ record PublicApi(SortedMap<String, Set<String>> declarations) {
                 .toList();
     }
 
-    /** Returns what would break a program that was compiled against an earlier API. */
+    /** Returns what would break a program that was written or compiled against an earlier API. */
     List<String> breaksSince(PublicApi released) {
         List<String> breaks = new ArrayList<>();
         released.declarations.forEach((name, traits) -> {
@@ -169,6 +193,10 @@ record PublicApi(SortedMap<String, Set<String>> declarations) {
     private static Set<String> traits(JavaClass type) {
         Set<String> traits = new TreeSet<>();
         traits.add(type.isInterface() ? "interface" : "class");
+        if (type.getModifiers().contains(PUBLIC)) {
+            traits.add("public");
+        }
+        addTypeParameters(type.getTypeParameters(), traits);
         if (!type.getModifiers().contains(ABSTRACT)) {
             traits.add("concrete");
         }
@@ -179,12 +207,34 @@ record PublicApi(SortedMap<String, Set<String>> declarations) {
                 .filter(each -> !each.equals(type) && !each.isEquivalentTo(Object.class))
                 .filter(each -> !isOurs(each) || isVisible(each))
                 .forEach(each -> traits.add(each.getName()));
+        Stream.concat(type.getSuperclass().stream(), type.getInterfaces().stream())
+                .filter(each -> each instanceof JavaParameterizedType
+                        && traits.contains(each.toErasure().getName()))
+                .forEach(each -> traits.add(word(each.getName())));
         return traits;
+    }
+
+    /** Their bounds decide which callers compile, and to what a signature is erased. */
+    private static void addTypeParameters(List<? extends JavaTypeVariable<?>> parameters, Set<String> traits) {
+        if (!parameters.isEmpty()) {
+            traits.add(parameters.stream()
+                    .map(each -> each.getName()
+                            + each.getBounds().stream()
+                                    .map(bound -> ":" + word(bound.getName()))
+                                    .collect(Collectors.joining()))
+                    .collect(Collectors.joining(",", "<", ">")));
+        }
+    }
+
+    private static String word(String name) {
+        return name.replace(", ", ",").replace(' ', '_');
     }
 
     private static boolean isExtensible(JavaClass type) {
         return !type.getModifiers().contains(FINAL)
                 && !type.isSealed()
+                && type.getMethods().stream()
+                        .noneMatch(each -> each.getModifiers().contains(ABSTRACT) && !isVisible(each.getModifiers()))
                 && (type.isInterface()
                         || type.getConstructors().stream().anyMatch(each -> isVisible(each.getModifiers())));
     }
@@ -196,9 +246,17 @@ record PublicApi(SortedMap<String, Set<String>> declarations) {
         if (modifiers.contains(PUBLIC)) {
             traits.add("public");
         }
-        if (member instanceof JavaMethod) {
+        if (member instanceof JavaCodeUnit code) {
+            addTypeParameters(code.getTypeParameters(), traits);
+            if (isVarargs(code)) {
+                traits.add("varargs");
+            }
+        }
+        if (member instanceof JavaMethod method) {
             traits.add("method");
-            if (isExtensible(type) && !modifiers.contains(ABSTRACT)) {
+            if (isExtensible(type)
+                    && (!modifiers.contains(ABSTRACT)
+                            || method.getDefaultValue().isPresent())) {
                 traits.add(IMPLEMENTED);
             }
         }
@@ -206,5 +264,30 @@ record PublicApi(SortedMap<String, Set<String>> declarations) {
             traits.add("non-final");
         }
         return traits;
+    }
+
+    /** ArchUnit does not tell. */
+    private static boolean isVarargs(JavaCodeUnit code) {
+        if (code.getRawParameterTypes().stream().noneMatch(JavaClass::isArray)) {
+            return false;
+        }
+        Set<String> varargs = new HashSet<>();
+        ClassVisitor methods = new ClassVisitor(SpringAsmInfo.ASM_VERSION) {
+            @Override
+            public @Nullable MethodVisitor visitMethod(
+                    int access, String name, String descriptor, String signature, String[] exceptions) {
+                if ((access & Opcodes.ACC_VARARGS) != 0) {
+                    varargs.add(name + descriptor);
+                }
+                return null;
+            }
+        };
+        try (InputStream in =
+                code.getOwner().getSource().orElseThrow().getUri().toURL().openStream()) {
+            new ClassReader(in).accept(methods, ClassReader.SKIP_CODE);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return varargs.contains(code.getName() + code.getDescriptor());
     }
 }

@@ -10,34 +10,41 @@ import java.util.List;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Programs that were compiled against a release still link, and can tell what is not meant for them. */
 class PublicApiTest {
 
-    private static final List<String> LIBRARIES = List.of(
-            "registry-api",
-            "registry-client",
-            "registry-grpc-resolver",
-            "registry-junit",
-            "registry-spring-boot-starter");
+    private static PublicApi now;
 
     @TempDir
     Path directory;
 
-    @Test
-    void nothingOfTheReleaseIsBroken() throws IOException {
-        PublicApi released = PublicApi.parse(Files.readAllLines(Path.of("src/test/resources/api/85e8ea5d.txt")));
-        PublicApi now = PublicApi.of(new ClassFileImporter()
-                .importPaths(LIBRARIES.stream()
-                        .map(module -> Repository.root().resolve(module).resolve("target/classes"))
-                        .toList()));
+    @BeforeAll
+    static void readModules() throws IOException {
+        now = PublicApi.ofModules(Repository.root());
+    }
 
-        assertThat(released.declarations()).containsKey("io.registry.api.NamingService#close(): void");
-        assertThat(now.breaksSince(released)).isEmpty();
+    @ParameterizedTest
+    @ValueSource(strings = {"f81950e", "85e8ea5d", "dd614fd5"})
+    void noReleasedTypeIsBroken(String release) throws IOException {
+        PublicApi released = PublicApi.parse(Files.readAllLines(Path.of("src/test/resources/api", release + ".txt")));
+
+        assertThat(released.declarations())
+                .containsKeys(
+                        "io.registry.api.NamingService#close(): void",
+                        "io.registry.proto.codec.Requests",
+                        "io.registry.distro.DistroProtocol");
+        assertThat(now.breaksSince(released))
+                .as("breaks since %s", release)
+                // 85e8ea5d renamed much of this module, which only the server uses. What it kept is in its own list.
+                .filteredOn(each -> !(release.equals("f81950e") && each.startsWith("io.registry.distro.")))
+                .isEmpty();
     }
 
     @Test
@@ -70,6 +77,23 @@ class PublicApiTest {
             interface A {}                     | interface A { void a(); }              | is new and abstract
             interface A {}                     | interface A extends Runnable {}        | is new and abstract
             interface A { default void a() {} } | interface A { void a(); }             | is no longer implemented
+            class A {}                         | interface A {}                         | is no longer class
+            class A { public A() {} }          | class A { private A() {} }             | <init>(): void is gone
+            class A extends Exception {}       | class A extends Throwable {}           | no longer java.lang.Exception
+            class A { public class B {} }      | class A { protected class B {} }       | A$B is no longer public
+            class A { public void a() {} }     | class A { public void a() throws Exception {} } | A#a(): void is gone
+            class A { public A(Integer a) {} } | class A { public A(Number a) {} }      | (java.lang.Integer): void is gone
+            class A { public A(int... a) {} }  | class A { public A(int[] a) {} }       | is no longer varargs
+            class A<T> {}                      | class A<T, U> {}                       | is no longer <T:
+            class A { public <T> A(T a) {} }   | class A { public <T extends A> A(T a) {} } | is no longer <T:
+            abstract class A {}                | abstract class A { public abstract void a(); } | is new and abstract
+            abstract class A {}                | abstract class A { abstract void a(); } | is no longer extensible
+            interface A {}                     | sealed interface A { record B() implements A {} } | is no longer extensible
+            interface A extends Iterable<A> {} | interface A extends Iterable<String> {} | no longer java.lang.Iterable<
+            enum A { B, C }                    | enum A { B }                           | A#C: io.registry.sample.A is gone
+            @interface A {}                    | @interface A { int a(); }              | is new and abstract
+            @interface A {}                    | @interface A { int a() default 1; }    |
+            enum A { B }                       | enum A { B, C }                        |
             interface A { void a(); }          | interface A { default void a() {} default void b() {} } |
             """)
     void aChangeIsJudged(String before, String after, @Nullable String broken) throws IOException {

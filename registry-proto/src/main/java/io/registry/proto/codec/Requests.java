@@ -30,14 +30,19 @@ public final class Requests {
     private Requests() {}
 
     /**
-     * Encodes a request.
+     * Encodes a request of naming or of the connection.
      *
      * @param headers envelope headers such as the access token, written in map order
      * @param clientIp the client's own address; may be empty
      */
+    public static OutboundEnvelope encode(RequestPayload request, Map<String, String> headers, String clientIp) {
+        return OutboundEnvelope.request(request.type(), headers, clientIp, request.accept(BODY));
+    }
+
+    /** Encodes any request, like {@link #encode(RequestPayload, Map, String)}. */
     public static OutboundEnvelope encode(ClientRequest request, Map<String, String> headers, String clientIp) {
         if (request instanceof RequestPayload payload) {
-            return OutboundEnvelope.request(payload.type(), headers, clientIp, payload.accept(BODY));
+            return encode(payload, headers, clientIp);
         }
         Utf8Json json = Bodies.request(256);
         String type = writeConfig(json, (ConfigRequest) request);

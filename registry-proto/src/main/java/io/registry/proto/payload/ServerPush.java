@@ -27,11 +27,13 @@ public sealed interface ServerPush {
 
         void notifyChange(NotifyChange push);
 
-        void listWithheld(ListWithheld push);
+        /** By default the subscriber keeps the list that it has. */
+        default void listWithheld(ListWithheld push) {}
 
         void fuzzyWatch(FuzzyWatch push);
 
-        void configChange(ConfigChange push);
+        /** Only a client that listens to configuration needs this. */
+        default void configChange(ConfigChange push) {}
     }
 
     /**

@@ -17,12 +17,6 @@ public class GreeterApplication {
 
     private static final Logger log = LoggerFactory.getLogger(GreeterApplication.class);
 
-    private final GreetingProperties greeting;
-
-    GreeterApplication(GreetingProperties greeting) {
-        this.greeting = greeting;
-    }
-
     @Bean
     @LoadBalanced
     RestClient.Builder byName() {
@@ -31,6 +25,7 @@ public class GreeterApplication {
 
     @EventListener
     void opened(WebServerInitializedEvent event) {
+        GreetingProperties greeting = event.getApplicationContext().getBean(GreetingProperties.class);
         log.info(
                 "greeting on port {}; the word is {}; Ctrl-C ends this",
                 event.getWebServer().getPort(),
