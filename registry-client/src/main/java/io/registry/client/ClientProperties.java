@@ -1,13 +1,22 @@
 package io.registry.client;
 
+import io.registry.api.check.Names;
+import io.registry.api.text.HiddenName;
+import io.registry.api.text.Hosts;
+import io.registry.api.text.SavedText;
+import io.registry.api.text.TypedText;
+import io.registry.client.server.ServerAddress;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +41,7 @@ final class ClientProperties {
             Map.entry(
                     "namingRequestDomainMaxRetryCount",
                     (client, entry) -> client.singleServerAttempts(entry.integer())),
-            Map.entry("namingCacheRegistryDir", (client, entry) -> client.cacheDirectory(Path.of(entry.value))),
+            Map.entry("namingCacheRegistryDir", (client, entry) -> client.cacheDirectory(path(entry.value))),
             Map.entry("namingRequestTimeout", (client, entry) -> {
                 if (entry.integer() >= 0) {
                     client.requestTimeout(entry.millis());
@@ -49,7 +58,7 @@ final class ClientProperties {
             Map.entry("registry.transport", (client, entry) -> client.transport(entry.transport())),
             Map.entry("registry.request-timeout", (client, entry) -> client.requestTimeout(entry.millis())),
             Map.entry("registry.redo-interval", (client, entry) -> client.redoInterval(entry.millis())),
-            Map.entry("registry.cache-directory", (client, entry) -> client.cacheDirectory(Path.of(entry.value))),
+            Map.entry("registry.cache-directory", (client, entry) -> client.cacheDirectory(path(entry.value))),
             Map.entry("registry.app-name", (client, entry) -> client.appName(entry.value)),
             Map.entry("registry.client-ip", (client, entry) -> client.clientIp(entry.value)),
             Map.entry("registry.max-message-bytes", (client, entry) -> client.maxMessageBytes(entry.integer())),
@@ -81,6 +90,20 @@ final class ClientProperties {
             "nacos.remote.client.rpc.tls.trustAll",
             "com.alibaba.nacos.client.local.ip",
             "project.name");
+
+    /** The properties that hold a path. */
+    private static final Pattern PATHS = Pattern.compile(
+            "namingCacheRegistryDir|registry\\.(cache-directory|tls-.*)|.*\\.(trustCollectionChainPath|cert.*)");
+
+    /** The properties that hold a part of a URL, where quotes and comments cannot be meant. */
+    private static final Set<String> ADDRESSES = Set.of(
+            "serverAddr",
+            "contextPath",
+            "endpoint",
+            "endpointPort",
+            "endpointContextPath",
+            "endpointClusterName",
+            "clusterName");
 
     private record Entry(String name, String value) {
 
@@ -115,41 +138,84 @@ final class ClientProperties {
 
     private ClientProperties() {}
 
-    static RegistryClient read(Properties properties, Properties process) {
+    static RegistryClient read(Properties given, Properties process) {
         RegistryClient client = RegistryClient.builder();
         for (String name : new TreeSet<>(SYSTEM_PROPERTIES)) {
-            apply(client, name, process.getProperty(name));
+            apply(client, name, value(name, process.getProperty(name, "")));
         }
-        for (String name : new TreeSet<>(properties.stringPropertyNames())) {
-            if (!READERS.containsKey(name) && !READ_ELSEWHERE.contains(name)) {
-                if (name.startsWith(OWN)) {
-                    throw ClientOptions.invalid(name, properties.getProperty(name, ""), "no such property exists");
-                }
-                log.debug("ignoring unknown property: {}", name);
-                continue;
-            }
-            apply(client, name, properties.getProperty(name));
-        }
-        String user = properties.getProperty("username", "").strip();
+        Map<String, String> properties = known(given);
+        properties.forEach((name, value) -> apply(client, name, value));
+        String user = properties.getOrDefault("username", "");
         if (!user.isEmpty()) {
-            client.credentials(user, properties.getProperty("password", ""));
+            client.credentials(user, properties.getOrDefault("password", ""));
         }
-        String endpoint = properties.getProperty("endpoint", "").strip();
-        if (!endpoint.isEmpty()) {
-            client.endpoint(endpointUrl(endpoint, properties));
+        if (!properties.getOrDefault("endpoint", "").isEmpty()
+                && ServerAddress.split(properties.getOrDefault("serverAddr", ""))
+                        .isEmpty()) {
+            client.endpoint(endpointUrl(properties));
         }
-        certificates(
-                client,
-                name -> properties
-                        .getProperty(name, process.getProperty(name, ""))
-                        .strip());
+        certificates(client, name -> properties.getOrDefault(name, value(name, process.getProperty(name, ""))));
         return client;
     }
 
-    private static void apply(RegistryClient client, String name, @org.jspecify.annotations.Nullable String value) {
+    /** Returns the properties of this client, sorted by name. Every value passes here. */
+    private static Map<String, String> known(Properties given) {
+        Map<String, String> known = new TreeMap<>();
+        for (String key : new TreeSet<>(given.stringPropertyNames())) {
+            String name = SavedText.stripBom(TypedText.asUtf8(key));
+            String value = given.getProperty(key, "");
+            if (isKnown(name)) {
+                // A key without the mark sorts first, and wins.
+                known.putIfAbsent(name, value(name, value));
+                continue;
+            }
+            HiddenName hidden = HiddenName.in(key, value).orElse(null);
+            if (hidden != null && isKnown(hidden.name()) && given.getProperty(hidden.name()) == null) {
+                throw ClientOptions.invalid(hidden.name(), hidden.cause(), "UTF-8, with only ASCII up to the value");
+            }
+            if (key.startsWith(OWN)) {
+                throw ClientOptions.invalid(key, value, "no such property exists");
+            }
+            log.debug("ignoring unknown property: {}", key);
+        }
+        return known;
+    }
+
+    private static boolean isKnown(String name) {
+        return READERS.containsKey(name) || READ_ELSEWHERE.contains(name);
+    }
+
+    /** A password is taken as it is. A path is left to {@link #path}. */
+    private static String value(String name, String value) {
+        if (name.equals("password")) {
+            return value;
+        }
+        if (PATHS.matcher(name).matches()) {
+            return value.strip();
+        }
+        String typed = TypedText.asUtf8(value);
+        String stripped = TypedText.strip(typed);
+        if (ADDRESSES.contains(name)) {
+            return TypedText.plain(TypedText.unquoted(typed));
+        }
+        return stripped.chars().allMatch(c -> c < 0x80) ? stripped : value.strip();
+    }
+
+    /** What exists under a name with quotes, a comment or an invisible character stays in use. */
+    private static Path path(String text) {
+        String meant = TypedText.unquoted(text);
+        // File, unlike Path, takes any name.
+        if (meant.equals(text) || meant.isEmpty() || new File(text).exists()) {
+            return Path.of(text);
+        }
+        log.warn("using the path {} for {}, which does not exist", meant, TypedText.visible(text));
+        return Path.of(meant);
+    }
+
+    private static void apply(RegistryClient client, String name, String value) {
         BiConsumer<RegistryClient, Entry> reader = READERS.get(name);
-        if (reader != null && value != null && !value.isBlank()) {
-            reader.accept(client, new Entry(name, value.strip()));
+        if (reader != null && !value.isEmpty()) {
+            reader.accept(client, new Entry(name, value));
         }
     }
 
@@ -169,7 +235,7 @@ final class ClientProperties {
         String certificate = either(property, "registry.tls-certificate", mutual, NACOS_TLS + "certChainFile");
         String key = either(property, "registry.tls-key", mutual, NACOS_TLS + "certPrivateKey");
         if (!trust.isEmpty()) {
-            client.tlsTrust(Path.of(trust));
+            client.tlsTrust(path(trust));
         }
         if (certificate.isEmpty() != key.isEmpty()) {
             throw ClientOptions.invalid(
@@ -178,7 +244,7 @@ final class ClientProperties {
                     "certificate and key, or neither");
         }
         if (!certificate.isEmpty()) {
-            client.tlsCertificate(Path.of(certificate), Path.of(key));
+            client.tlsCertificate(path(certificate), path(key));
         }
     }
 
@@ -187,13 +253,23 @@ final class ClientProperties {
         return value.isEmpty() && alsoTheirs ? property.apply(their) : value;
     }
 
-    private static String endpointUrl(String endpoint, Properties properties) {
+    private static String endpointUrl(Map<String, String> properties) {
+        String endpoint = properties.getOrDefault("endpoint", "");
+        String host = endpoint.replaceFirst(":\\d+$", "");
+        if (!Hosts.isValid(host)) {
+            throw ClientOptions.invalid("endpoint", endpoint, "host or host:port");
+        }
+        boolean bare = host.equals(endpoint);
+        String port = bare ? properties.getOrDefault("endpointPort", "8080") : endpoint.substring(host.length() + 1);
+        if (Names.formatPort(port) != null) {
+            throw ClientOptions.invalid(bare ? "endpointPort" : "endpoint", port, "a port up to 65535");
+        }
         String list =
-                properties.getProperty("endpointClusterName", properties.getProperty("clusterName", "serverlist"));
-        String context = properties.getProperty("endpointContextPath", properties.getProperty("contextPath", "nacos"));
-        String port = properties.getProperty("endpointPort", "8080");
-        String url = "http://" + endpoint + ":" + port + "/" + context.replaceAll("^/+|/+$", "") + "/" + list;
-        String namespace = properties.getProperty("namespace", "").strip();
+                properties.getOrDefault("endpointClusterName", properties.getOrDefault("clusterName", "serverlist"));
+        String context =
+                properties.getOrDefault("endpointContextPath", properties.getOrDefault("contextPath", "nacos"));
+        String url = "http://" + host + ":" + port + "/" + context.replaceAll("^/+|/+$", "") + "/" + list;
+        String namespace = properties.getOrDefault("namespace", "");
         return namespace.isEmpty() ? url : url + "?namespace=" + namespace;
     }
 }

@@ -44,8 +44,8 @@ public final class LocalAddress {
     static @Nullable String towards(
             String servers, Function<ServerAddress, @Nullable InetAddress> source, List<InetAddress> own) {
         boolean here = servers.isBlank();
-        for (String server : servers.split("[,;]", -1)) {
-            InetAddress from = server.isBlank() ? null : source.apply(ServerAddress.parse(server));
+        for (String server : ServerAddress.split(servers)) {
+            InetAddress from = source.apply(ServerAddress.parse(server));
             if (from != null && isForOthers(from)) {
                 return text(from);
             }

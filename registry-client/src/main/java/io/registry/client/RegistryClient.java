@@ -3,6 +3,7 @@ package io.registry.client;
 import io.registry.api.ConfigService;
 import io.registry.api.NamingService;
 import io.registry.api.model.ServiceKey;
+import io.registry.api.text.TypedText;
 import io.registry.client.server.ServerAddress;
 import io.registry.client.tls.TlsFiles;
 import io.registry.proto.envelope.ClientMessageLimit;
@@ -61,13 +62,11 @@ public final class RegistryClient {
      */
     public RegistryClient serverAddr(String addresses) {
         List<ServerAddress> parsed = new ArrayList<>();
-        for (String each : addresses.split("[,;]", -1)) {
-            if (!each.isBlank()) {
-                try {
-                    parsed.add(ServerAddress.parse(each));
-                } catch (IllegalArgumentException e) {
-                    throw ClientOptions.invalid("serverAddr", each, "host or host:port, port 1..65535");
-                }
+        for (String each : ServerAddress.split(addresses)) {
+            try {
+                parsed.add(ServerAddress.parse(each));
+            } catch (IllegalArgumentException e) {
+                throw ClientOptions.invalid("serverAddr", TypedText.visible(each), "host or host:port, port 1..65535");
             }
         }
         servers = List.copyOf(parsed);

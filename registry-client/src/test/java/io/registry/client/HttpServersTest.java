@@ -18,6 +18,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +31,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Logging in, and lists of servers, with scripted HTTP servers. */
 class HttpServersTest {
@@ -46,6 +49,7 @@ class HttpServersTest {
 
     private final List<String> calls = new CopyOnWriteArrayList<>();
     private final Map<String, String> answers = new ConcurrentHashMap<>();
+    private volatile Charset charset = UTF_8;
 
     @BeforeEach
     void start() throws IOException {
@@ -65,7 +69,7 @@ class HttpServersTest {
         String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
         calls.add(exchange.getRequestMethod() + " " + exchange.getRequestURI() + " " + body);
         String answer = answers.get(exchange.getRequestURI().getPath());
-        byte[] bytes = (answer == null ? "not here" : answer).getBytes(UTF_8);
+        byte[] bytes = (answer == null ? "not here" : answer).getBytes(charset);
         exchange.sendResponseHeaders(answer == null ? 404 : 200, bytes.length);
         exchange.getResponseBody().write(bytes);
         exchange.close();
@@ -139,9 +143,11 @@ class HttpServersTest {
         assertThat(calls).hasSizeGreaterThan(2);
     }
 
-    @Test
-    void endpointGivesTheServers() {
-        answers.put("/nacos/serverlist", "\n" + grpc.address() + "\n");
+    @ParameterizedTest
+    @CsvSource({"UTF-8, '\n%s\n'", "UTF-8, '\ufeff%s'", "UTF-16, '# east\r\n\u00a0%s # first\r\n'"})
+    void endpointGivesTheServers(String encoding, String list) {
+        charset = Charset.forName(encoding);
+        answers.put("/nacos/serverlist", list.formatted(grpc.address()));
         try (NamingService naming = RegistryClient.builder()
                 .endpoint("http://127.0.0.1:" + http.getAddress().getPort() + "/nacos/serverlist")
                 .grpcPortOffset(0)

@@ -1,6 +1,8 @@
 package io.registry.spring;
 
 import io.registry.api.model.ServiceKey;
+import io.registry.api.text.Hosts;
+import io.registry.api.text.TypedText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -28,7 +30,7 @@ final class ClientSettings {
 
     private static final String PREFIX = "registry.client.";
     private static final String RAW = PREFIX + "properties.";
-    private static final Pattern ENDPOINT = Pattern.compile("(\\[[0-9a-fA-F:.]+]|[\\w.-]+)(?::(\\d{1,5}))?");
+    private static final Pattern ENDPOINT = Pattern.compile("(.+?)(?::(\\d{1,5}))?");
     private static final int PORT_MAX = 65_535;
     private static final Duration DURATION_MIN = Duration.ofMillis(100);
     private static final Duration DURATION_MAX = Duration.ofMillis(Integer.MAX_VALUE);
@@ -108,7 +110,7 @@ final class ClientSettings {
 
     private void servers(RegistryClientProperties client, ClientOptionProperties options) {
         if (isSet("endpoint")) {
-            endpoint(options.endpoint().strip());
+            endpoint(TypedText.strip(TypedText.plain(TypedText.asUtf8(options.endpoint()))));
         }
         if (isSet("server-addr") || value("endpoint").isEmpty()) {
             overridable("server-addr", "serverAddr", client.serverAddr());
@@ -128,7 +130,9 @@ final class ClientSettings {
 
     private void endpoint(String endpoint) {
         Matcher parts = ENDPOINT.matcher(endpoint);
-        if (!parts.matches() || parts.group(2) != null && !isPort(Integer.parseInt(parts.group(2)))) {
+        if (!parts.matches()
+                || !Hosts.isValid(parts.group(1))
+                || parts.group(2) != null && !isPort(Integer.parseInt(parts.group(2)))) {
             throw invalid(PREFIX + "endpoint", endpoint, "host or host:port, port 1.." + PORT_MAX);
         }
         typed("endpoint", "endpoint", parts.group(1));

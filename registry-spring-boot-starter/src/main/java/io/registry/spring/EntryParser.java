@@ -1,6 +1,7 @@
 package io.registry.spring;
 
 import io.registry.api.model.Config;
+import io.registry.api.text.SavedText;
 import io.registry.spring.EntryText.Document;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +40,6 @@ final class EntryParser {
     private static final String JSON = "json";
     private static final String YAML = "yaml";
     private static final String ACTIVATE = "spring.config.activate.";
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     /** An escape of an ASCII character, or else a character beyond ASCII, which needs no backslash. */
     private static final Pattern BEYOND_ASCII = Pattern.compile("\\\\\\p{ASCII}|\\\\?(\\P{ASCII})");
@@ -116,7 +116,7 @@ final class EntryParser {
     }
 
     private static Resource resource(ImportLocation location, String format, String text) {
-        String bare = text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
+        String bare = SavedText.stripBom(text);
         String adapted = switch (format) {
             case "properties" -> inAscii(bare);
             case JSON -> asYaml(bare);

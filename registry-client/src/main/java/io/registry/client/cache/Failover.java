@@ -2,12 +2,14 @@ package io.registry.client.cache;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
+import io.registry.api.text.SavedText;
 import io.registry.client.runtime.ClientRuntime;
 import io.registry.proto.codec.KnownHosts;
 import io.registry.proto.codec.MalformedBodyException;
 import io.registry.proto.codec.ServerDecoder;
 import io.registry.proto.payload.WireService;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,7 +87,9 @@ public final class Failover {
     private boolean isOn() {
         try {
             return Files.isRegularFile(directory.resolve(SWITCH))
-                    && Files.readString(directory.resolve(SWITCH)).strip().equals("1");
+                    && SavedText.plain(Files.readAllBytes(directory.resolve(SWITCH)))
+                            .strip()
+                            .equals("1");
         } catch (IOException e) {
             return on;
         }
@@ -99,7 +103,8 @@ public final class Failover {
                     continue;
                 }
                 try {
-                    WireService service = ServerDecoder.httpService(Files.readAllBytes(file), KnownHosts.none());
+                    byte[] json = SavedText.of(Files.readAllBytes(file)).getBytes(StandardCharsets.UTF_8);
+                    WireService service = ServerDecoder.httpService(json, KnownHosts.none());
                     read.put(
                             new ServiceKey(namespace, service.group(), service.name()),
                             service.hosts().instances());

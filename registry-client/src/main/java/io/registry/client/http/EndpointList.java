@@ -1,5 +1,6 @@
 package io.registry.client.http;
 
+import io.registry.api.text.SavedText;
 import io.registry.client.runtime.ClientLoop;
 import io.registry.client.runtime.ClientRuntime;
 import io.registry.client.runtime.Network.HttpAnswer;
@@ -8,7 +9,6 @@ import io.registry.client.runtime.Outcome;
 import io.registry.client.server.ServerAddress;
 import io.registry.client.server.ServerList;
 import io.registry.client.tls.TlsContexts;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls an address server for the server list, one {@code ip[:port]} per line: every second until a list arrives, then
+ * Polls an address server for the server list, one {@code ip[:port]} per line, with {@code #} before
+ * comments: every second until a list arrives, then
  * every 30 s. A failure or an empty list keeps the previous list.
  *
  * <p><b>Threading</b>: for the client loop.
@@ -80,9 +81,10 @@ public final class EndpointList {
 
     private void read(HttpAnswer answer) {
         try {
-            take(new String(answer.body(), StandardCharsets.UTF_8)
+            take(SavedText.plain(answer.body())
                     .lines()
-                    .filter(line -> !line.isBlank())
+                    .filter(line -> !line.startsWith("#"))
+                    .flatMap(line -> ServerAddress.split(line).stream())
                     .map(ServerAddress::parse)
                     .toList());
         } catch (RuntimeException e) {

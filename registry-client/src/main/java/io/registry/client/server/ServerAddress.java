@@ -1,7 +1,9 @@
 package io.registry.client.server;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import io.registry.api.text.Hosts;
+import io.registry.api.text.TypedText;
+import java.util.Arrays;
+import java.util.List;
 
 /**
  * A server's address.
@@ -21,7 +23,7 @@ public record ServerAddress(String scheme, String host, int port) {
      * @throws IllegalArgumentException if the text is malformed
      */
     public static ServerAddress parse(String text) {
-        String rest = text.strip();
+        String rest = TypedText.strip(TypedText.plain(text));
         String scheme = "http";
         int colons = rest.indexOf("://");
         if (colons >= 0) {
@@ -44,22 +46,19 @@ public record ServerAddress(String scheme, String host, int port) {
         if (host.startsWith("[") && host.endsWith("]")) {
             host = host.substring(1, host.length() - 1);
         }
-        if (host.indexOf(':') >= 0 && !isIpv6(host)) {
-            throw malformed(text);
-        }
-        if (host.isEmpty() || !scheme.equals("http") && !scheme.equals("https")) {
+        if (!Hosts.isValid(host.contains(":") ? "[" + host + "]" : host)
+                || !scheme.equals("http") && !scheme.equals("https")) {
             throw malformed(text);
         }
         return new ServerAddress(scheme, host, port);
     }
 
-    /** The brackets prevent a DNS lookup. */
-    private static boolean isIpv6(String host) {
-        try {
-            return InetAddress.getByName("[" + host + "]") != null;
-        } catch (UnknownHostException e) {
-            return false;
-        }
+    /** Splits a list at commas and semicolons. It may have quotes around it, and a comment after it. */
+    public static List<String> split(String list) {
+        return Arrays.stream(TypedText.plain(TypedText.unquoted(list)).split("[,;]", -1))
+                .map(TypedText::strip)
+                .filter(each -> !each.isEmpty())
+                .toList();
     }
 
     private static int port(String text, String digits) {
@@ -75,7 +74,7 @@ public record ServerAddress(String scheme, String host, int port) {
     }
 
     private static IllegalArgumentException malformed(String text) {
-        return new IllegalArgumentException("serverAddr: " + text
+        return new IllegalArgumentException("serverAddr: " + TypedText.visible(text)
                 + " (expected: host or host:port, port 1..65535, maybe after http:// or https://)");
     }
 

@@ -3,6 +3,7 @@ package io.registry.client.tls;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.registry.api.text.SavedText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,7 @@ import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
@@ -152,17 +154,25 @@ public final class TlsContexts {
 
     private static Collection<? extends Certificate> certificates(Path file, byte[] content)
             throws IOException, GeneralSecurityException {
-        Collection<? extends Certificate> found =
-                CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(content));
-        if (found.isEmpty()) {
-            throw new IOException("TLS: " + file + " (expected: certificates as PEM)");
+        String text = SavedText.plain(content);
+        // Anything else may be DER.
+        byte[] encoded = text.contains("-----BEGIN") ? text.getBytes(StandardCharsets.UTF_8) : content;
+        CertificateFactory factory = CertificateFactory.getInstance("X.509");
+        String malformed = "TLS: " + file + " (expected: certificates as PEM)";
+        try {
+            Collection<? extends Certificate> found = factory.generateCertificates(new ByteArrayInputStream(encoded));
+            if (found.isEmpty()) {
+                throw new IOException(malformed);
+            }
+            return found;
+        } catch (CertificateException e) {
+            throw new IOException(malformed, e);
         }
-        return found;
     }
 
     private static PrivateKey privateKey(Path file, byte[] content, String algorithm)
             throws IOException, GeneralSecurityException {
-        Matcher text = KEY.matcher(new String(content, StandardCharsets.ISO_8859_1));
+        Matcher text = KEY.matcher(SavedText.plain(content));
         if (text.find()) {
             try {
                 byte[] encoded = Base64.getMimeDecoder().decode(text.group(1));

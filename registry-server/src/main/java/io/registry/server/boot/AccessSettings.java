@@ -1,5 +1,6 @@
 package io.registry.server.boot;
 
+import io.registry.api.text.Hosts;
 import io.registry.server.auth.AccessConfig;
 import io.registry.server.auth.AccountOperator;
 import io.registry.server.auth.BcryptPasswords;
@@ -97,6 +98,9 @@ record AccessSettings(
                     String.join(",", hosts),
                     "names such as registry.example.com, without ports, with commas between");
         }
+        hosts.stream()
+                .filter(host -> !Hosts.isValid(host))
+                .forEach(host -> settings.doubt(HOSTS, Settings.shown(host) + " matches no request", "a host name"));
         // The host name, if the address was configured by one.
         hosts.add(address.toString().replaceFirst("/.*", ""));
         return hosts;

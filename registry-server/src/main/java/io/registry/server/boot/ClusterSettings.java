@@ -1,5 +1,7 @@
 package io.registry.server.boot;
 
+import io.registry.api.text.Hosts;
+import io.registry.api.text.TypedText;
 import io.registry.distro.model.NodeId;
 import io.registry.server.cluster.ClusterMember;
 import io.registry.server.cluster.HostPort;
@@ -41,11 +43,11 @@ record ClusterSettings(String name, @Nullable MemberLookup lookup, String advert
 
     static ClusterSettings read(Settings settings, InetAddress address, int port, Path dataDir) {
         String name = settings.shared("registry.cluster.name", "registry");
-        String members = settings.text(MEMBERS, "");
+        String members = TypedText.plain(settings.text(MEMBERS, ""));
         String file = Objects.toString(settings.optionalPath(FILE, "a file"), "");
-        String dns = settings.text(DNS, "");
+        String dns = TypedText.plain(settings.text(DNS, ""));
         int expect = settings.integer(EXPECT, 0, 0, MEMBERS_MAX);
-        String advertise = settings.text(ADVERTISE, "");
+        String advertise = TypedText.plain(settings.text(ADVERTISE, ""));
         String secret = settings.shared(SECRET, "");
         if (name.isBlank()) {
             throw settings.refusal("registry.cluster.name", name, "a name");
@@ -102,7 +104,7 @@ record ClusterSettings(String name, @Nullable MemberLookup lookup, String advert
         List<String> members = new ArrayList<>();
         for (String part : list.split(",", -1)) {
             try {
-                members.add(MemberAddress.read(Settings.strip(part)));
+                members.add(MemberAddress.read(TypedText.strip(part)));
             } catch (IllegalArgumentException e) {
                 throw settings.refusal(MEMBERS, list, "host:port,host:port,... without gaps");
             }
@@ -137,14 +139,15 @@ record ClusterSettings(String name, @Nullable MemberLookup lookup, String advert
             throw settings.refusal(ADVERTISE, own, "an address by which others reach this node, as " + DNS + " has it");
         }
         if (MemberNames.isService(dns)) {
-            if (!dns.matches("_[^\\s:/]+")) {
+            if (!dns.startsWith("_") || !Hosts.isValid(dns)) {
                 throw settings.refusal(DNS, dns, "name:port, or _service._tcp.name, whose records have the ports");
             }
             return new MemberNames(dns, 0, expect, MemberNames.SYSTEM);
         }
         try {
-            HostPort address = HostPort.of(MemberAddress.read(dns));
-            return new MemberNames(address.host(), address.port(), expect, MemberNames.SYSTEM);
+            String wildcard = dns.startsWith("*.") ? "*." : "";
+            HostPort address = HostPort.of(MemberAddress.read(dns.substring(wildcard.length())));
+            return new MemberNames(wildcard + address.host(), address.port(), expect, MemberNames.SYSTEM);
         } catch (IllegalArgumentException e) {
             throw settings.refusal(DNS, dns, "name:port, or _service._tcp.name, whose records have the ports");
         }

@@ -1,11 +1,11 @@
 package io.registry.server.boot;
 
+import io.registry.api.text.SavedText;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -60,10 +60,10 @@ record Machine(
         return Files.exists(path(path));
     }
 
-    /** Returns an empty text if there is no such file. */
+    /** Returns {@link SavedText#plain plain} lines, and none if there is no such file. */
     String read(String file) {
         try {
-            return Files.isRegularFile(path(file)) ? Files.readString(path(file), StandardCharsets.ISO_8859_1) : "";
+            return Files.isRegularFile(path(file)) ? SavedText.plain(Files.readAllBytes(path(file))) : "";
         } catch (IOException e) {
             throw new StartupException(file + ": " + e + " (expected: a file that can be read, or none)");
         }

@@ -32,7 +32,7 @@ final class MirrorSettings {
         String direction = settings.choice("registry.mirror.direction", "both", List.of("both", "import", "export"));
         MirrorConfig config = new MirrorConfig(
                 servers,
-                settings.text(USERNAME, ""),
+                settings.userName(USERNAME),
                 settings.password(PASSWORD),
                 settings.list(NAMESPACES, List.of()).stream().distinct().toList(),
                 MirrorConfig.Direction.valueOf(direction.toUpperCase(Locale.ROOT)),

@@ -19,6 +19,7 @@ final class NacosAccess {
     private static final String IDENTITY_KEY = "NACOS_AUTH_IDENTITY_KEY";
     private static final String IDENTITY_VALUE = "NACOS_AUTH_IDENTITY_VALUE";
     private static final String LIFE = "NACOS_AUTH_TOKEN_EXPIRE_SECONDS";
+    private static final String SYSTEM_TYPE = "NACOS_AUTH_SYSTEM_TYPE";
     private static final String REQUIRED = "required";
     private static final String PROPERTY = "nacos.core.auth.enabled";
     private static final List<String> OF_OPERATORS = List.of("NACOS_AUTH_ADMIN_ENABLE", "NACOS_AUTH_CONSOLE_ENABLE");
@@ -28,9 +29,10 @@ final class NacosAccess {
 
     private static final Set<String> PUBLIC_IDENTITIES = Set.of("security", "2xxx", "nil");
 
-    /** As a line of a file, a system property or an argument: true, or {@code ${VARIABLE:default}}. */
-    private static final Pattern LOGIN_PROPERTY = Pattern.compile(
-            "(?im)(?:^[ \\t]*|-D|--)" + Pattern.quote(PROPERTY) + "[ \\t=:\"']+(?:true|on|yes|1|\\$\\{(\\w+)(:true)?)");
+    /** As a line of a file, a system property or an argument: true, or {@code ${VARIABLE:default}}. An indentation in
+     * GBK is decoded as U+FFFD. */
+    private static final Pattern LOGIN_PROPERTY = Pattern.compile("(?im)(?:^[ \\t\ufffd]*|-D|--)"
+            + Pattern.quote(PROPERTY) + "[ \\t=:\"']+(?:true|on|yes|1|\\$\\{(\\w+)(:true)?)");
 
     private final Translation nacos;
     private final Machine machine;
@@ -68,11 +70,16 @@ final class NacosAccess {
             }
             return;
         }
-        if (!nacos.take("NACOS_AUTH_SYSTEM_TYPE").matches("(?i)|nacos")) {
-            throw nacos.refusal("NACOS_AUTH_SYSTEM_TYPE", "nacos; this server has its own users, and no LDAP");
-        }
         nacos.take(ENABLE);
         Optional<String> demand = enabled.orElse(false) ? Optional.of(ENABLE) : loginByProperty();
+        boolean noLogin = demand.isEmpty()
+                && enabled.isPresent()
+                && OF_OPERATORS.stream().noneMatch(name -> flag(name).orElse(false));
+        if (nacos.peek(SYSTEM_TYPE).matches("(?i)|nacos")) {
+            nacos.take(SYSTEM_TYPE);
+        } else if (!noLogin) {
+            throw nacos.refusal(SYSTEM_TYPE, "nacos; this server has its own users, and no LDAP");
+        }
         if (demand.isPresent()) {
             nacos.set(AccessSettings.MODE, REQUIRED, demand.get());
             OF_OPERATORS.forEach(nacos::take);
@@ -151,7 +158,14 @@ final class NacosAccess {
     private void secret(boolean cluster) {
         String identity = nacos.peek(IDENTITY_VALUE);
         if (PUBLIC_IDENTITIES.contains(identity) || identity.startsWith("${")) {
-            throw publicValue(IDENTITY_VALUE, "pose as a member");
+            if (cluster && token().length() < ClusterSettings.SECRET_LENGTH_MIN) {
+                throw publicValue(IDENTITY_VALUE, "pose as a member");
+            }
+            nacos.warn(IDENTITY_VALUE + ": a public example of Nacos, "
+                    + (cluster
+                            ? "so only " + TOKEN + " keeps strangers out of the cluster"
+                            : "without effect on a standalone server")
+                    + " (expected: a secret of your own)");
         }
         String key = nacos.take(IDENTITY_KEY);
         nacos.take(IDENTITY_VALUE);

@@ -1,5 +1,6 @@
 package io.registry.server.boot;
 
+import io.registry.api.text.TypedText;
 import io.registry.server.cluster.HostPort;
 import io.registry.server.cluster.MemberAddress;
 import io.registry.server.cluster.MemberFile;
@@ -55,9 +56,7 @@ final class NacosMembers {
         if (nacos.has(SERVERS)) {
             return listed(SERVERS);
         }
-        if (machine.read(FILE)
-                .lines()
-                .anyMatch(line -> !line.isBlank() && !line.strip().startsWith("#"))) {
+        if (machine.read(FILE).lines().anyMatch(line -> !line.isEmpty() && !line.startsWith("#"))) {
             return filed();
         }
         if (nacos.has("MEMBER_LIST")) {
@@ -117,7 +116,7 @@ final class NacosMembers {
     private boolean listed(String variable) {
         List<String> members;
         try {
-            members = Arrays.stream(nacos.take(variable).split("[\\s,]+"))
+            members = Arrays.stream(TypedText.plain(nacos.take(variable)).split("[\\s,]+"))
                     .filter(entry -> !entry.isEmpty())
                     .map(entry -> MemberAddress.read(entry.replaceFirst("\\?.*", ""), port()))
                     .distinct()

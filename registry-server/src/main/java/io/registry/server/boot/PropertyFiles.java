@@ -1,11 +1,12 @@
 package io.registry.server.boot;
 
-import io.registry.server.codec.SavedText;
+import io.registry.api.text.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
@@ -19,6 +20,7 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertyResolver;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
+import org.springframework.core.io.InputStreamSource;
 import org.springframework.core.io.Resource;
 
 /**
@@ -45,14 +47,35 @@ final class PropertyFiles extends PropertiesPropertySourceLoader {
             return super.load(name, new ByteArrayResource(plain, resource.getDescription()), StandardCharsets.UTF_8);
         }
         List<PropertySource<?>> documents = super.load(name, resource, encoding);
-        if (encoding != null || !SavedText.isUtf8BeyondAscii(content)) {
+        if (encoding != null || IntStream.range(0, content.length).allMatch(i -> content[i] >= 0)) {
             return documents;
         }
-        List<PropertySource<?>> utf8 = super.load(name, resource, StandardCharsets.UTF_8);
-        return IntStream.range(0, utf8.size())
-                .<PropertySource<?>>mapToObj(
-                        i -> new Utf8Document((EnumerablePropertySource<?>) utf8.get(i), documents.get(i)))
+        boolean isUtf8 = SavedText.isUtf8(content);
+        // As ASCII, a value changes if it has a byte beyond ASCII, and not if it has an escape.
+        List<PropertySource<?>> second =
+                super.load(name, resource, isUtf8 ? StandardCharsets.UTF_8 : StandardCharsets.US_ASCII);
+        return IntStream.range(0, documents.size())
+                .<PropertySource<?>>mapToObj(i -> isUtf8
+                        ? new Document(second.get(i), documents.get(i), null)
+                        : new Document(documents.get(i), documents.get(i), second.get(i)))
                 .toList();
+    }
+
+    /** Reads the file of one setting, which Spring takes for UTF-8 in any case. */
+    static String read(InputStreamSource file, String name) {
+        try (InputStream in = file.getInputStream()) {
+            return SavedText.of(in.readAllBytes());
+        } catch (IOException e) {
+            throw new StartupException(name + ": " + e + " (expected: a file that can be read)");
+        }
+    }
+
+    /** Returns whether a value was read as ISO-8859-1 only because its file is in no encoding that can be recognized. */
+    static boolean isGuessed(PropertySource<?> source, String name) {
+        return source instanceof Document document
+                && document.ascii != null
+                && document.ascii.containsProperty(name)
+                && !Objects.equals(document.ascii.getProperty(name), document.getProperty(name));
     }
 
     /**
@@ -72,15 +95,23 @@ final class PropertyFiles extends PropertiesPropertySourceLoader {
     }
 
     static PropertySource<?> asLatin1(PropertySource<?> source) {
-        return source instanceof Utf8Document document ? document.latin1 : source;
+        if (source instanceof SpringSettings.Filtered filtered) {
+            return asLatin1(filtered.getSource());
+        }
+        return source instanceof Document document ? document.latin1 : source;
     }
 
-    private static final class Utf8Document extends EnumerablePropertySource<EnumerablePropertySource<?>> {
+    /** A document beyond ASCII, with its other readings. */
+    private static final class Document extends EnumerablePropertySource<EnumerablePropertySource<?>> {
 
         private final PropertySource<?> latin1;
 
-        Utf8Document(EnumerablePropertySource<?> utf8, PropertySource<?> latin1) {
-            super(utf8.getName(), utf8);
+        /** Null if the document is UTF-8. */
+        private final @Nullable PropertySource<?> ascii;
+
+        Document(PropertySource<?> read, PropertySource<?> latin1, @Nullable PropertySource<?> ascii) {
+            super(read.getName(), (EnumerablePropertySource<?>) read);
+            this.ascii = ascii;
             this.latin1 = latin1;
         }
 

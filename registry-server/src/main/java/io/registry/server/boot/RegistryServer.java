@@ -118,6 +118,7 @@ public class RegistryServer {
     /** Starts a node in this JVM and returns when it serves clients. Closing the result stops the node. */
     public static ConfigurableApplicationContext start(String... args) {
         SpringApplication application = new SpringApplication(RegistryServer.class);
+        application.setDefaultProperties(SpringSettings.defaults());
         application.addListeners(new StartCheck(args));
         return application.run(args);
     }

@@ -1,5 +1,8 @@
 package io.registry.server.boot;
 
+import io.registry.api.text.HiddenName;
+import io.registry.api.text.SavedText;
+import io.registry.api.text.TypedText;
 import io.registry.server.cli.TransferCommand;
 import io.registry.server.net.IpNetworks;
 import java.io.File;
@@ -18,6 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -25,6 +29,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.convert.DurationStyle;
+import org.springframework.boot.env.ConfigTreePropertySource;
 import org.springframework.core.env.CommandLinePropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
@@ -54,14 +59,8 @@ final class Settings {
     private static final int SHOWN_MAX = 100;
     static final int PORT_MAX = 65_535;
 
-    /** The byte-order mark that editors put before a value that is read from a file. */
-    private static final String MARK = "\ufeff";
-
     /** The properties that Spring reads. */
     private static final Pattern OF_SPRING = Pattern.compile("(spring|server|management|logging)\\..*|debug|trace");
-
-    /** Includes the no-break, full-width and zero-width spaces that come with pasted text. */
-    private static final Pattern PADDING = Pattern.compile("^[\\p{Z}\\p{Cc}\\p{Cf}]+|[\\p{Z}\\p{Cc}\\p{Cf}]+\\z");
 
     /**
      * One value. A lower precedence number wins.
@@ -71,7 +70,7 @@ final class Settings {
     private record Given(String name, String value, String latin1, String origin, int precedence) {
 
         String stripped() {
-            return strip(value);
+            return TypedText.strip(value);
         }
 
         /** The value for a log line: shortened, without control characters, secrets masked. */
@@ -86,6 +85,7 @@ final class Settings {
     private final Map<String, Given> byDots = new TreeMap<>();
     private final Map<String, Given> byLetters = new TreeMap<>();
     private final Map<String, Given> others = new TreeMap<>();
+    private final Map<HiddenName, Given> hidden = new LinkedHashMap<>();
     private final Set<String> arguments = new HashSet<>();
     private final Map<String, String> read = new LinkedHashMap<>();
     private final Map<String, Integer> ports = new LinkedHashMap<>();
@@ -112,20 +112,26 @@ final class Settings {
                 if (listed instanceof CommandLinePropertySource<?>) {
                     settings.arguments.add(dots(name));
                 }
-                if (value != null) {
-                    String text = environment.resolvePlaceholders(value.toString());
-                    Object before = PropertyFiles.asLatin1(listed).getProperty(name);
-                    boolean same = before == null || text.chars().allMatch(c -> c < 0x80);
-                    String latin1 = same ? text : earlier.resolvePlaceholders(String.valueOf(before));
-                    settings.add(
-                            new Given(
-                                    name,
-                                    unmarked(text),
-                                    unmarked(latin1),
-                                    isVariables ? "environment variable " + name : listed.getName(),
-                                    precedence),
-                            isVariables);
+                if (value == null) {
+                    continue;
                 }
+                String origin = isVariables ? "environment variable " + name : listed.getName();
+                String text = environment.resolvePlaceholders(value.toString());
+                Object before = PropertyFiles.asLatin1(listed).getProperty(name);
+                boolean same = before == null || text.chars().allMatch(c -> c < 0x80);
+                String latin1 = same ? text : earlier.resolvePlaceholders(String.valueOf(before));
+                if (value instanceof ConfigTreePropertySource.Value file && text.contains("\0")) {
+                    text = PropertyFiles.read(file, name);
+                }
+                Given given = new Given(name, SavedText.stripBom(text), SavedText.stripBom(latin1), origin, precedence);
+                if (PropertyFiles.isGuessed(listed, name)) {
+                    settings.doubt(
+                            name,
+                            given,
+                            "neither UTF-8 nor UTF-16, so read as ISO-8859-1, which garbles GBK",
+                            "a file in UTF-8");
+                }
+                settings.add(given, isVariables);
             }
         }
         return settings;
@@ -179,19 +185,16 @@ final class Settings {
 
     /** Returns a value for a log line: shortened, and without control characters. */
     static String shown(String value) {
-        String line = value.replaceAll("\\p{Cntrl}", " ");
+        String line = TypedText.visible(value.replaceAll("\\p{Cntrl}", " "));
         return line.length() <= SHOWN_MAX ? line : line.substring(0, SHOWN_MAX) + "...";
     }
 
-    private static String unmarked(String value) {
-        return value.startsWith(MARK) ? value.substring(MARK.length()) : value;
-    }
-
-    static String strip(String value) {
-        return PADDING.matcher(value).replaceAll("");
-    }
-
     private void add(Given given, boolean variable) {
+        Optional<HiddenName> meant = HiddenName.in(given.name(), given.value());
+        if (meant.isPresent()) {
+            hidden.putIfAbsent(meant.get(), given);
+            return;
+        }
         String lower = given.name().toLowerCase(Locale.ROOT);
         if (variable || lower.startsWith("nacos.")) {
             variables.putIfAbsent(given.name(), given.value());
@@ -337,14 +340,14 @@ final class Settings {
         return value;
     }
 
-    /** Splits at commas and trims the items. */
+    /** Splits at commas, also full-width ones, and trims the items. */
     List<String> list(String name, List<String> fallback) {
         Given given = take(name, String.join(",", fallback));
         if (given == null) {
             return fallback;
         }
-        return Arrays.stream(given.value().split(",", -1))
-                .map(Settings::strip)
+        return Arrays.stream(given.value().split("[,\uff0c]", -1))
+                .map(TypedText::strip)
                 .filter(item -> !item.isEmpty())
                 .toList();
     }
@@ -365,6 +368,16 @@ final class Settings {
         return given == null ? fallback : given.stripped();
     }
 
+    /** Returns an empty string if it is not set. */
+    String userName(String name) {
+        Given given = take(name, "");
+        if (given == null) {
+            return "";
+        }
+        doubtQuotes(name, given);
+        return given.stripped();
+    }
+
     /** Returns an empty string if it is not set. Other white space than that of ASCII is part of a password. */
     String password(String name) {
         Given given = take(name, "");
@@ -383,18 +396,42 @@ final class Settings {
         if (given.latin1().equals(given.value())) {
             return literal(name, given);
         }
-        doubts.add(name + ": UTF-8, read as ISO-8859-1 so that existing clusters keep it (expected: the same file on"
-                + " all members; in a new cluster, \\u escapes or a byte-order mark; from " + given.origin() + ")");
+        boolean utf16 = given.latin1().contains("\0");
+        doubt(
+                name,
+                given,
+                (utf16 ? "UTF-16, read as UTF-8" : "UTF-8, read as ISO-8859-1") + " so that existing clusters keep it",
+                "the same file on all members; in a new cluster, "
+                        + (utf16 ? "UTF-8" : "\\u escapes or a byte-order mark"));
         return given.latin1().trim();
     }
 
     private String literal(String name, Given given) {
         String value = given.value().trim();
         if (!value.equals(given.stripped())) {
-            doubts.add(name + ": begins or ends with an invisible character, which counts (expected: none; from "
-                    + given.origin() + ")");
+            doubt(name, given, "begins or ends with an invisible character, which counts", "none");
         }
+        doubtQuotes(name, given);
         return value;
+    }
+
+    private void doubtQuotes(String name, Given given) {
+        if (!TypedText.unquoted(given.value()).equals(given.stripped())) {
+            doubt(
+                    name,
+                    given,
+                    "has quotes or a comment, which count as part of the value",
+                    "none, unless that is meant");
+        }
+    }
+
+    /** Adds a warning about a setting that is set. */
+    void doubt(String name, String finding, String rule) {
+        doubt(name, Objects.requireNonNull(find(name)), finding, rule);
+    }
+
+    private void doubt(String name, Given given, String finding, String rule) {
+        doubts.add(name + ": " + finding + " (expected: " + rule + "; from " + given.origin() + ")");
     }
 
     /** Returns the length of a value as version 0.1 counted it, so that what passed a minimum then still does. */
@@ -423,10 +460,16 @@ final class Settings {
         return given == null || given.stripped().isEmpty() ? null : path(name, given, rule);
     }
 
-    /** Version 0.1 kept white space and misread UTF-8. What exists under such a name holds data, and stays in use. */
+    /**
+     * Earlier versions kept white space, quotes and comments, and misread UTF-8. What exists under such a name holds
+     * data, and stays in use.
+     */
     private Path path(String name, Given given, String rule) {
-        String meant = given.stripped();
-        for (String earlier : List.of(given.latin1(), given.latin1().trim())) {
+        String meant = TypedText.unquoted(given.value());
+        if (meant.isEmpty() && !new File(given.stripped()).exists()) {
+            throw refusal(name, given.value(), rule, given);
+        }
+        for (String earlier : List.of(given.latin1(), given.latin1().trim(), given.stripped())) {
             // File, unlike Path, takes a name that the locale cannot encode.
             if (!earlier.equals(meant) && new File(earlier).exists()) {
                 String remedy = new File(meant).exists()
@@ -436,6 +479,13 @@ final class Settings {
                         + meant + "\"" + remedy + "; from " + given.origin() + ")");
                 return path(name, earlier, given, rule);
             }
+        }
+        if (!meant.equals(given.stripped())) {
+            doubt(
+                    name,
+                    given,
+                    "using " + meant + " for " + given.stripped(),
+                    "no quotes and no comment, or a path that exists");
         }
         return path(name, meant, given, rule);
     }
@@ -472,6 +522,16 @@ final class Settings {
      * have REGISTRY_* variables for other products.
      */
     void refuseUnknown() {
+        // To apply such a line would move the data of a server that has run without it.
+        hidden.forEach((meant, given) -> {
+            String key = dots(meant.name());
+            boolean indented = TypedText.strip(given.name()).equals(meant.name());
+            if (key.startsWith(PREFIX)
+                    || !isUnread(key)
+                    || (indented && !nearest(key).isEmpty())) {
+                throw new StartupException(describe(meant, given));
+            }
+        });
         byDots.forEach((key, given) -> {
             if (isUnread(key)) {
                 throw new StartupException(given.name() + ": " + given.forLog() + unknown(nearest(key), given));
@@ -483,6 +543,12 @@ final class Settings {
     List<String> warnings() {
         List<String> lines = new ArrayList<>(doubts);
         lines.addAll(nacos.warnings());
+        hidden.forEach((meant, given) -> {
+            if (meant.name().startsWith("nacos.")
+                    || OF_SPRING.matcher(meant.name()).matches()) {
+                lines.add("not used: " + describe(meant, given));
+            }
+        });
         byLetters.forEach((key, given) -> {
             // Without its value: it may be the password of something else.
             if (isUnread(key)) {
@@ -497,6 +563,11 @@ final class Settings {
             }
         });
         return lines;
+    }
+
+    private static String describe(HiddenName meant, Given given) {
+        return meant.name() + ": " + meant.cause() + " (expected: only ASCII up to the value; from " + given.origin()
+                + ")";
     }
 
     private boolean isUnread(String key) {
@@ -539,7 +610,12 @@ final class Settings {
 
     private @Nullable Given take(String name, String fallback) {
         read.put(name, fallback);
-        return find(name);
+        Given given = find(name);
+        if (given != null
+                && (given.value().contains("\ufffd") || given.stripped().contains("\0"))) {
+            doubt(name, given, "has bytes that could not be decoded", "UTF-8, and for a variable a UTF-8 locale");
+        }
+        return given;
     }
 
     private @Nullable Given find(String name) {

@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,10 +35,12 @@ final class StartCheck implements ApplicationListener<ApplicationEnvironmentPrep
         Settings settings = Settings.withNacosVariables(environment, Machine::local);
         RegistryProperties properties = RegistryProperties.read(settings);
         checkBindable(settings, properties.address());
+        List<String> ofSpring = SpringSettings.filter(environment);
         if (!RegistryServer.isGeneratingBeans()) {
             StartLines.starting();
             settings.translated().forEach((name, origin) -> LOG.info("as in Nacos: {} from {}", name, origin));
             settings.warnings().forEach(LOG::warn);
+            ofSpring.forEach(LOG::warn);
             checkContextPath(environment.getProperty(CONTEXT_PATH, ""));
         }
         Map<String, Object> derived = new HashMap<>();

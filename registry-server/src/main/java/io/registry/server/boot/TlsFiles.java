@@ -1,6 +1,6 @@
 package io.registry.server.boot;
 
-import io.registry.server.codec.SavedText;
+import io.registry.api.text.SavedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,7 +104,7 @@ final class TlsFiles {
     }
 
     private static PemContent pem(byte[] content) {
-        return PemContent.of(SavedText.of(content));
+        return PemContent.of(SavedText.plain(content));
     }
 
     private static List<X509Certificate> certificates(String name, Path file, byte[] content) throws IOException {

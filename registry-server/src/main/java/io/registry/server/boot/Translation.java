@@ -1,5 +1,6 @@
 package io.registry.server.boot;
 
+import io.registry.api.text.TypedText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -34,7 +35,7 @@ final class Translation {
 
     /** Returns an empty text if the variable is not set, or if Kubernetes has set it to describe a service. */
     String peek(String variable) {
-        String value = Settings.strip(variables.getOrDefault(variable, ""));
+        String value = TypedText.strip(variables.getOrDefault(variable, ""));
         return Settings.isServiceLink(variable, value) ? "" : value;
     }
 

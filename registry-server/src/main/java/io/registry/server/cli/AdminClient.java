@@ -1,5 +1,6 @@
 package io.registry.server.cli;
 
+import io.registry.api.text.SavedText;
 import io.registry.server.nacos.Reasons;
 import java.io.Console;
 import java.io.IOException;
@@ -77,7 +78,7 @@ record AdminClient(URI base, String user, @Nullable String authorization) {
     }
 
     static String trimmed(String password) {
-        return password.replaceFirst("^\ufeff", "").trim();
+        return SavedText.stripBom(password).trim();
     }
 
     private AdminClient withPassword(String password) {

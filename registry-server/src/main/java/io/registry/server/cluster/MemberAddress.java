@@ -1,15 +1,14 @@
 package io.registry.server.cluster;
 
+import io.registry.api.text.Hosts;
+import io.registry.api.text.TypedText;
 import java.util.regex.Pattern;
 
 /** Validates member addresses. */
 public final class MemberAddress {
 
-    private static final Pattern ADDRESS = Pattern.compile(
-            "(?<host>[^:\\s\\p{C}\\p{Z}\ufffd,#?\\[\\]/]+|\\[[0-9a-fA-F:.]+])(:(?<port>[1-9]\\d{0,4}))?");
-
-    /** Characters that would be invisible in an error message. */
-    private static final Pattern INVISIBLE = Pattern.compile("[\\p{C}\\p{Z}&&[^ ]]");
+    private static final Pattern ADDRESS =
+            Pattern.compile("(?<host>[^:\\[]+|\\[[0-9a-fA-F:.]+])(:(?<port>[1-9]\\d{0,4}))?");
 
     private static final int LENGTH_MAX = 300;
     private static final int PORT_MAX = 65_535;
@@ -37,7 +36,7 @@ public final class MemberAddress {
 
     private static String read(String text, int port, String expected) {
         var match = ADDRESS.matcher(text);
-        if (text.length() <= LENGTH_MAX && match.matches()) {
+        if (text.length() <= LENGTH_MAX && match.matches() && Hosts.isValid(match.group("host"))) {
             String given = match.group("port");
             int number = given == null ? port : Integer.parseInt(given);
             if (number > 0 && number <= PORT_MAX) {
@@ -45,12 +44,6 @@ public final class MemberAddress {
             }
         }
         String truncated = text.length() > LENGTH_MAX ? text.substring(0, LENGTH_MAX) + "..." : text;
-        throw new IllegalArgumentException(visible(truncated) + " (expected: " + expected + ")");
-    }
-
-    private static String visible(String text) {
-        return INVISIBLE
-                .matcher(text)
-                .replaceAll(invisible -> "<U+%04X>".formatted(invisible.group().codePointAt(0)));
+        throw new IllegalArgumentException(TypedText.visible(truncated) + " (expected: " + expected + ")");
     }
 }

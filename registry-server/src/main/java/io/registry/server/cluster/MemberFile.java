@@ -1,6 +1,7 @@
 package io.registry.server.cluster;
 
-import io.registry.server.codec.SavedText;
+import io.registry.api.text.SavedText;
+import io.registry.api.text.TypedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,7 +10,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,9 +25,6 @@ import org.slf4j.LoggerFactory;
 public final class MemberFile implements MemberLookup {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberFile.class);
-
-    /** Surrounding whitespace and invisible characters, as pasted from a web page. */
-    private static final Pattern PADDING = Pattern.compile("^[\\s\\p{Z}\\p{Cf}]+|[\\s\\p{Z}\\p{Cf}]+$");
 
     private static final int BYTES_MAX = 1 << 16;
     private static final int ADDRESSES_MAX = 64;
@@ -55,7 +52,7 @@ public final class MemberFile implements MemberLookup {
             byte[] before = lastRead;
             byte[] now = readBytes();
             if (Arrays.equals(now, before)) {
-                use(parse(SavedText.of(now)));
+                use(parse(SavedText.plain(now)));
                 lastError = "";
             }
         } catch (IllegalArgumentException e) {
@@ -88,7 +85,7 @@ public final class MemberFile implements MemberLookup {
      * @throws IllegalArgumentException if the file is invalid; the message names file and line
      */
     public List<String> read() {
-        return parse(SavedText.of(readBytes())).addresses();
+        return parse(SavedText.plain(readBytes())).addresses();
     }
 
     private byte[] readBytes() {
@@ -112,7 +109,7 @@ public final class MemberFile implements MemberLookup {
         for (String line : text.lines().toList()) {
             number++;
             for (String part : before('#', line).split(",", -1)) {
-                String address = PADDING.matcher(before('?', part)).replaceAll("");
+                String address = TypedText.strip(before('?', part));
                 if (!address.isEmpty()) {
                     try {
                         String read = MemberAddress.read(address, port);

@@ -1,6 +1,6 @@
 package io.registry.server.nacos;
 
-import io.registry.server.codec.SavedText;
+import io.registry.api.text.SavedText;
 import java.net.ConnectException;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;

@@ -1,7 +1,7 @@
 package io.registry.server.storage;
 
+import io.registry.api.text.SavedText;
 import io.registry.distro.model.NodeId;
-import io.registry.server.codec.SavedText;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.channels.FileChannel;

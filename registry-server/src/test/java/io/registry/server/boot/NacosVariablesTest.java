@@ -8,6 +8,7 @@ import io.registry.server.http.servlet.ExtraPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -150,6 +151,44 @@ class NacosVariablesTest {
         assertThat(start.warnings()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"MODE=standalone, without effect", "NACOS_SERVERS=a b, only NACOS_AUTH_TOKEN keeps strangers out"})
+    void aPublicIdentityBesideAnOwnTokenIsAWarning(String members, String warning) {
+        Start start = start(KEYS, members, "NACOS_AUTH_ENABLE=true;NACOS_AUTH_IDENTITY_VALUE=security");
+
+        assertThat(start.warnings())
+                .singleElement()
+                .asString()
+                .startsWith("NACOS_AUTH_IDENTITY_VALUE: a public example")
+                .contains(warning);
+    }
+
+    @Test
+    void ldapIsAWarningWhereNobodyLogsIn() {
+        String ldap = "NACOS_AUTH_ENABLE=false;NACOS_AUTH_SYSTEM_TYPE=ldap";
+
+        assertThat(start(ldap).warnings()).anyMatch(line -> line.startsWith("not used: NACOS_AUTH_SYSTEM_TYPE"));
+        assertThatThrownBy(() -> start(ldap, "NACOS_AUTH_ADMIN_ENABLE=true"))
+                .hasMessageStartingWith("NACOS_AUTH_SYSTEM_TYPE: ldap");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8, '\ufeff'", "UTF-16LE, '\ufeff'", "UTF-16BE, ''", "UTF-8, '\u00a0 \u200b'", "GBK, '\u3000'"})
+    void filesOfNacosAreDecodedLikeOurs(String charset, String start) throws IOException {
+        Path file = write("/home/nacos/conf/application.properties", "");
+        Files.writeString(file, start + "nacos.core.auth.enabled=true\r\n", Charset.forName(charset));
+
+        assertThat(start(KEYS).login()).isEqualTo(Login.REQUIRED);
+    }
+
+    @Test
+    void aMemberFileWithOnlyAMarkAndACommentLeavesTheListToTheVariable() {
+        write(NacosMembers.FILE, "\ufeff# members\n");
+
+        assertThat(start(KEYS, "MEMBER_LIST=a\uff1a8848\uff0cb").translated())
+                .containsEntry(ClusterSettings.MEMBERS, "MEMBER_LIST");
+    }
+
     @Test
     void aFileOfPropertiesIsNamedAndItsLoginIsKept() {
         write("/home/nacos/conf/application.properties", "#nacos.core.auth.enabled=true\n");
@@ -172,9 +211,9 @@ class NacosVariablesTest {
             NACOS_AUTH_TOKEN=U2VjcmV0S2V5MDEyMzQ1Njc4OTAx         | NACOS_AUTH_TOKEN: a public example
             NACOS_AUTH_TOKEN=VGhpc0lzTXlDdXN0b21TZWNyZXRLZXkwMTIzNDU2Nzg= | NACOS_AUTH_TOKEN: a public example
             NACOS_AUTH_TOKEN=VGhpc0lzTXlDdXN0b21TZWNyZXRLZXkwMTIzNDU2Nzg | NACOS_AUTH_TOKEN: a public example
-            NACOS_AUTH_IDENTITY_VALUE=${your_identity_value}      | NACOS_AUTH_IDENTITY_VALUE: a public example
-            NACOS_AUTH_IDENTITY_VALUE=security                    | NACOS_AUTH_IDENTITY_VALUE: a public example
-            NACOS_AUTH_IDENTITY_VALUE=2xxx                        | NACOS_AUTH_IDENTITY_VALUE: a public example
+            NACOS_SERVERS=a b;NACOS_AUTH_IDENTITY_VALUE=${your_identity_value} | NACOS_AUTH_IDENTITY_VALUE: a public example
+            NACOS_SERVERS=a b;NACOS_AUTH_IDENTITY_VALUE=security  | NACOS_AUTH_IDENTITY_VALUE: a public example
+            NACOS_SERVERS=a b;NACOS_AUTH_IDENTITY_VALUE=2xxx      | NACOS_AUTH_IDENTITY_VALUE: a public example
             NACOS_AUTH_TOKEN=hush                                 | 32 bytes; from NACOS_AUTH_TOKEN)
             NACOS_AUTH_TOKEN_EXPIRE_SECONDS=1                     | from NACOS_AUTH_TOKEN_EXPIRE_SECONDS)
             NACOS_AUTH_TOKEN_EXPIRE_SECONDS=5h                    | NACOS_AUTH_TOKEN_EXPIRE_SECONDS: 5h

@@ -1,6 +1,7 @@
 package io.registry.server.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -13,12 +14,13 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /** The files of settings, as editors and shells save them. */
 class PropertyFilesTest {
@@ -56,8 +58,8 @@ class PropertyFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "ISO-8859-1"})
-    void aFileWithoutAMarkIsUtf8IfItCanBe(String charset, @TempDir Path directory) throws IOException {
+    @CsvSource({"UTF-8, 0", "ISO-8859-1, 1"})
+    void aFileWithoutAMarkIsUtf8IfItCanBe(String charset, int warnings, @TempDir Path directory) throws IOException {
         Files.writeString(
                 directory.resolve("application.properties"),
                 "word=b\u00fccher\n#---\nregistry.access.admin-password=${word}-\\u00e4\n",
@@ -66,7 +68,82 @@ class PropertyFilesTest {
         Settings settings = settings(directory.toUri());
 
         assertThat(RegistryProperties.read(settings).access().adminPassword()).isEqualTo("b\u00fccher-\u00e4");
-        assertThat(settings.warnings()).isEmpty();
+        assertThat(settings.warnings()).hasSize(warnings);
+    }
+
+    @Test
+    void aValueInGbkIsNamedWithItsEncoding(@TempDir Path directory) throws IOException {
+        Files.writeString(
+                directory.resolve("application.properties"),
+                "# \u6ce8\u91ca\nregistry.cluster.name=b\\u00fccher\nregistry.access.admin-password=hush\u6570\u636e",
+                Charset.forName("GBK"));
+
+        Settings settings = settings(directory.toUri());
+
+        assertThat(RegistryProperties.read(settings).cluster().name()).isEqualTo("b\u00fccher");
+        assertThat(settings.warnings())
+                .singleElement()
+                .asString()
+                .startsWith("registry.access.admin-password: neither UTF-8 nor UTF-16, so read as ISO-8859-1")
+                .doesNotContain("hush");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            properties | UTF-8  | '\u00a0\u00a0\u00a0\u00a0registry.access.mode=hush' | registry.access.mode: the character U+00A0
+            properties | UTF-16 | '\u00a0 \u00a0 registry.data-dir=hush'  | registry.data-dir: the character U+00A0
+            properties | UTF-8  | '\u200bserver.port=hush'                | server.port: the character U+200B
+            properties | UTF-8  | registry.cluster.secret\uff1dhush       | registry.cluster.secret: the character U+FF1D
+            properties | GBK    | '\u3000registry.access.mode=hush'       | registry.access.mode: the character U+00A1
+            yaml       | UTF-8  | '\u00a0\u00a0mode: hush'                | mode: the character U+00A0
+            """)
+    void aHiddenNameFailsTheStart(String kind, String charset, String line, String message, @TempDir Path directory)
+            throws IOException {
+        Files.writeString(directory.resolve("application." + kind), line, Charset.forName(charset));
+
+        assertThatThrownBy(() -> read(directory.toUri()))
+                .isInstanceOf(StartupException.class)
+                .hasMessageStartingWith(message)
+                .hasMessageContaining("application." + kind)
+                .hasMessageNotContaining("hush");
+    }
+
+    @Test
+    void anIndentedCommentOrOneWithAFullWidthSignSetsNothing(@TempDir Path directory) throws IOException {
+        Files.writeString(
+                directory.resolve("application.properties"),
+                "\u00a0\u00a0# server.port=1\n\uff03server.port=2\n\u3000\n");
+
+        assertThat(read(directory.toUri()).port()).isEqualTo(8848);
+    }
+
+    /** As PowerShell redirects output. Members that are not upgraded yet still use the misread secret. */
+    @Test
+    void aPasswordFileInUtf16IsDecodedButASharedSecretStays(@TempDir Path directory) throws IOException {
+        byte[] content = (MARK + "correct horse\r\n").getBytes(StandardCharsets.UTF_16LE);
+        Files.write(directory.resolve("registry.access.admin-password"), content);
+        Files.write(directory.resolve("registry.cluster.secret"), content);
+
+        Settings settings = settings("configtree:" + directory + "/");
+        RegistryProperties properties = RegistryProperties.read(settings);
+
+        assertThat(properties.access().adminPassword()).isEqualTo("correct horse");
+        assertThat(properties.cluster().secret()).isEqualTo(new String(content, StandardCharsets.UTF_8).trim());
+        assertThat(settings.warnings()).singleElement().asString().startsWith("registry.cluster.secret: UTF-16");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "sun.jnu.encoding", matches = "UTF-8")
+    void aMisreadDirectoryStaysInUseBesideAnIgnoredProperty(@TempDir Path directory) throws IOException {
+        Files.writeString(
+                directory.resolve("application.properties"),
+                "management.security=false\nregistry.data-dir=" + directory + "/\u00fc");
+        Path misread = Files.createDirectory(directory.resolve("\u00c3\u00bc"));
+        ConfigurableEnvironment environment = environment(directory.toUri());
+
+        assertThat(SpringSettings.filter(environment)).anyMatch(line -> line.contains("management.security"));
+
+        assertThat(RegistryProperties.read(Settings.of(environment)).dataDir()).isEqualTo(misread);
     }
 
     @Test
@@ -122,12 +199,16 @@ class PropertyFilesTest {
     }
 
     private static Settings settings(Object location) {
+        return Settings.of(environment(location));
+    }
+
+    private static ConfigurableEnvironment environment(Object location) {
         SpringApplication application = new SpringApplication(Nothing.class);
         application.setWebApplicationType(WebApplicationType.NONE);
         application.setLogStartupInfo(false);
         try (ConfigurableApplicationContext context =
                 application.run("--spring.config.location=" + location, "--spring.main.banner-mode=off")) {
-            return Settings.of(context.getEnvironment());
+            return context.getEnvironment();
         }
     }
 }

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +88,57 @@ class SettingsTest {
                 .asString()
                 .contains("which exists too")
                 .doesNotContain("rename it");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"%s\"", "'%s'", "\u201c%s\u201d", "%s # large disk", "\"%s\" # large disk"})
+    void aPathLosesQuotesAndCommentWithAWarning(String form, @TempDir Path directory) {
+        Path meant = directory.resolve("data");
+        Settings settings = Settings.of(Map.of("registry.data-dir", form.formatted(meant)));
+
+        assertThat(RegistryProperties.read(settings).dataDir()).isEqualTo(meant);
+        assertThat(settings.warnings()).singleElement().asString().startsWith("registry.data-dir: using " + meant);
+    }
+
+    @Test
+    void dataUnderANameWithACommentStaysInUse(@TempDir Path directory) throws IOException {
+        Path commented = Files.createDirectory(directory.resolve("data # large disk"));
+        Settings settings = Settings.of(Map.of("registry.data-dir", commented + "\u00a0"));
+
+        assertThat(RegistryProperties.read(settings).dataDir()).isEqualTo(commented);
+        assertThat(settings.warnings()).singleElement().asString().contains("which exists");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"hush-hush\"", "hush-hush # the first", "hush-hush\ufffd"})
+    void aDoubtfulPasswordStaysAsItIsWithAWarning(String password) {
+        Settings settings = Settings.of(Map.of("registry.access.admin-password", password));
+
+        assertThat(RegistryProperties.read(settings).access().adminPassword()).isEqualTo(password);
+        assertThat(settings.warnings())
+                .singleElement()
+                .asString()
+                .startsWith("registry.access.admin-password: has ")
+                .doesNotContain("hush");
+    }
+
+    @Test
+    void addressesAndListsMayHaveFullWidthPunctuation() {
+        Settings settings = Settings.of(Map.of(
+                "registry.cluster.members", "a\uff1a1\uff0cb\uff1a2",
+                "registry.cluster.advertise", "a\uff1a1",
+                "registry.cluster.secret", "a secret of the tests",
+                "registry.access.hosts", "a\uff0c\"b\""));
+
+        RegistryProperties properties = RegistryProperties.read(settings);
+
+        assertThat(Objects.requireNonNull(properties.cluster().lookup()).addresses())
+                .containsExactly("a:1", "b:2");
+        assertThat(properties.access().hosts()).contains("a");
+        assertThat(settings.warnings())
+                .singleElement()
+                .asString()
+                .startsWith("registry.access.hosts: \"b\" matches no");
     }
 
     @Test

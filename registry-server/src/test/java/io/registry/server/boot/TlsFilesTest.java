@@ -3,13 +3,20 @@ package io.registry.server.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.registry.client.tls.TlsContexts;
 import io.registry.server.testkit.TestCertificates;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.FutureTask;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +63,47 @@ class TlsFilesTest {
         }
 
         assertThat(files(pair).readChanged()).isNotNull();
+    }
+
+    /** The trusted authority is the second of two files that were joined, each with its mark. */
+    @ParameterizedTest
+    @CsvSource({"UTF-8, ''", "UTF-16LE, ''", "UTF-8, '\u00a0 '"})
+    void clientAndServerShakeHandsWithSavedFiles(String encoding, String indent) throws Exception {
+        TestCertificates certificates = TestCertificates.in(directory);
+        TestCertificates.Pair pair = certificates.issue("own");
+        Path trust = directory.resolve("trust.pem");
+        Files.writeString(
+                trust,
+                Files.readString(certificates.issue("other").certificate()) + "\ufeff"
+                        + Files.readString(certificates.authority()));
+        for (Path file : List.of(pair.certificate(), pair.key(), trust)) {
+            String text = "\ufeff" + Files.readString(file).replaceAll("\r?\n", "\r\n" + indent);
+            Files.write(file, text.getBytes(Charset.forName(encoding)));
+        }
+        SSLContext server =
+                Objects.requireNonNull(files(pair).readChanged()).bundle().createSslContext();
+        TlsContexts client =
+                new TlsContexts(new io.registry.client.tls.TlsFiles(trust, pair.certificate(), pair.key()));
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+
+        try (ServerSocket port = server.getServerSocketFactory().createServerSocket(0, 1, loopback);
+                Socket calling = client.http().createSocket(loopback, port.getLocalPort());
+                Socket called = port.accept()) {
+            called.setSoTimeout(30_000);
+            FutureTask<Integer> received = new FutureTask<>(called.getInputStream()::read);
+            new Thread(received).start();
+            calling.getOutputStream().write(7);
+
+            assertThat(received.get()).isEqualTo(7);
+        }
+    }
+
+    @Test
+    void theClientNamesAFileThatHoldsNoCertificate() throws IOException {
+        Path trust = Files.writeString(directory.resolve("trust.pem"), "-----BEGIN CERTIFICATE-----\nAAAA\n");
+
+        assertThatThrownBy(new TlsContexts(new io.registry.client.tls.TlsFiles(trust, null, null))::http)
+                .hasMessage("TLS: " + trust + " (expected: certificates as PEM)");
     }
 
     @ParameterizedTest

@@ -66,6 +66,10 @@ class MemberFileTest {
                 Arguments.of(
                         "ports of Nacos",
                         "10.0.0.1:8848?raft_port=7848\n10.0.0.2?raft_port=7848&x=y\n".getBytes(StandardCharsets.UTF_8)),
+                Arguments.of(
+                        "full-width punctuation",
+                        "\uff03 two\n10.0.0.1\uff1a8848\uff0c10\u30020\u30020\u30022\n"
+                                .getBytes(StandardCharsets.UTF_8)),
                 Arguments.of("one line of Nacos", "10.0.0.1:8848, 10.0.0.2:8848,\n".getBytes(StandardCharsets.UTF_8)));
     }
 
@@ -121,6 +125,9 @@ class MemberFileTest {
                 Arguments.of("a:1\nb:2\nc:", ":3: c: (expected: host or host:port)"),
                 Arguments.of("a:1\nb c\n", ":2: b c (expected: host or host:port)"),
                 Arguments.of("a:1\nb\u200b:2\n", ":2: b<U+200B>:2 (expected: host or host:port)"),
+                Arguments.of("a:1\n10.0.0.2.8848\n", ":2: 10.0.0.2.8848 (expected: host or host:port)"),
+                Arguments.of("a:1\n${NODE}\n", ":2: ${NODE} (expected: host or host:port)"),
+                Arguments.of("a:1\n\"b\"\n", ":2: \"b\" (expected: host or host:port)"),
                 Arguments.of("a:1\nb:70000\n", ":2: b:70000 (expected: host or host:port)"),
                 Arguments.of("a:1\nhttp://b:2\n", ":2: http://b:2 (expected: host or host:port)"),
                 Arguments.of("\n", ": 0 addresses (expected: 1..64)"),

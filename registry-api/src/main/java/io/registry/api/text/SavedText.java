@@ -1,4 +1,4 @@
-package io.registry.server.codec;
+package io.registry.api.text;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes text files as editors save them: UTF-8 or UTF-16, with or without a byte-order mark. */
@@ -35,7 +36,19 @@ public final class SavedText {
         return stripBom(new String(content, charset(content)));
     }
 
-    private static String stripBom(String text) {
+    /**
+     * Decodes a file whose lines hold no free text, such as PEM or a list of addresses. Each line is made {@link
+     * TypedText#plain plain} and stripped, and ends with a line feed.
+     */
+    public static String plain(byte[] content) {
+        return TypedText.plain(of(content))
+                .lines()
+                .map(line -> TypedText.strip(line) + "\n")
+                .collect(Collectors.joining());
+    }
+
+    /** Removes the byte-order mark from text that somebody else has decoded. */
+    public static String stripBom(String text) {
         return text.isEmpty() || text.charAt(0) != BOM ? text : text.substring(1);
     }
 
@@ -50,10 +63,9 @@ public final class SavedText {
                 || (content.length >= 3 && at(content, 0) == 0xEF && at(content, 1) == 0xBB && at(content, 2) == 0xBF);
     }
 
-    /** Returns whether the content is valid UTF-8 that ISO-8859-1 would read differently. */
-    public static boolean isUtf8BeyondAscii(byte[] content) {
-        String text = new String(content, StandardCharsets.UTF_8);
-        return text.length() < content.length && Arrays.equals(text.getBytes(StandardCharsets.UTF_8), content);
+    /** Returns whether the content is valid UTF-8, as ASCII is. */
+    public static boolean isUtf8(byte[] content) {
+        return Arrays.equals(new String(content, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8), content);
     }
 
     /** Detects UTF-16 by the byte-order mark or a zero byte in the first character; null if it has neither. */

@@ -1,0 +1,5 @@
+/** Reads text as people save, type and paste it. Server and client share these rules. */
+@NullMarked
+package io.registry.api.text;
+
+import org.jspecify.annotations.NullMarked;

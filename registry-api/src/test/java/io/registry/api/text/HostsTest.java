@@ -1,0 +1,56 @@
+package io.registry.api.text;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class HostsTest {
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "a",
+                "a.b.",
+                "shop_registry_1",
+                "3f2a9c1b7d10",
+                "_http._tcp.a",
+                "b\u00fccher.test",
+                "10.0.0.255",
+                "127.1",
+                "[::1]"
+            })
+    void namesAndAddressesAreValid(String host) {
+        assertThat(Hosts.isValid(host)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                ".",
+                "a..b",
+                "a b",
+                "a:1",
+                "a\uff1a1",
+                "\uff11.a",
+                "\ufeffa",
+                "a\u200b",
+                "\u00ef\u00bb\u00bfa",
+                "\"a\"",
+                "${HOST}",
+                "<host>",
+                "u@a",
+                "a;b",
+                "10.0.0.256",
+                "10.0.0.1.8848",
+                "10.0.0.",
+                "::1",
+                "[a]",
+                "[::1",
+                "[1:2]"
+            })
+    void otherTextIsNot(String host) {
+        assertThat(Hosts.isValid(host)).isFalse();
+    }
+}
