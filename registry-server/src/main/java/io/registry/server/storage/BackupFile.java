@@ -6,16 +6,15 @@ import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.Sha256;
 import io.registry.server.core.persistent.Account;
 import io.registry.server.core.persistent.ClusterSwitches;
-import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.Drain;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.Permission;
-import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.SigningKey;
+import io.registry.server.core.persistent.StateBytes;
 import io.registry.server.core.persistent.StateCodec;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -175,7 +174,7 @@ public record BackupFile(
         private long configuration;
         private long drains;
         private long versions;
-        private long versionBytes;
+        private long heapBytes;
         private long count;
         private final StateCommands changes = new StateCommands(change -> count++);
 
@@ -184,42 +183,49 @@ public record BackupFile(
             services++;
             instances += service.instances().size();
             overrides += service.overrides().size();
+            heapBytes += StateBytes.service(key, service);
             changes.service(key, service);
         }
 
         @Override
         public void namespace(Namespace namespace) {
             namespaces++;
+            heapBytes += StateBytes.namespace(namespace);
             changes.namespace(namespace);
         }
 
         @Override
         public void setting(String entry, String value) {
-            switches += ClusterSwitches.contains(entry) ? 0 : 1;
+            if (!ClusterSwitches.contains(entry)) {
+                switches++;
+                heapBytes += StateBytes.pair(entry, value);
+            }
             changes.setting(entry, value);
         }
 
         @Override
         public void account(Account account) {
             users++;
+            heapBytes += StateBytes.user(account);
             changes.account(account);
         }
 
         @Override
         public void permission(Permission permission) {
+            heapBytes += StateBytes.permission(permission);
             changes.permission(permission);
         }
 
         @Override
         public void drain(Drain drain) {
             drains++;
+            heapBytes += StateBytes.drain(drain);
             changes.drain(drain);
         }
 
         @Override
         public void version(ConfigVersion version) {
             versions++;
-            versionBytes += CommandCodec.encode(new PersistentCommand.RestoreVersion(version)).length;
             changes.version(version);
         }
 
@@ -231,6 +237,7 @@ public record BackupFile(
         @Override
         public void config(ConfigKey key, ConfigEntry entry) {
             configuration++;
+            heapBytes += StateBytes.config(key, entry);
             changes.config(key, entry);
         }
 
@@ -245,7 +252,7 @@ public record BackupFile(
                     configuration,
                     drains,
                     versions,
-                    versionBytes,
+                    heapBytes,
                     count);
         }
     }

@@ -44,6 +44,11 @@ public final class LateLog implements PersistentLog {
         manner = next;
     }
 
+    /** Returns the commands that are not committed yet, in the order of the proposals. */
+    public List<PersistentCommand> waiting() {
+        return waiting.stream().map(Proposed::command).toList();
+    }
+
     /** Commits one of those that are not committed yet, by its number from 0 in the order of the proposals. */
     public void commit(int number) {
         commit(waiting.remove(number));

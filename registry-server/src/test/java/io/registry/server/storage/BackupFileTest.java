@@ -42,6 +42,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The file of a backup, and what comes of it in a store. */
 class BackupFileTest {
@@ -65,6 +67,7 @@ class BackupFileTest {
         assertThat(file.counts().namespaces()).isEqualTo(state.namespaces().size());
         assertThat(file.counts().switches()).isEqualTo(state.switches().size());
         assertThat(file.counts().users()).isEqualTo(state.accounts().users().size());
+        assertThat(file.counts().heapBytes()).isEqualTo(store.bytes());
         assertThat(state.accounts().keys()).isNotEmpty();
         assertThat(store.state()).isEqualTo(state.portable());
         assertThat(bytes(store.state())).isEqualTo(bytes(state));
@@ -130,6 +133,26 @@ class BackupFileTest {
                     key, edit, null, new Stamp("ann", "127.0.0.1", i, i, 30, 1 << 20)));
         }
         return store;
+    }
+
+    /** Chinese takes three bytes in a file and two in memory; Latin-1 two and one. */
+    @ParameterizedTest
+    @CsvSource({"x, 40", "配, 25", "ü, 25", "ü, 75"})
+    void aFullStateWithAFullHistoryIsWithinTheLimitOfItsOwnServer(String character, int percent) throws IOException {
+        long heap = 4 << 20;
+        PersistentStore store = new PersistentStore();
+        for (int i = 0; store.bytes() < heap * percent / 100; i++) {
+            ConfigEdit edit = new ConfigEdit(character.repeat(20_000), "md5", null, "", null, "", null, null);
+            store.apply(new PersistentCommand.PublishConfig(
+                    new ConfigKey("", "G", "e" + i), edit, null, new Stamp("", "", i, i, 30, heap / 8)));
+        }
+        RestoreLimit limit = RestoreLimit.of(heap, heap * percent / 100);
+
+        BackupFile file = saved(store.state());
+
+        assertThat(Files.size(file.path())).isBetween(heap / 4, limit.fileBytes());
+        assertThat(file.counts().heapBytes()).isLessThanOrEqualTo(limit.heapBytes());
+        assertThat(limit.heapBytes()).isLessThan(heap);
     }
 
     @Test

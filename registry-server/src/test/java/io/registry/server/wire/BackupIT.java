@@ -77,6 +77,38 @@ class BackupIT {
         }
     }
 
+    /** The text takes two bytes in memory and three in the file, which comes to half of the heap. */
+    @Test
+    @Tag("long")
+    void aFullServerRestoresItsOwnBackupAndASmallerOneSaysWhatItNeeds() throws IOException, InterruptedException {
+        try (TestServer server = TestServer.forkWithHeap(256, "--registry.limits.persistent-percent=35")) {
+            Http http = new Http(server);
+            String content = "&content=" + "%E9%85%8D".repeat(100_000);
+            int entries = 0;
+            while (http.post("/v1/cs/configs", "group=G&dataId=e" + entries + content)
+                            .statusCode()
+                    == 200) {
+                entries++;
+            }
+            byte[] backup = Files.readAllBytes(download(server, 0));
+            assertThat(backup.length).isGreaterThan(128 << 20);
+            server.stop();
+            server.deleteData();
+            server.restart();
+
+            HttpResponse<String> restored = post(server, backup);
+
+            assertThat(restored.statusCode()).as(restored.body()).isEqualTo(200);
+            assertThat(http.send("GET", "/v3/admin/cs/config/list?pageSize=1")).contains("\"totalCount\":" + entries);
+            server.stop();
+            try (TestServer smaller = TestServer.forkWithHeap(160)) {
+                HttpResponse<String> refused = post(smaller, backup);
+                assertThat(refused.statusCode()).isEqualTo(413);
+                assertThat(refused.body()).contains("bytes in memory", "registry.limits.persistent-percent");
+            }
+        }
+    }
+
     private void refusals(TestServer old, TestServer fresh, Path file) throws IOException, InterruptedException {
         byte[] whole = Files.readAllBytes(file);
         byte[] damaged = whole.clone();

@@ -2,6 +2,8 @@ package io.registry.server.core.persistent;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.api.model.ServiceKey;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,9 +18,19 @@ import org.jspecify.annotations.Nullable;
  * <p>The limit is checked on proposal, never on apply: the content of a Raft log, snapshot or backup is accepted at any
  * size.
  *
+ * <p>The same dry run keeps a command without effect out of the log if it needs a {@link FeatureLevel}, because it would
+ * rule out a downgrade for nothing.
+ *
  * <p><b>Threading</b>: thread-safe.
  */
 public final class BoundedLog implements PersistentLog {
+
+    /**
+     * Changes nothing, at every level. Unlike a read, it also orders the answer after earlier writes whose outcome is still
+     * unknown.
+     */
+    private static final PersistentCommand BARRIER =
+            new PersistentCommand.DropOverrides(new ServiceKey("public", "DEFAULT_GROUP", "barrier"), List.of());
 
     private final PersistentLog log;
     private final PersistentStore store;
@@ -45,7 +57,20 @@ public final class BoundedLog implements PersistentLog {
      */
     @Override
     public CompletionStage<CommandResult> propose(PersistentCommand command) {
-        long growth = command.ignoresSizeLimit() ? 0 : store.growth(command);
+        if (command.ignoresSizeLimit()) {
+            return log.propose(command);
+        }
+        PersistentStore.DryRun first = store.dryRun(command);
+        if (first.edits() || command.featureLevel() == FeatureLevel.BASE) {
+            return propose(command, first.growth());
+        }
+        return log.propose(BARRIER).thenCompose(ordered -> {
+            PersistentStore.DryRun again = store.dryRun(command);
+            return again.edits() ? propose(command, again.growth()) : CompletableFuture.completedFuture(again.result());
+        });
+    }
+
+    private CompletionStage<CommandResult> propose(PersistentCommand command, long growth) {
         if (growth <= 0) {
             return log.propose(command);
         }
@@ -83,6 +108,11 @@ public final class BoundedLog implements PersistentLog {
     @Override
     public CompletableFuture<@Nullable Void> start() {
         return log.start();
+    }
+
+    @Override
+    public long stateBytesMax() {
+        return bytesMax;
     }
 
     @Override

@@ -62,7 +62,12 @@ public interface PersistentLog extends AutoCloseable {
         return propose(conditional.featureLevel() <= featureLevel() ? conditional : unconditional);
     }
 
-    /** Returns how large a {@link ConfigHistory} this member can store without refusing writes for it. Thread-safe. */
+    /** Returns the size in memory beyond which the state may not grow. */
+    default long stateBytesMax() {
+        return Long.MAX_VALUE;
+    }
+
+    /** Returns how large a {@link ConfigHistory} the disks can store, as far as this member knows. Thread-safe. */
     default long historyBytesMax() {
         return Long.MAX_VALUE;
     }

@@ -27,11 +27,23 @@ public final class PersistentStore {
         return bytes;
     }
 
-    /** Dry-runs a command and returns the bytes that it would add, possibly negative. From any thread. */
-    public long growth(PersistentCommand command) {
+    /**
+     * What a command would do to the present state.
+     *
+     * @param growth the bytes that it would add, possibly negative
+     */
+    record DryRun(CommandResult result, boolean edits, long growth) {}
+
+    /** From any thread. */
+    DryRun dryRun(PersistentCommand command) {
         StateEditor editor = new StateEditor(state, true);
         command.applyTo(editor);
-        return editor.growth();
+        return new DryRun(editor.result(), editor.hasEdited(), editor.growth());
+    }
+
+    /** Dry-runs a command and returns the bytes that it would add, possibly negative. From any thread. */
+    public long growth(PersistentCommand command) {
+        return dryRun(command).growth();
     }
 
     /** Readers see all edits of the command at once. */

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Estimates the heap size of persistent state from its strings and typical JVM overhead, for {@link BoundedLog}. */
-final class StateBytes {
+public final class StateBytes {
 
     /** An object with a few fields. */
     private static final long OBJECT = 64;
@@ -22,11 +22,7 @@ final class StateBytes {
     static long of(PersistentState state) {
         long bytes = accounts(state.accounts()) + texts(state.switches());
         for (ServiceKey key : state.services().keySet()) {
-            PersistentState.Service service = state.service(key);
-            bytes += key(key) + settings(service);
-            for (Instance instance : service.instances().values()) {
-                bytes += instance(instance);
-            }
+            bytes += service(key, state.service(key));
         }
         for (Namespace namespace : state.namespaces().values()) {
             bytes += namespace(namespace);
@@ -41,7 +37,15 @@ final class StateBytes {
         return bytes;
     }
 
-    static long config(ConfigKey key, ConfigEntry entry) {
+    public static long service(ServiceKey key, PersistentState.Service service) {
+        long bytes = key(key) + settings(service);
+        for (Instance instance : service.instances().values()) {
+            bytes += instance(instance);
+        }
+        return bytes;
+    }
+
+    public static long config(ConfigKey key, ConfigEntry entry) {
         return ENTRY
                 + 2 * OBJECT
                 + text(key.namespace())
@@ -119,7 +123,7 @@ final class StateBytes {
         return ENTRY + 2 * OBJECT + text(target.ip()) + text(target.cluster()) + texts(override.metadata());
     }
 
-    static long drain(Drain drain) {
+    public static long drain(Drain drain) {
         long bytes = ENTRY + OBJECT + text(drain.id());
         for (Drain.Address address : drain.addresses()) {
             bytes += OBJECT + text(address.ip());
@@ -127,11 +131,11 @@ final class StateBytes {
         return bytes;
     }
 
-    static long namespace(Namespace namespace) {
+    public static long namespace(Namespace namespace) {
         return ENTRY + OBJECT + text(namespace.id()) + text(namespace.name()) + text(namespace.description());
     }
 
-    static long user(@Nullable Account user) {
+    public static long user(@Nullable Account user) {
         if (user == null) {
             return 0;
         }
@@ -142,7 +146,7 @@ final class StateBytes {
         return bytes;
     }
 
-    static long permission(Permission permission) {
+    public static long permission(Permission permission) {
         return ENTRY + OBJECT + text(permission.role()) + text(permission.resource()) + text(permission.action());
     }
 
@@ -172,7 +176,7 @@ final class StateBytes {
         return bytes;
     }
 
-    static long pair(String key, String value) {
+    public static long pair(String key, String value) {
         return ENTRY + text(key) + text(value);
     }
 }

@@ -22,6 +22,7 @@ import org.pcollections.TreePMap;
  */
 final class StateEditor {
     private final boolean dryRun;
+    private final PersistentState initial;
     private PStack<OverrideTarget> editedOverrides = ConsPStack.empty();
     private PersistentState state;
     private long growth;
@@ -30,6 +31,7 @@ final class StateEditor {
     /** A dry run records no versions, because they do not count as growth. */
     StateEditor(PersistentState state, boolean dryRun) {
         this.dryRun = dryRun;
+        this.initial = state;
         this.state = state;
     }
 
@@ -40,6 +42,12 @@ final class StateEditor {
     /** Returns the bytes that the edits have added, apart from the history; negative if the state has shrunk. */
     long growth() {
         return growth;
+    }
+
+    /** Every edit makes a new state, so no content needs to be compared. */
+    @SuppressWarnings("ReferenceEquality")
+    boolean hasEdited() {
+        return state != initial;
     }
 
     CommandResult result() {

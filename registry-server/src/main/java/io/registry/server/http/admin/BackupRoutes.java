@@ -22,6 +22,7 @@ import io.registry.server.storage.BackupFile;
 import io.registry.server.storage.BackupSource;
 import io.registry.server.storage.PrivateFiles;
 import io.registry.server.storage.Restore;
+import io.registry.server.storage.RestoreLimit;
 import io.registry.server.storage.UnusableBackupException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -96,7 +97,7 @@ final class BackupRoutes {
      *
      * @param reserveBytes the disk space that must stay free
      */
-    public record Place(Path directory, long reserveBytes, long fileBytesMax) {}
+    public record Place(Path directory, long reserveBytes, RestoreLimit limit) {}
 
     /**
      * Creates the routes.
@@ -212,9 +213,8 @@ final class BackupRoutes {
             throw new RegistryException(
                     ErrorCode.INVALID_PARAMETER, "Content-Length: missing (expected: the bytes of the backup)");
         }
-        // The history may take as much again.
-        if (length > 2 * place.fileBytesMax()) {
-            return tooLarge(length);
+        if (length > place.limit().fileBytes()) {
+            return tooLarge(length + " bytes", place.limit().fileBytes());
         }
         long room = Files.getFileStore(place.directory()).getUsableSpace();
         if (room < length + place.reserveBytes()) {
@@ -227,8 +227,10 @@ final class BackupRoutes {
         try {
             receive(request.getInputStream(), length, file);
             BackupFile backup = BackupFile.check(file, "backup");
-            if (length - backup.counts().versionBytes() > place.fileBytesMax()) {
-                return tooLarge(length);
+            if (backup.counts().heapBytes() > place.limit().heapBytes()) {
+                return tooLarge(
+                        "a state of " + backup.counts().heapBytes() + " bytes in memory",
+                        place.limit().heapBytes());
             }
             LOG.info("restore begins: changes={} from={}", backup.counts().changes(), backup.source());
             restore.run(backup);
@@ -272,12 +274,12 @@ final class BackupRoutes {
         return nanos.getAsLong() + TRANSFER_MAX.toNanos();
     }
 
-    private Response tooLarge(long length) {
+    private static Response tooLarge(String size, long max) {
         return NacosDialect.V3.error(
                 413,
                 ErrorCode.INVALID_PARAMETER,
-                "backup: " + length + " bytes (expected: at most " + place.fileBytesMax()
-                        + ", a quarter of the heap: no more can be served; its history may add as much again)");
+                "backup: " + size + " (expected: at most " + max + "; give this server the heap and the"
+                        + " registry.limits.persistent-percent of the one that made it)");
     }
 
     private static Summary summary(BackupFile backup) {

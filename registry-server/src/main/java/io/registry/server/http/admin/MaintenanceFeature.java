@@ -5,6 +5,7 @@ import io.registry.server.feature.NodeContext;
 import io.registry.server.http.Routes;
 import io.registry.server.storage.BackupSource;
 import io.registry.server.storage.Restore;
+import io.registry.server.storage.RestoreLimit;
 import java.nio.file.Path;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -27,8 +28,9 @@ public final class MaintenanceFeature implements Feature {
             long diskReserve) {
         this.node = node;
         this.setLogLevel = setLogLevel;
-        BackupRoutes.Place place = new BackupRoutes.Place(
-                dataDir, diskReserve, Runtime.getRuntime().maxMemory() / 4);
+        RestoreLimit limit =
+                RestoreLimit.of(Runtime.getRuntime().maxMemory(), node.log().stateBytesMax());
+        BackupRoutes.Place place = new BackupRoutes.Place(dataDir, diskReserve, limit);
         backups = new BackupRoutes(
                 node.log(), node.core().local().store(), restore, node.readiness(), source::get, node.nanos(), place);
     }

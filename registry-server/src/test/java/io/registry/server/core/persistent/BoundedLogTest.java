@@ -8,12 +8,15 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.LateLog;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("FutureReturnValueIgnored") // every stage is complete when the call returns, or is not of interest
 class BoundedLogTest {
 
     private static final long BYTES_MAX = 100_000;
+    private static final ConfigKey KEY = new ConfigKey("", "G", "a");
+    private static final Stamp STAMP = new Stamp("", "", 1, 1, 30, BYTES_MAX, HistoryRules.LEVEL_5);
 
     private final PersistentStore store = new PersistentStore();
     private final LateLog log = new LateLog(store);
@@ -84,6 +87,64 @@ class BoundedLogTest {
         log.commit(0);
 
         assertThat(store.state().services()).containsOnlyKeys(service("two"));
+    }
+
+    @Test
+    void aCommandWithoutEffectDoesNotUseItsFeatureLevel() {
+        log.propose(publish("same", null));
+        log.propose(new PersistentCommand.CreateNamespace(new Namespace("dev", "", "")));
+        PersistentState before = store.state();
+        log.become(LateLog.Manner.WAITING);
+
+        Map.of(
+                        publish("same", null),
+                        CommandResult.DONE,
+                        publish("other", "stale"),
+                        CommandResult.CONFLICT,
+                        new PersistentCommand.RollBackConfig(KEY, 1, null, STAMP),
+                        CommandResult.DONE,
+                        new PersistentCommand.RollBackConfig(KEY, 7, null, STAMP),
+                        CommandResult.ABSENT,
+                        new PersistentCommand.DeleteConfig(new ConfigKey("", "G", "none"), STAMP),
+                        CommandResult.ABSENT,
+                        new PersistentCommand.CreateNamespace(new Namespace("dev", "", "")),
+                        CommandResult.CONFLICT,
+                        new PersistentCommand.RemoveDrain("none"),
+                        CommandResult.ABSENT)
+                .forEach((command, result) -> {
+                    var answer = bounded.propose(command);
+                    assertThat(log.waiting())
+                            .extracting(PersistentCommand::featureLevel)
+                            .containsExactly(FeatureLevel.BASE);
+                    log.commit(0);
+                    assertThat(answer).as("%s", command).isCompletedWithValue(result);
+                });
+
+        assertThat(log.waiting()).isEmpty();
+        assertThat(store.state()).isSameAs(before);
+    }
+
+    @Test
+    void publishingThePresentTextUndoesAWriteWhoseOutcomeWasUnknown() {
+        log.propose(publish("good", null));
+        log.become(LateLog.Manner.REFUSED);
+        bounded.propose(publish("bad", null));
+        log.become(LateLog.Manner.WAITING);
+
+        var answer = bounded.propose(publish("good", null));
+        while (!log.waiting().isEmpty()) {
+            log.commit(0);
+        }
+
+        assertThat(answer).isCompletedWithValue(CommandResult.DONE);
+        assertThat(store.state().configuration().values())
+                .extracting(ConfigEntry::text)
+                .containsExactly("good");
+    }
+
+    private static PersistentCommand publish(String text, @Nullable String replaces) {
+        return new PersistentCommand.PublishConfig(
+                KEY, new ConfigEdit(text, text, null, "", null, "", null, null), replaces, STAMP);
     }
 
     private static PersistentCommand describe(String name, int length) {
