@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -33,12 +34,19 @@ public final class AtomicFile {
         write(file, out -> out.write(content));
     }
 
+    /** A failure names the file, which that of a full disk does not by itself. */
     public static void write(Path file, Content content) throws IOException {
         Path beside = file.resolveSibling(file.getFileName() + ".tmp");
         try {
             try (FileChannel channel = PrivateFiles.create(beside)) {
                 content.writeTo(Channels.newOutputStream(channel));
                 channel.force(true);
+            } catch (FileSystemException named) {
+                throw named;
+            } catch (IOException e) {
+                FileSystemException named = new FileSystemException(file.toString(), null, e.getMessage());
+                named.initCause(e);
+                throw named;
             }
             replace(beside, file);
         } catch (IOException | RuntimeException e) {
