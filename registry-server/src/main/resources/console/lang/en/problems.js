@@ -88,6 +88,8 @@ export default {
   'advice.no-leader': 'Bring back a majority of the members, and the ways between their Raft ports.',
   'text.backup-late': 'The scheduled backups of {subject} are not up to date: {cause}.',
   'advice.backup-late': 'Look at registry.backup.directory and its disk. The member retries every minute.',
+  'text.backups-held': '{count} scheduled backups hold data that {subject} has lost, so they are not deleted.',
+  'advice.backups-held': 'Restore the latest of them. If the loss is intended, delete them; the log names the files.',
   'text.cannot-write': 'Persistent instances, settings and accounts cannot be changed on {subject}: {cause}.',
   'advice.cannot-write': 'Make room on the disk, or mend it.',
   'text.disk-hangs': 'The disk of {subject} does not answer. Writes may not be stored.',

@@ -83,6 +83,8 @@ export default {
   'advice.no-leader': '请恢复多数节点及其 Raft 端口之间的网络。',
   'text.backup-late': '{subject} 的定时备份未按时完成：{cause}。',
   'advice.backup-late': '请检查 registry.backup.directory 及其所在磁盘。节点每分钟重试一次。',
+  'text.backups-held': '{count} 个定时备份含有 {subject} 已丢失的数据，因此不会被删除。',
+  'advice.backups-held': '请恢复其中最新的一个。如果数据是有意删除的，请删除这些备份；日志中列出了文件名。',
   'text.cannot-write': '无法在 {subject} 上修改持久化实例、设置和账号：{cause}。',
   'advice.cannot-write': '请清理磁盘空间或修复磁盘。',
   'text.disk-hangs': '{subject} 的磁盘无响应，写入可能未保存。',

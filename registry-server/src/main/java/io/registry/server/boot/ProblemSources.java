@@ -108,6 +108,9 @@ final class ProblemSources {
                         .because("cannot-write")
                         .with("cause", trouble));
             }
+            if (backups != null && backups.held() > 0) {
+                found.accept(heldBackups(address, backups.held()));
+            }
             certificate(certificates, clock.wallMillis(), address).forEach(found);
         });
         Problem hanging = new Problem(
@@ -127,6 +130,18 @@ final class ProblemSources {
                         0)
                 .because("loop-stuck");
         return new ProblemWatch(loop, clock, threads.disk(), sources, blocking, hanging, stuck);
+    }
+
+    private static Problem heldBackups(String address, int count) {
+        return new Problem(
+                        Kind.BACKUP,
+                        Severity.CRITICAL,
+                        address,
+                        count + " scheduled backups hold data that this member has lost, so they are not deleted.",
+                        "Restore the latest of them. If the loss is intended, delete them; the log names the files.",
+                        0)
+                .because("backups-held")
+                .with("count", count);
     }
 
     private static List<Problem> certificate(TlsCertificates certificates, long nowMillis, String address) {

@@ -11,13 +11,17 @@ import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -28,7 +32,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes a backup at an interval, reads it back, and then deletes the oldest. A file gets its name only when it is
  * verified. Names hold the node's id, and a node deletes only its own files: members may share a directory, and the empty
- * cluster that follows a disaster must not rotate away the backups that it is to be restored from.
+ * cluster that follows a disaster must not rotate away the backups that it is to be restored from. For the same reason, a
+ * file is <i>held</i> outside the rotation while the present state {@linkplain BackupCoverage cannot take its place}.
  *
  * <p><b>Threading</b>: {@link #start} once; files are written on the executor; the rest from any thread.
  */
@@ -56,6 +61,7 @@ public final class ScheduledBackups {
     private final long createdMillis;
     private volatile long latestMillis;
     private volatile @Nullable String failure;
+    private volatile Set<Path> held = Set.of();
 
     /** {@code source} supplies this node and the current time. */
     public ScheduledBackups(
@@ -113,6 +119,11 @@ public final class ScheduledBackups {
                 : null;
     }
 
+    /** Returns the number of backups that are known to hold data which this node has lost. */
+    public int held() {
+        return held.size();
+    }
+
     private void later(Duration delay) {
         var unused = timer.after(delay, () -> files.execute(this::attempt));
     }
@@ -120,8 +131,9 @@ public final class ScheduledBackups {
     private void attempt() {
         try {
             log.catchUp().toCompletableFuture().join();
-            write(store.state());
-            deleteOldest();
+            PersistentState state = store.state();
+            write(state);
+            rotate(state);
             failure = null;
             later(schedule.interval());
         } catch (IOException | RuntimeException e) {
@@ -165,12 +177,40 @@ public final class ScheduledBackups {
         }
     }
 
-    private void deleteOldest() throws IOException {
-        List<Path> own = new ArrayList<>(ownFiles());
+    /** Reads only what it must: the files that are due or held, and the latest ones, to notice a loss at once. */
+    private void rotate(PersistentState state) throws IOException {
+        List<Path> earlier = new ArrayList<>(ownFiles());
         // The one just written stays even if the clock was set back.
-        own.remove(file(latestMillis));
-        for (Path old : own.subList(0, Math.max(0, own.size() - (schedule.keep() - 1)))) {
-            Files.delete(old);
+        earlier.remove(file(latestMillis));
+        Collections.reverse(earlier);
+        Set<Path> holding = new TreeSet<>();
+        int kept = 1;
+        for (Path file : earlier) {
+            boolean due = kept >= schedule.keep();
+            if ((due || kept == 1 || held.contains(file)) && !isReplaced(file, state)) {
+                holding.add(file);
+            } else if (due) {
+                Files.deleteIfExists(file);
+            } else {
+                kept++;
+            }
+        }
+        if (!held.containsAll(holding)) {
+            LOG.error(
+                    "backups hold data that this server has lost, and are not deleted; restore the latest, or delete them:"
+                            + " files={}",
+                    holding);
+        }
+        held = holding;
+    }
+
+    private static boolean isReplaced(Path file, PersistentState state) throws IOException {
+        try {
+            return BackupCoverage.replaces(state, BackupFile.check(file, file.toString()));
+        } catch (UnusableBackupException | NoSuchFileException e) {
+            LOG.warn(
+                    "an earlier backup cannot be restored here, and is rotated like any other: cause={}", e.toString());
+            return true;
         }
     }
 

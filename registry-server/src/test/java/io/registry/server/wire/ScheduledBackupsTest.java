@@ -3,7 +3,11 @@ package io.registry.server.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.core.LateLog;
+import io.registry.server.core.persistent.ConfigEntry;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.core.persistent.SigningKey;
 import io.registry.server.storage.BackupFile;
 import io.registry.server.storage.BackupSchedule;
 import io.registry.server.storage.BackupSource;
@@ -24,6 +28,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ScheduledBackupsTest {
 
@@ -32,6 +38,8 @@ class ScheduledBackupsTest {
 
     @TempDir
     Path directory;
+
+    private int hours;
 
     @Test
     void verifiedFilesAreRotatedAndAFailureIsAProblem() throws IOException {
@@ -64,6 +72,95 @@ class ScheduledBackupsTest {
                 }
             }
         }
+    }
+
+    @Test
+    void backupsOfLostDataAreAProblemUntilItIsBack() {
+        try (TestServer server = TestServer.start(
+                "--registry.backup.directory=" + directory,
+                "--registry.backup.interval=1s",
+                "--registry.backup.keep=1")) {
+            Http http = new Http(server);
+            String entry = "/v1/cs/configs?dataId=d&group=g&content=text";
+            http.send("POST", entry);
+            Set<Path> seen = new HashSet<>(files(directory));
+            int before = seen.size();
+            Await.until(
+                    "a backup with the entry", SOON, () -> seen.addAll(files(directory)) && seen.size() > before + 1);
+
+            http.send("DELETE", entry);
+            Await.until("a problem", SOON, () -> http.send("GET", PROBLEMS).contains("backups-held"));
+
+            http.send("POST", entry);
+            Await.until("no problem", SOON, () -> !http.send("GET", PROBLEMS).contains("backups-held"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"new, 0", "new, 15", "new, 40", "old, 0", "old, 1"})
+    void anEmptyStateOrANewLogRotatesNoBackupAway(String administratorHash, int entries) {
+        PersistentStore store = holding("old", 20, 100);
+        run(store, 3);
+        List<Path> good = files(directory);
+
+        PersistentStore next = holding(administratorHash, entries, 200);
+        assertThat(run(next, 1).held()).isEqualTo(3);
+        assertThat(run(next, 5).held()).isEqualTo(3);
+        assertThat(files(directory)).containsAll(good).hasSize(6);
+    }
+
+    @Test
+    void heldBackupsRotateAgainAfterARestore() {
+        run(holding("old", 20, 100), 3);
+        List<Path> good = files(directory);
+        run(holding("new", 0, 200), 4);
+
+        assertThat(run(holding("old", 20, 100), 1).held()).isZero();
+        assertThat(files(directory)).hasSize(3).doesNotContainAnyElementsOf(good);
+    }
+
+    /** Entries are deleted and rewritten; or some are deleted, and the password changes. */
+    @ParameterizedTest
+    @CsvSource({"old, 200", "changed, 100"})
+    void ordinaryChangesHoldNoBackup(String administratorHash, long firstWriteId) {
+        run(holding("old", 20, 100), 3);
+
+        assertThat(run(holding(administratorHash, 5, firstWriteId), 4).held()).isZero();
+        assertThat(files(directory)).hasSize(3);
+    }
+
+    private static PersistentStore holding(String administratorHash, int entries, long firstWriteId) {
+        PersistentStore store = new PersistentStore();
+        store.apply(new PersistentCommand.FoundAccess("nacos", administratorHash, new SigningKey("k", "b25l", 1, 0)));
+        for (int i = 0; i < entries; i++) {
+            store.apply(new PersistentCommand.PutConfig(
+                    new ConfigKey("", "G", "e" + i),
+                    new ConfigEntry("text", "md5", "text", "", "", 1, 1, firstWriteId + i),
+                    null));
+        }
+        return store;
+    }
+
+    /** Starts a node that always has the same id, and lets it write so many backups. */
+    private ScheduledBackups run(PersistentStore store, int backups) {
+        List<Runnable> due = new ArrayList<>();
+        ScheduledBackups node = new ScheduledBackups(
+                new BackupSchedule(directory, Duration.ofHours(1), 3, 0),
+                new LateLog(store),
+                store,
+                () -> new BackupSource(Duration.ofHours(hours).toMillis(), "cluster", "node"),
+                (delay, task) -> {
+                    due.add(task);
+                    return () -> {};
+                },
+                Runnable::run);
+        node.start();
+        for (int i = 0; i < backups; i++) {
+            hours++;
+            due.get(i).run();
+        }
+        assertThat(node.problem()).isNull();
+        return node;
     }
 
     @Test
