@@ -1,22 +1,29 @@
 package io.registry.server.syntax;
 
+import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.composer.Composer;
+import org.yaml.snakeyaml.constructor.AbstractConstruct;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.ReaderException;
 import org.yaml.snakeyaml.reader.StreamReader;
 import org.yaml.snakeyaml.resolver.Resolver;
 
-/** Loads YAML as Spring Boot does: any number of documents, standard tags only, no duplicate keys, and no dates. */
+/**
+ * Loads YAML as Spring Boot does: any number of documents, no duplicate keys, and no dates. It also takes the tags of other
+ * programs, and checks only the structure below them. No tag makes it load a class.
+ */
 final class YamlSyntax extends SafeConstructor {
     /** Longer ones are numbers only by a tag, and take quadratic time to convert. */
     private static final int NUMBER_CHARS_MAX = 1_024;
@@ -27,6 +34,7 @@ final class YamlSyntax extends SafeConstructor {
         super(options);
         this.deadline = deadline;
         setAllowDuplicateKeys(false);
+        yamlConstructors.put(null, new CustomTag());
     }
 
     static @Nullable SyntaxError check(String text, Deadline deadline) {
@@ -35,6 +43,7 @@ final class YamlSyntax extends SafeConstructor {
         options.setMaxAliasesForCollections(Integer.MAX_VALUE);
         options.setCodePointLimit(Integer.MAX_VALUE);
         options.setAllowRecursiveKeys(true);
+        options.setTagInspector(tag -> true);
         StreamReader reader = new StreamReader(deadline.reader(text));
         YamlBounds events = new YamlBounds(new ParserImpl(reader, options));
         try {
@@ -89,6 +98,19 @@ final class YamlSyntax extends SafeConstructor {
         } catch (YAMLException | IllegalArgumentException | ClassCastException | IndexOutOfBoundsException e) {
             throw new Malformed(
                     "not a valid " + node.getTag().getValue().replace(Tag.PREFIX, "!!"), node.getStartMark());
+        }
+    }
+
+    /** Keeps the tag with the value, since keys with different tags differ. */
+    private final class CustomTag extends AbstractConstruct {
+        @Override
+        public Object construct(Node node) {
+            Object value = node instanceof MappingNode mapping
+                    ? constructMapping(mapping)
+                    : node instanceof SequenceNode sequence
+                            ? constructSequence(sequence)
+                            : constructScalar((ScalarNode) node);
+            return List.of(node.getTag(), value);
         }
     }
 

@@ -42,6 +42,12 @@ class SyntaxTest {
             YAML       | a:⏎\tb: 1                     | 2:1 found character '\\t(TAB)'
             YAML       | a: 1⏎b: \1x                   | 2:4 the character U+0001
             YAML       | a: !!int x                    | 1:4 not a valid !!int
+            YAML       | rules:⏎- !SHARDING⏎  tables: {t: 1}⏎- !SINGLE [a]⏎- !Ref b | valid
+            YAML       | a: !!java.io.File b⏎c: !<tag:example.com,2024:d> {e: 1} | valid
+            YAML       | {!A k: 1, !B k: 2}            | valid
+            YAML       | {!A k: 1, !A k: 2}            | 1:11 found duplicate key
+            YAML       | - !SHARDING⏎  t: 1⏎  t: 2     | 3:3 found duplicate key t
+            YAML       | a: !List [!!int x]            | 1:11 not a valid !!int
             YAML       | a: &a [*a]                    | 1:8 the alias a is inside
             JSON       | \uFEFF{"a": [1, null]}⏎       | valid
             JSON       | {⏎"a": 1,⏎}                   | 3:1 Unexpected character ('}'
@@ -81,8 +87,6 @@ class SyntaxTest {
                 "a: @version@",
                 "a: *.yml",
                 "a: *missing",
-                "a: !custom b",
-                "a: !!java.io.File b",
                 "a: !!map b",
                 "a: ._",
                 "a: \"\\UFFFFFFFF\"",
