@@ -55,6 +55,8 @@ public final class TransferCommand {
     /** Names come from the other side, and must not steer a terminal or forge a line. */
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
 
+    private static final Pattern DUMP = Pattern.compile("(?i)\\.sql(?:\\.(?:gz|bz2|xz|zip))?$");
+
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
 
     private final PrintStream out;
@@ -103,11 +105,15 @@ public final class TransferCommand {
         if (!arguments.has(remoteOption)) {
             throw new UsageError(remoteOption + ": missing (expected: the HTTP port of the other registry)");
         }
+        String named = arguments.option(remoteOption, "");
+        if (imports && DUMP.matcher(named).find()) {
+            throw new UsageError("--from: a file (expected: a running registry; for a SQL dump see"
+                    + " docs/import.md#from-a-database-dump)");
+        }
         Options options = options(arguments, imports ? parts(arguments) : Set.of(Part.ENTRIES));
         Duration interval = interval(arguments);
         AdminClient admin = AdminClient.of(arguments);
-        URI remoteUrl =
-                ServerUrl.parse(remoteOption, arguments.option(remoteOption, ""), "--remote-user", REMOTE_PASSWORD);
+        URI remoteUrl = ServerUrl.parse(remoteOption, named, "--remote-user", REMOTE_PASSWORD);
         if (remoteUrl.equals(admin.base())) {
             throw new UsageError(remoteOption + ": the same as --server (expected: another registry)");
         }

@@ -95,7 +95,7 @@ class ConfigApiTest {
     void twoNamesOfAParameterMustAgree(String path) {
         String entry = "dataId=a&group=G&content=1&";
         done(write(path, entry + "groupName=G&tenant=" + namespace + "&configTags=x&config_tags=x"));
-        done(write(path, entry + "groupName=&tenant="));
+        done(write(path, entry + (path.equals(V1) ? "groupName=" : "groupName=&tenant=")));
 
         assertThat(write(path, entry + "groupName=H").body()).contains("'groupName': H", "the same as group");
         HttpResponse<String> retagged = write(path, entry + "configTags=x&config_tags=y");
@@ -108,6 +108,26 @@ class ConfigApiTest {
             assertThat(retagged.body()).contains("the same as configTags");
             assertThat(elsewhere.body()).contains("'namespaceId': " + namespace, "the same as tenant");
         }
+    }
+
+    @Test
+    void aBlankTenantNamesTheDefaultNamespace() {
+        String entry = "dataId=" + namespace + "&group=G";
+        String blank = entry + "&tenant=&namespaceId=" + namespace;
+        publish(entry + "&content=own");
+
+        done(http.post(V1, blank + "&content=shared"));
+        assertThat(http.form("GET", V1 + "?" + blank, "").body()).isEqualTo("shared");
+        assertThat(fields("public", namespace)).startsWith("shared");
+        done(http.form("DELETE", V1, blank));
+        assertThat(http.form("GET", V1 + "?" + entry, "").statusCode()).isEqualTo(404);
+
+        assertThat(List.of(
+                        http.form("DELETE", V1, "delType=ids&tenant=&ids=" + id(namespace)),
+                        http.form("DELETE", ADMIN + "/batch", "namespaceId=&ids=" + id(namespace)),
+                        http.form("DELETE", ADMIN, entry + "&namespaceId=&tenant=" + namespace)))
+                .allMatch(answer -> answer.statusCode() == 400);
+        assertThat(fields(namespace, namespace)).startsWith("own");
     }
 
     @Test

@@ -37,11 +37,19 @@ final class ArchiveLayout {
         return COMPANION.matcher(path).find();
     }
 
+    /** Returns whether an entry with this path would be taken for something else. */
+    static boolean isAmbiguous(String path) {
+        return isClutter(path) || isCompanion(path) || isMetadata(path);
+    }
+
+    private static boolean isMetadata(String path) {
+        return Arrays.stream(ArchiveMetadata.values()).anyMatch(format -> path.equals(directory(path) + format.file));
+    }
+
     /** Returns the directory that holds the groups, with its slash; empty for the top of the archive. */
     static String root(Collection<String> paths) {
         List<String> described = paths.stream()
-                .filter(path -> Arrays.stream(ArchiveMetadata.values())
-                        .anyMatch(format -> path.equals(directory(path) + format.file)))
+                .filter(ArchiveLayout::isMetadata)
                 .map(ArchiveLayout::directory)
                 .distinct()
                 .sorted(Comparator.comparingInt(String::length))

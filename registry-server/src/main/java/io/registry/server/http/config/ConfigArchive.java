@@ -15,6 +15,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +47,9 @@ record ConfigArchive(
 
     private static final Set<String> DOTS = Set.of(".", "..");
 
+    /** The zip comment of a file that is an entry although its name suggests otherwise. The older format lists none. */
+    private static final String IS_ENTRY = "configuration entry";
+
     static ConfigArchive of(Map<ConfigKey, ConfigOperator.Draft> entries) {
         return new ConfigArchive(entries, List.of(), Map.of());
     }
@@ -54,14 +59,17 @@ record ConfigArchive(
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (ZipOutputStream zip = new ZipOutputStream(out)) {
             String metadata = format.write(entries);
-            int bytes = metadata.isEmpty() ? 0 : put(zip, format.file, metadata);
+            int bytes = metadata.isEmpty() ? 0 : put(zip, new ZipEntry(format.file), metadata);
             for (Map.Entry<ConfigKey, ConfigEntry> each : entries) {
                 ConfigKey key = each.getKey();
                 if (DOTS.contains(key.group()) || DOTS.contains(key.dataId())) {
                     throw invalid(key.toString(), "would unpack outside its directory", "a name other than . and ..");
                 }
-                bytes += put(
-                        zip, key.group() + "/" + key.dataId(), each.getValue().text());
+                ZipEntry file = new ZipEntry(key.group() + "/" + key.dataId());
+                if (ArchiveLayout.isAmbiguous(file.getName())) {
+                    file.setComment(IS_ENTRY);
+                }
+                bytes += put(zip, file, each.getValue().text());
                 checkBytes(bytes);
             }
         } catch (IOException e) {
@@ -77,11 +85,11 @@ record ConfigArchive(
                 + each.getValue().text().getBytes(StandardCharsets.UTF_8).length;
     }
 
-    private static int put(ZipOutputStream zip, String name, String text) throws IOException {
+    private static int put(ZipOutputStream zip, ZipEntry file, String text) throws IOException {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        zip.putNextEntry(new ZipEntry(name));
+        zip.putNextEntry(file);
         zip.write(bytes);
-        return name.length() + bytes.length;
+        return file.getName().length() + bytes.length;
     }
 
     /**
@@ -92,12 +100,14 @@ record ConfigArchive(
      */
     static ConfigArchive read(
             byte[] zip, String namespace, BiConsumer<ConfigKey, ConfigOperator.Draft> check, boolean lenient) {
-        NavigableMap<String, byte[]> files = unzip(zip);
+        Unpacked unpacked = new Unpacked(zip);
+        NavigableMap<String, byte[]> files = unpacked.files;
         List<String> unrecognized = new ArrayList<>();
-        unwrap(files, unrecognized);
+        unpacked.unwrap(unrecognized);
         boolean described = files.containsKey(ArchiveMetadata.V2.file);
         Map<String, Map<String, String>> items = ArchiveMetadata.items(take(files, ArchiveMetadata.V2));
         Map<String, String> applications = ArchiveMetadata.applications(take(files, ArchiveMetadata.V1));
+        items.keySet().forEach(unpacked::addIfClutter);
         checkEntries(files.size());
         Map<ConfigKey, ConfigOperator.Draft> entries = new LinkedHashMap<>();
         Map<String, String> invalid = new LinkedHashMap<>();
@@ -105,7 +115,9 @@ record ConfigArchive(
             String name = file.getKey();
             String[] path = name.split("/", 3);
             Map<String, String> item = described ? items.remove(name) : Map.of();
-            boolean stray = !described && (file.getValue().length == 0 || ArchiveLayout.isCompanion(name));
+            boolean stray = !described
+                    && !unpacked.marked.contains(name)
+                    && (file.getValue().length == 0 || ArchiveLayout.isCompanion(name));
             if (path.length != 2 || item == null || stray) {
                 unrecognized.add(name);
                 continue;
@@ -125,6 +137,10 @@ record ConfigArchive(
                 check.accept(key, draft);
                 entries.put(key, draft);
             } catch (RegistryException e) {
+                // Another failure, such as a busy syntax check, says nothing about the entry.
+                if (!isVerdict(e)) {
+                    throw new RegistryException(e.code(), LogSanitizer.sanitize(name) + ": " + e.getMessage());
+                }
                 if (!lenient) {
                     throw within(name, e);
                 }
@@ -159,15 +175,40 @@ record ConfigArchive(
         return dot < 0 ? null : ConfigOperator.type(key.dataId().substring(dot + 1));
     }
 
-    private static NavigableMap<String, byte[]> unzip(byte[] archive) {
-        ZipReader zip = new ZipReader(archive);
-        NavigableMap<String, byte[]> files = new TreeMap<>();
-        int bytes = 0;
-        for (ZipReader.File file : zip.list(FILES_MAX)) {
-            String name = file.name().replace('\\', '/').replaceFirst("^\\.?/", "");
-            if (name.isEmpty() || name.endsWith("/") || ArchiveLayout.isClutter(name)) {
-                continue;
+    private static boolean isVerdict(RegistryException refusal) {
+        return refusal.code() == ErrorCode.INVALID_PARAMETER || refusal.code() == ErrorCode.MISSING_PARAMETER;
+    }
+
+    /** The files of an archive. Clutter stays packed unless it turns out to be an entry. */
+    private static final class Unpacked {
+        final NavigableMap<String, byte[]> files = new TreeMap<>();
+
+        /** The files with the comment {@link #IS_ENTRY}. */
+        final Set<String> marked = new HashSet<>();
+
+        private final Map<String, ZipReader.File> clutter = new HashMap<>();
+        private final ZipReader zip;
+        private String root = "";
+        private int bytes;
+
+        Unpacked(byte[] archive) {
+            zip = new ZipReader(archive);
+            for (ZipReader.File file : zip.list(FILES_MAX)) {
+                String name = file.name().replace('\\', '/').replaceFirst("^\\.?/", "");
+                if (name.isEmpty() || name.endsWith("/")) {
+                    continue;
+                }
+                if (file.comment().equals(IS_ENTRY)) {
+                    marked.add(name);
+                } else if (ArchiveLayout.isClutter(name)) {
+                    clutter.put(name, file);
+                    continue;
+                }
+                add(name, file);
             }
+        }
+
+        private void add(String name, ZipReader.File file) {
             byte[] content = zip.read(file, BYTES_MAX - bytes);
             bytes += name.length() + content.length;
             checkBytes(bytes);
@@ -175,21 +216,29 @@ record ConfigArchive(
                 throw invalid(name, "twice in the archive", "once");
             }
         }
-        return files;
-    }
 
-    /** Names the files from the root of the export, and moves the names of those outside it to {@code outside}. */
-    private static void unwrap(Map<String, byte[]> files, List<String> outside) {
-        String root = ArchiveLayout.root(files.keySet());
-        Map<String, byte[]> all = new TreeMap<>(files);
-        files.clear();
-        all.forEach((name, content) -> {
-            if (name.startsWith(root)) {
-                files.put(name.substring(root.length()), content);
-            } else {
-                outside.add(name);
+        /** Names the files from the root of the export, and moves the names of those outside it to {@code outside}. */
+        void unwrap(List<String> outside) {
+            // Packing an export again drops the comments, so one that has them is not wrapped.
+            root = marked.isEmpty() ? ArchiveLayout.root(files.keySet()) : "";
+            Map<String, byte[]> all = new TreeMap<>(files);
+            files.clear();
+            all.forEach((name, content) -> {
+                if (name.startsWith(root)) {
+                    files.put(name.substring(root.length()), content);
+                } else {
+                    outside.add(name);
+                }
+            });
+        }
+
+        /** Takes a name from the root. */
+        void addIfClutter(String name) {
+            ZipReader.File file = clutter.get(root + name);
+            if (file != null) {
+                add(name, file);
             }
-        });
+        }
     }
 
     private static String take(Map<String, byte[]> files, ArchiveMetadata format) {

@@ -170,7 +170,7 @@ final class ConfigBatches {
         List<ConfigKey> keys = List.copyOf(configuration.keysOf(ids).values());
         authorize(policy, call, Rule.CONFIGURE, keys);
         String namespace = params.get(ConfigParams.NAMESPACE);
-        boolean named = params.get(ConfigParams.TENANT) != null || params.get(ConfigParams.NAMESPACE_ID) != null;
+        boolean named = params.has(ConfigParams.TENANT) || params.has(ConfigParams.NAMESPACE_ID);
         for (ConfigKey key : keys) {
             if (named && !key.namespace().equals(namespace)) {
                 throw Params.refusal(

@@ -2,6 +2,7 @@ package io.registry.server.http.config;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.api.model.ServiceKey;
 import io.registry.server.auth.Resource;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
@@ -86,8 +87,11 @@ final class ConfigImport {
         String agreed = call.params().get(ConfigParams.NAMESPACE);
         // A field of the form also counts behind a blank parameter of the query.
         Upload upload = new Upload(call);
-        return ConfigNames.namespace(upload.text(
-                NAMESPACE, upload.text(ConfigParams.TENANT, upload.text(ConfigParams.NAMESPACE_ID, agreed))));
+        if (call.params().has(NAMESPACE)) {
+            return ConfigNames.namespace(upload.text(NAMESPACE, ServiceKey.DEFAULT_NAMESPACE));
+        }
+        String other = ConfigParams.tenantWins(call.params()) ? agreed : upload.text(ConfigParams.NAMESPACE_ID, agreed);
+        return ConfigNames.namespace(upload.text(ConfigParams.TENANT, other));
     }
 
     private static Policy policy(String text) {

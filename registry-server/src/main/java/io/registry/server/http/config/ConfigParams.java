@@ -79,10 +79,20 @@ final class ConfigParams {
 
     private static String namespace(Params params) {
         // Nacos's console adds the namespaceId of its service pages to the calls of v1, whatever their tenant.
-        String tenant = params.dialect() == NacosDialect.V1 ? params.get(TENANT) : null;
-        return tenant != null
-                ? tenant
-                : Objects.requireNonNullElse(params.either(TENANT, NAMESPACE_ID), ServiceKey.DEFAULT_NAMESPACE);
+        String named = tenantWins(params) ? params.get(TENANT) : params.either(TENANT, NAMESPACE_ID);
+        if (named != null
+                && params.has(NAMESPACE_ID)
+                && params.get(NAMESPACE_ID) == null
+                && params.dialect() != NacosDialect.V1
+                && !named.equals(ServiceKey.DEFAULT_NAMESPACE)) {
+            throw NAMESPACE_ID.refusal("blank, which is public", "the same as tenant, or only one of them");
+        }
+        return Objects.requireNonNullElse(named, ServiceKey.DEFAULT_NAMESPACE);
+    }
+
+    /** A blank tenant names the default namespace, so it wins too. */
+    static boolean tenantWins(Params params) {
+        return params.dialect() == NacosDialect.V1 && params.has(TENANT);
     }
 
     /** Returns a parameter that selects an operation of v1. A value that is no boolean selects nothing. */

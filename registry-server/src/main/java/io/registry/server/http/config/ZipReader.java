@@ -35,7 +35,7 @@ final class ZipReader {
     private static final int IN_EXTRA = -1;
 
     /** A file as the directory lists it. {@code header} is the position of its local header. */
-    record File(String name, boolean encrypted, int method, int crc, int packedBytes, int header) {}
+    record File(String name, String comment, boolean encrypted, int method, int crc, int packedBytes, int header) {}
 
     private final ByteBuffer bytes;
     private long packedBytesRead;
@@ -51,7 +51,10 @@ final class ZipReader {
             end--;
         }
         if (end < 0) {
-            throw ConfigArchive.invalid("file", "truncated or of another format", "a zip archive");
+            throw ConfigArchive.invalid(
+                    "file",
+                    "truncated or of another format",
+                    "a zip archive; for a SQL dump see docs/import.md#from-a-database-dump");
         }
         try {
             if (end < LOCATOR_BYTES || bytes.getInt(end - LOCATOR_BYTES) != LOCATOR_64) {
@@ -79,6 +82,7 @@ final class ZipReader {
             widen(numbers, extra, comment);
             files.add(new File(
                     new String(bytes.array(), at + CENTRAL_BYTES, bytes.getChar(at + 28), StandardCharsets.UTF_8),
+                    new String(bytes.array(), comment, bytes.getChar(at + 32), StandardCharsets.UTF_8),
                     (bytes.getChar(at + 8) & 1) != 0,
                     bytes.getChar(at + 10),
                     bytes.getInt(at + 16),

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.LoaderOptions;
 
@@ -143,6 +144,78 @@ class ConfigArchiveTest {
         upload("tenant=", "tenant", zip("G/a", "here"));
 
         assertThat(texts()).containsExactly("here");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tenant=", "namespace="})
+    void aBlankNamespaceIsTheDefaultOne(String blank) throws Exception {
+        assertThat(upload(blank, "namespaceId", zip("G/" + namespace, "shared")))
+                .contains("\"succCount\":1");
+
+        assertThat(texts()).isEmpty();
+        assertThat(HTTP.send(
+                                Administrator.request(server.url("/v1/cs/configs?group=G&dataId=" + namespace))
+                                        .build(),
+                                HttpResponse.BodyHandlers.ofString())
+                        .body())
+                .isEqualTo("shared");
+    }
+
+    @ParameterizedTest
+    @EnumSource(ArchiveMetadata.class)
+    void anOwnExportIsReadWholeWhateverItsNames(ArchiveMetadata format) {
+        List<ConfigKey> keys = Stream.of(
+                        "G/README",
+                        "G/NOTICE.txt",
+                        "G/db.bak",
+                        "G/desktop.ini",
+                        "G/.DS_Store",
+                        "G/.meta.yml",
+                        "H/.metadata.yml",
+                        ".git/config",
+                        ".hidden/a.yaml",
+                        "G/plain.yaml")
+                .map(path -> new ConfigKey("", path.split("/", 2)[0], path.split("/", 2)[1]))
+                .toList();
+        ConfigEntry entry = new ConfigEntry("a: 1", "", "yaml", "", "", 0, 0, 1);
+
+        ConfigArchive archive = read(ConfigArchive.write(
+                keys.stream().map(key -> Map.entry(key, entry)).toList(), format));
+
+        assertThat(archive.entries()).containsOnlyKeys(keys);
+        assertThat(archive.unrecognized()).isEmpty();
+    }
+
+    @Test
+    void aListedEntryIsNoClutterAlsoAfterRepacking() throws IOException {
+        byte[] zip = zip(
+                "export/.metadata.yml", METADATA.replace("a.yml", "desktop.ini"),
+                "export/G/desktop.ini", "a=1",
+                "export/G/.DS_Store", "clutter");
+
+        assertThat(read(zip).entries()).containsOnlyKeys(new ConfigKey("", "G", "desktop.ini"));
+        assertThat(read(zip).unrecognized()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aBusyCheckMakesNoEntryInvalid(boolean lenient) {
+        assertThatThrownBy(() -> ConfigArchive.read(
+                        zip("G/a.yml", "a: 1"),
+                        "",
+                        (key, draft) -> {
+                            throw new RegistryException(ErrorCode.OVER_LIMIT, "busy");
+                        },
+                        lenient))
+                .isInstanceOfSatisfying(
+                        RegistryException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OVER_LIMIT))
+                .hasMessage("G/a.yml: busy");
+    }
+
+    @Test
+    void theRefusalOfADumpNamesTheWay() {
+        assertThatThrownBy(() -> read("INSERT INTO config_info VALUES (1);".getBytes(StandardCharsets.UTF_8)))
+                .hasMessageContaining("docs/import.md#from-a-database-dump");
     }
 
     @Test
