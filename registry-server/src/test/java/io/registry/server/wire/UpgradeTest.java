@@ -27,20 +27,22 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>The namespace and user "snapshot" exist only in the Raft snapshot, because their log segment was compacted. Those
  * named "tail" exist only in the log after it, which also removes one instance of the snapshot. From 85e8ea5d on, each
  * of the two parts also has configuration entries and a drain without expiry, and the log removes an entry of the
- * snapshot.
+ * snapshot. From dd614fd5 on, each part has versions, descriptions, tags, a rollback and a rewind, and the log fills the
+ * history, so that its replay must drop the same versions as that server did.
  */
 class UpgradeTest {
+    private static final String NO_EXPIRY = "--registry.config.history.age=3650d";
     private static final String RELEASED_LOGIN = "Basic "
             + Base64.getEncoder().encodeToString("nacos:password of the release".getBytes(StandardCharsets.UTF_8));
 
     static List<String> releases() {
-        return List.of("/upgrade", "/upgrade/85e8ea5d");
+        return List.of("/upgrade", "/upgrade/85e8ea5d", "/upgrade/dd614fd5");
     }
 
     @ParameterizedTest
     @MethodSource("releases")
     void aReleasedDataDirectoryOpensWhole(String release) throws IOException {
-        try (TestServer server = TestServer.start("--registry.data-dir-moved=true")) {
+        try (TestServer server = TestServer.start("--registry.data-dir-moved=true", NO_EXPIRY)) {
             server.stop();
             server.deleteData();
             unzip(resource(release, "data.zip"), server.dataDirectory());
@@ -62,7 +64,7 @@ class UpgradeTest {
     @ParameterizedTest
     @MethodSource("releases")
     void aReleasedBackupIsRestoredWhole(String release) throws IOException {
-        try (TestServer server = TestServer.start()) {
+        try (TestServer server = TestServer.start(NO_EXPIRY)) {
             HttpResponse<String> restored = new Http(server)
                     .anonymous(Administrator.request(server.url("/v3/admin/core/ops/restore"))
                             .POST(HttpRequest.BodyPublishers.ofByteArray(resource(release, "state.backup"))));
