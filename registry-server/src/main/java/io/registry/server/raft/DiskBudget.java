@@ -2,14 +2,17 @@ package io.registry.server.raft;
 
 import java.io.File;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Queue;
 import java.util.function.LongSupplier;
 
 /**
  * Decides in bytes what the Raft log may take of its disk. Writes need the reserve plus room for the next snapshot. The
  * reserve is left for what frees space, snapshots and removals, and for the entries of the leader.
  *
- * <p>The history of configuration entries must not cause a refusal, so it gets only {@linkplain #historyMax what the
+ * <p>The history of configuration entries must not stop the writes of a cluster, so {@link HistoryRoom} gives it only {@linkplain #historyMax what the
  * rest leaves}.
  *
  * <p>The log is compacted when its <i>surplus</i>, the bytes that are stored beyond one snapshot of the state, reaches a
@@ -17,7 +20,7 @@ import java.util.function.LongSupplier;
  * and two snapshots while one is written, the files stay within 2.5 times the state plus 40 MB. The state counts
  * with its size in memory or in a snapshot, whichever is more.
  *
- * <p><b>Threading</b>: thread-safe. Checking for room costs one system call.
+ * <p><b>Threading</b>: thread-safe. Checking for room costs one system call. One thread measures the history's.
  */
 final class DiskBudget {
 
@@ -32,6 +35,9 @@ final class DiskBudget {
     /** Text at most doubles in UTF-8. */
     static final int ENCODING_FACTOR = 2;
 
+    /** What gives way to a shortage is lost, so that counts only once so many measurements in a row have found it. */
+    static final int MEASUREMENTS_OF_A_SHORTAGE = 60;
+
     private final File directory;
     private final long reserve;
     private final LongSupplier stateBytes;
@@ -41,6 +47,9 @@ final class DiskBudget {
 
     /** The part of the latest snapshot that falls to the history. */
     private volatile long storedHistory;
+
+    private final Queue<Long> measured = new ArrayDeque<>();
+    private volatile long lastingHistoryMax = Long.MAX_VALUE;
 
     /** With a {@code reserve} of 0 only snapshots are checked. */
     DiskBudget(Path directory, long reserve, LongSupplier stateBytes) {
@@ -78,6 +87,20 @@ final class DiskBudget {
         // The files take up to 2.5 times what a snapshot holds.
         long spare = Math.max((forFiles - FILES_BASE) * 2 / 5 - snapshot, historyInReserve());
         return Math.min(spare, forNextSnapshot) / ENCODING_FACTOR;
+    }
+
+    /** Call about once a second, while no snapshot is being written. */
+    void measureHistoryMax() {
+        measured.add(historyMax());
+        if (measured.size() == MEASUREMENTS_OF_A_SHORTAGE) {
+            lastingHistoryMax = Collections.max(measured);
+            measured.remove();
+        }
+    }
+
+    /** Returns the highest {@link #historyMax} of the latest measurements; no bound until there are enough. */
+    long lastingHistoryMax() {
+        return lastingHistoryMax;
     }
 
     private static long bytes(File file) {

@@ -249,9 +249,9 @@ final class Group implements Closeable {
             try {
                 // This request came with the release that stores configuration and drains.
                 var unused = commitIndex(address, false);
-                return new Status(FeatureLevel.CONFIGURATION, true);
+                return new Status(FeatureLevel.CONFIGURATION, true, Long.MAX_VALUE);
             } catch (PeerClient.Refused oldest) {
-                return new Status(FeatureLevel.BASE, true);
+                return new Status(FeatureLevel.BASE, true, Long.MAX_VALUE);
             }
         }
     }

@@ -72,7 +72,9 @@ final class GroupRequestHandler implements PeerServer.Handler {
         }
         if (kind == PeerMessages.STATUS) {
             return PeerMessages.encode(new PeerMessages.Status(
-                    FeatureLevel.SUPPORTED, open != null && admission.disk().hasRoom()));
+                    FeatureLevel.SUPPORTED,
+                    open != null && admission.disk().hasRoom(),
+                    admission.disk().lastingHistoryMax()));
         }
         if (kind == PeerMessages.COMMIT_INDEX) {
             OptionalLong committed = open == null ? OptionalLong.empty() : open.leaderCommit(request.length > 0);

@@ -4,17 +4,23 @@ import io.registry.server.core.persistent.HistoryRules;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
-import java.util.ArrayDeque;
-import java.util.Collections;
-import java.util.Queue;
+import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the history of configuration entries within what this member's disk can spare. The member's own writes carry that
- * bound; for those of others it proposes a trim. Both go through the log, so all members keep the same versions.
- * What they drop is lost, so a shortage counts only once it has lasted.
+ * Keeps the history of configuration entries from filling the disks of a majority, which would stop all writes. What gives
+ * way is lost on every member. So the bound is one that a majority has needed {@linkplain DiskBudget#lastingHistoryMax for
+ * a while}; a minority that is short of space runs out of it instead.
+ *
+ * <p>The writes of a member that is short carry the bound; for those of others it proposes a trim. Both go through the log,
+ * so all members keep the same versions.
  *
  * <p><b>Threading</b>: {@link #check} on one thread; {@link #bytesMax} from any.
  */
@@ -22,23 +28,42 @@ final class HistoryRoom {
 
     private static final Logger LOG = LoggerFactory.getLogger(HistoryRoom.class);
 
-    /** The bound is the highest that so many checks in a row have found. */
-    static final int CHECKS_OF_A_SHORTAGE = 60;
-
     private final DiskBudget disk;
     private final PersistentStore store;
     private final PersistentLog log;
-
-    private final Queue<Long> found = new ArrayDeque<>();
+    private final Supplier<CompletableFuture<List<Long>>> others;
 
     private volatile long bytesMax = Long.MAX_VALUE;
     private CompletableFuture<?> trimming = CompletableFuture.completedFuture(null);
     private boolean warned;
 
-    HistoryRoom(DiskBudget disk, PersistentStore store, PersistentLog log) {
+    /** {@code others} asks for the room of each other member. */
+    HistoryRoom(
+            DiskBudget disk, PersistentStore store, PersistentLog log, Supplier<CompletableFuture<List<Long>>> others) {
         this.disk = disk;
         this.store = store;
         this.log = log;
+        this.others = others;
+    }
+
+    /** Asks the other members for their room. One that does not answer counts as having enough. */
+    static CompletableFuture<List<Long>> ask(@Nullable GroupParts parts, GroupMembership membership, Executor threads) {
+        return parts == null
+                ? CompletableFuture.completedFuture(List.of())
+                : CompletableFuture.supplyAsync(
+                        () -> membership.others().stream()
+                                .map(member -> ask(parts.group(), member.raft()))
+                                .toList(),
+                        threads);
+    }
+
+    private static long ask(Group group, String address) {
+        try {
+            return group.status(address).historyRoom();
+        } catch (IOException e) {
+            LOG.debug("no answer about the room for versions: member={}", address, e);
+            return Long.MAX_VALUE;
+        }
     }
 
     long bytesMax() {
@@ -51,24 +76,39 @@ final class HistoryRoom {
         if (!log.staleness().isCurrent()) {
             return;
         }
-        if (found.size() == CHECKS_OF_A_SHORTAGE) {
-            found.remove();
-        }
-        found.add(disk.historyMax());
-        long room = Collections.max(found);
+        disk.measureHistoryMax();
+        long own = disk.lastingHistoryMax();
         long present = store.state().history().bytes();
-        bytesMax = room;
-        warnIfNearlyFull(present, room);
-        if (present > room && trimming.isDone()) {
-            trimming = CompletableFuture.completedFuture(
-                            new PersistentCommand.TrimHistory(0, room, HistoryRules.of(log)))
-                    .thenCompose(log::propose)
-                    .whenComplete((result, failure) -> {
-                        if (failure != null) {
-                            LOG.debug("versions not dropped, retrying", failure);
-                        }
-                    });
+        warnIfNearlyFull(present, own);
+        if (!trimming.isDone()) {
+            return;
         }
+        if (present < own / 2) {
+            bytesMax = Long.MAX_VALUE;
+            return;
+        }
+        trimming = others.get()
+                .thenCompose(rooms -> limit(ofMajority(own, rooms)))
+                .whenComplete((result, failure) -> {
+                    if (failure != null) {
+                        LOG.debug("versions not dropped, retrying", failure);
+                    }
+                });
+    }
+
+    /** Returns the size beyond which a majority is short of room. */
+    private static long ofMajority(long own, List<Long> others) {
+        List<Long> rooms =
+                Stream.concat(Stream.of(own), others.stream()).sorted().toList();
+        return rooms.get(rooms.size() / 2);
+    }
+
+    private CompletableFuture<?> limit(long room) {
+        bytesMax = room;
+        return store.state().history().bytes() > room
+                ? log.propose(new PersistentCommand.TrimHistory(0, room, HistoryRules.of(log)))
+                        .toCompletableFuture()
+                : CompletableFuture.completedFuture(null);
     }
 
     private void warnIfNearlyFull(long present, long room) {
@@ -77,8 +117,9 @@ final class HistoryRoom {
         } else if (!warned && present > room / 4 * 3) {
             warned = true;
             LOG.warn(
-                    "this disk limits the history of configuration entries; beyond the limit, all members drop the oldest"
-                            + " versions: bytes={} limit={}",
+                    "this disk is short of space for the history of configuration entries; beyond the limit, versions are"
+                            + " dropped if a majority of the members is short, and otherwise this disk may fill up: bytes={}"
+                            + " limit={}",
                     present,
                     room);
         }

@@ -58,8 +58,9 @@ final class PeerMessages {
      *
      * @param featureLevel the highest that the node supports
      * @param hasRoom whether its disk has room for writes
+     * @param historyRoom see {@link DiskBudget#lastingHistoryMax}
      */
-    record Status(int featureLevel, boolean hasRoom) {}
+    record Status(int featureLevel, boolean hasRoom, long historyRoom) {}
 
     /**
      * The response to {@link #HELLO}.
@@ -133,6 +134,7 @@ final class PeerMessages {
         return PeerProto.Status.newBuilder()
                 .setFeatureLevel(status.featureLevel())
                 .setHasRoom(status.hasRoom())
+                .setHistoryRoom(status.historyRoom())
                 .build()
                 .toByteArray();
     }
@@ -140,7 +142,10 @@ final class PeerMessages {
     /** Skips unknown fields, because members of different versions compare themselves by this message. */
     static Status status(byte[] bytes) throws IOException {
         PeerProto.Status status = PeerProto.Status.parseFrom(bytes);
-        return new Status(status.getFeatureLevel(), status.getHasRoom());
+        return new Status(
+                status.getFeatureLevel(),
+                status.getHasRoom(),
+                status.hasHistoryRoom() ? status.getHistoryRoom() : Long.MAX_VALUE);
     }
 
     static byte[] encode(Introduction node) {

@@ -127,12 +127,12 @@ public final class RaftLog implements PersistentLog {
         this.unusable = unusable;
         this.disk = new DiskBudget(config.directory(), config.diskReserve(), store::bytes);
         this.admission = new Admission(disk, store);
-        this.historyRoom = new HistoryRoom(disk, store, this);
         this.createdNanos = nanos.getAsLong();
         this.leaderlessSinceNanos = createdNanos;
         this.continuity = new LogContinuity(config, mark, nanos);
         this.membership = new GroupMembership(config, loop);
         this.group = GroupParts.of(config, membership, new LocalLog(), admission, loop, nanos, peers);
+        this.historyRoom = new HistoryRoom(disk, store, this, () -> HistoryRoom.ask(group, membership, peers));
     }
 
     @Override

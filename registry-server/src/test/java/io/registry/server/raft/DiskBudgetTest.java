@@ -4,11 +4,14 @@ import static io.registry.server.raft.GroupFixture.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.registry.server.core.LateLog;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigEdit;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.HistoryRules;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentState;
+import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.Stamp;
 import io.registry.server.raft.GroupFixture.Node;
 import io.registry.server.testkit.Await;
@@ -18,8 +21,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The Raft log's files stay bounded in bytes, and a disk without room heals. */
 class DiskBudgetTest {
@@ -78,24 +86,70 @@ class DiskBudgetTest {
         }
     }
 
+    /** Takes the minute that a shortage must last, twice. */
     @Test
-    void historyGivesWayOnAllMembersToTheSmallestDisk() throws IOException {
-        try (SmallDisk disk = SmallDisk.of(directory.resolve("node0"), 48 * MB);
-                GroupFixture group = new GroupFixture(directory, 2, 16 * MB)) {
-            assertThat(group.nodes().get(0).data).isEqualTo(disk.path());
+    @Tag("long")
+    void historyGivesWayOnAllMembersOnlyOnceAMajorityIsShort() throws IOException {
+        try (SmallDisk first = SmallDisk.of(directory.resolve("node0"), 48 * MB);
+                SmallDisk second = SmallDisk.of(directory.resolve("node1"), 160 * MB);
+                GroupFixture group = new GroupFixture(directory, 3, 16 * MB)) {
+            assertThat(group.nodes().get(0).data).isEqualTo(first.path());
             group.start();
             LogFixture small = group.nodes().get(0).fixture();
-            LogFixture roomy = group.nodes().get(1).fixture();
-            for (int version = 0; version < 16; version++) {
+            LogFixture roomy = group.nodes().get(2).fixture();
+            for (int version = 0; version < 4; version++) {
                 roomy.insist(versioned(version, roomy));
             }
-            Await.until("versions give way", SOON, () -> roomy.state().history().bytes() <= MB);
+            Await.until(
+                    "it has asked the others",
+                    SOON.multipliedBy(3),
+                    () -> small.log.historyBytesMax() < Long.MAX_VALUE);
+            small.insist(versioned(4, small));
+            assertThat(small.state().history().size()).isEqualTo(5);
 
-            for (int version = 16; version < 60; version++) {
+            Files.write(second.path().resolve("ballast"), new byte[112 * MB]);
+            Await.until(
+                    "versions give way",
+                    SOON.multipliedBy(3),
+                    () -> roomy.state().history().bytes() <= MB);
+            Await.until("its writes carry the bound", SOON, () -> small.log.historyBytesMax() <= MB);
+
+            for (int version = 5; version < 60; version++) {
                 small.insist(versioned(version, small));
                 assertThat(small.state().history().bytes()).isLessThanOrEqualTo(MB);
             }
             Await.until("the same state", SOON, () -> roomy.state().equals(small.state()));
+        }
+    }
+
+    /** The other members have plenty of room, or as much as two of the three versions take. */
+    @ParameterizedTest
+    @CsvSource({
+        "'', 0",
+        "plenty, 3",
+        "plenty plenty, 3",
+        "two plenty, 2",
+        "two plenty plenty, 3",
+        "two two plenty plenty, 2"
+    })
+    void historyGivesWayOnlyAsFarAsAMajorityNeeds(String others, int versions) throws IOException {
+        List<Long> rooms = Pattern.compile("\\w+")
+                .matcher(others)
+                .results()
+                .map(room -> room.group().equals("two") ? 2_000_000 : Long.MAX_VALUE)
+                .toList();
+        try (SmallDisk disk = SmallDisk.of(directory.resolve("disk"), 4 * MB)) {
+            PersistentStore store = edited(3);
+            HistoryRoom room = room(disk.path(), store, rooms);
+
+            check(room, DiskBudget.MEASUREMENTS_OF_A_SHORTAGE - 1);
+            assertThat(room.bytesMax()).as("just after a start").isEqualTo(Long.MAX_VALUE);
+            assertThat(store.state().history().size()).isEqualTo(3);
+
+            check(room, 1);
+            assertThat(store.state().history().size()).isEqualTo(versions);
+            assertThat(room.bytesMax())
+                    .isGreaterThanOrEqualTo(store.state().history().bytes());
         }
     }
 
@@ -110,32 +164,54 @@ class DiskBudgetTest {
 
     @Test
     void historyGivesWayOnlyToAShortageThatLasts() throws IOException {
-        try (SmallDisk disk = SmallDisk.of(directory.resolve("disk"), 64 * MB);
-                LogFixture log = LogFixture.open(config(directory, 0))) {
-            Path own = Files.createDirectory(disk.path().resolve("raft"));
-            HistoryRoom room = new HistoryRoom(new DiskBudget(own, MB, () -> 0), log.store, log.log);
-            log.propose(versioned(0, log));
-            room.check();
+        try (SmallDisk disk = SmallDisk.of(directory.resolve("disk"), 64 * MB)) {
+            PersistentStore store = edited(1);
+            HistoryRoom room = room(Files.createDirectory(disk.path().resolve("raft")), store, List.of());
+            check(room, DiskBudget.MEASUREMENTS_OF_A_SHORTAGE);
 
             Files.write(disk.path().resolve("ballast"), new byte[24 * MB]);
-            for (int i = 1; i < HistoryRoom.CHECKS_OF_A_SHORTAGE; i++) {
-                room.check();
-            }
-            assertThat(room.bytesMax()).isGreaterThan(log.state().history().bytes());
-            assertThat(log.state().history().size()).isEqualTo(1);
+            check(room, DiskBudget.MEASUREMENTS_OF_A_SHORTAGE - 1);
+            assertThat(room.bytesMax()).isGreaterThan(store.state().history().bytes());
+            assertThat(store.state().history().size()).isEqualTo(1);
 
-            room.check();
-            Await.until("it gives way", SOON, () -> log.state().history().size() == 0);
+            check(room, 1);
+            assertThat(store.state().history().size()).isZero();
         }
     }
 
+    private static HistoryRoom room(Path raft, PersistentStore store, List<Long> others) {
+        return new HistoryRoom(
+                new DiskBudget(raft, MB, () -> 0),
+                store,
+                new LateLog(store),
+                () -> CompletableFuture.completedFuture(others));
+    }
+
+    private static void check(HistoryRoom room, int times) {
+        for (int i = 0; i < times; i++) {
+            room.check();
+        }
+    }
+
+    private static PersistentStore edited(int times) {
+        PersistentStore store = new PersistentStore();
+        for (int version = 0; version < times; version++) {
+            store.apply(versioned(version, Long.MAX_VALUE));
+        }
+        return store;
+    }
+
     private static PersistentCommand versioned(int version, LogFixture through) {
+        return versioned(version, through.log.historyBytesMax());
+    }
+
+    private static PersistentCommand versioned(int version, long bytesMax) {
         String text = version + "x".repeat(900_000);
         return new PersistentCommand.PublishConfig(
                 new ConfigKey("", "g", "entry"),
                 new ConfigEdit(text, "md5-" + version, null, "", null, "", null, null),
                 null,
-                new Stamp("", "", version, version, 1_000, through.log.historyBytesMax()));
+                new Stamp("", "", version, version, 1_000, bytesMax, HistoryRules.LEVEL_5));
     }
 
     @Test
