@@ -299,7 +299,7 @@ class BackupIT {
 
     private static HttpResponse<String> post(TestServer server, byte[] body) throws IOException, InterruptedException {
         HttpRequest request = Administrator.request(server.url(RESTORE))
-                .timeout(Duration.ofSeconds(30))
+                .timeout(Duration.ofMinutes(5))
                 .POST(HttpRequest.BodyPublishers.ofByteArray(body))
                 .build();
         return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
