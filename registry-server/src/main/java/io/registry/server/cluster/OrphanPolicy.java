@@ -11,6 +11,7 @@ import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
 import io.registry.server.core.client.ClientData;
+import io.registry.server.core.client.EurekaMark;
 import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.client.HeartbeatMonitor;
 import io.registry.server.core.client.InstanceBytes;
@@ -154,13 +155,17 @@ public final class OrphanPolicy implements DistroListener<ServiceKey, ClientData
         return data == null ? null : data.about(service);
     }
 
-    /** Returns the orphans that still publish one of the instances in {@code gone}. */
+    /**
+     * Returns the orphans that still publish one of the instances in {@code gone}. Eureka's have no successor: another
+     * record at their address belongs to a replica, or to another protocol.
+     */
     private Map<ClientId, Publication> orphansOf(ServiceKey service, ClientId successor, Set<Registration> gone) {
         Map<ClientId, Publication> orphans = new LinkedHashMap<>();
         if (!gone.isEmpty()) {
             services.publishers(service).forEach((client, publication) -> {
                 if (!client.equals(successor)
                         && distro.isOrphan(client)
+                        && !EurekaMark.isOn(client, publication)
                         && publication.instances().stream()
                                 .anyMatch(instance -> gone.contains(Registration.of(instance)))) {
                     orphans.put(client, publication);

@@ -211,6 +211,20 @@ class SharedAddressTest {
         assertThat(trio.node(alone).local.services().instanceCount()).isEqualTo(2);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aReplicaThatCancelsAfterItsMemberDiedLeavesTheOthersListed(int dies) {
+        Trio trio = new Trio();
+        int other = 1 + dies % 3;
+        List.of("a", "b", "c").forEach(id -> register(trio, other, id));
+        trio.cutOff.add(trio.node(dies).id);
+        trio.time.advance(Duration.ofSeconds(20));
+
+        await(trio, instances(trio, other).cancel(CALLER, ORDERS, stored("b")));
+
+        assertThat(rows(new EurekaMember(trio, other))).containsExactlyInAnyOrder("a UP", "c UP");
+    }
+
     /** Calls the core, because a route would wait for time that only this thread can move. */
     private static void register(Trio trio, int member, String id) {
         await(trio, instances(trio, member).register(CALLER, ORDERS, stored(id)));

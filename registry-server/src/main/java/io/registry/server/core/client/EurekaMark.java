@@ -2,6 +2,7 @@ package io.registry.server.core.client;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.PreservedMetadata;
+import io.registry.distro.model.ClientId;
 
 /** Tells an instance that was registered over Eureka's protocol from other heartbeat instances, on any member. */
 public final class EurekaMark {
@@ -18,5 +19,10 @@ public final class EurekaMark {
                 && !MirrorIds.isCopy(instance)
                 && instance.metadata().containsKey(KEY)
                 && !instance.metadata().containsKey(PreservedMetadata.INSTANCE_ID_GENERATOR);
+    }
+
+    /** A connection may send any id and metadata, so the instance alone does not tell. */
+    public static boolean isOn(ClientId client, Publication publication) {
+        return isOn(publication.instances().get(0).instance()) && HeartbeatIds.isBeat(client);
     }
 }

@@ -348,9 +348,8 @@ public final class ServiceView {
         return state.publications().plusAll(state.held());
     }
 
-    /** A connection may send any id and metadata, so the mark alone does not tell. */
     private static boolean isEureka(Map.Entry<ClientId, Published> published) {
-        return EurekaMark.isOn(first(published.getValue()).instance()) && HeartbeatIds.isBeat(published.getKey());
+        return EurekaMark.isOn(published.getKey(), published.getValue().publication());
     }
 
     private static InstanceBytes first(Published published) {
