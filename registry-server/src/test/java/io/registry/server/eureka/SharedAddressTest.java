@@ -225,6 +225,48 @@ class SharedAddressTest {
         assertThat(rows(new EurekaMember(trio, other))).containsExactlyInAnyOrder("a UP", "c UP");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void aHeldAddressLeavesWhenItIsDeregistered(String first) {
+        registerTenOthers();
+        eureka.register(replica(first));
+        eureka.register(replica("a"));
+        eureka.register(replica("b"));
+        core.time.advance(Duration.ofSeconds(10));
+        ObjectNode brief = replica("b");
+        brief.putObject("leaseInfo").put("durationInSecs", 82);
+        eureka.register(brief);
+        core.time.advance(Duration.ofSeconds(85));
+        assertThat(listed()).contains("a DOWN", "b UP");
+        assertThat(served()).hasSize(11).contains("b healthy");
+
+        core.operators.instances().deregister(CALLER, ORDERS, CoreFixture.at("web", 80));
+
+        assertThat(listed()).hasSize(10).allMatch(row -> row.matches("other.* UP"));
+    }
+
+    @Test
+    void aHeldReplicaWhoseRecordHasExpiredLeavesWhenItsAddressIsDeregistered() {
+        registerTenOthers();
+        eureka.register(replica("a"));
+        core.time.advance(Duration.ofSeconds(85));
+        ObjectNode brief = replica("b");
+        brief.putObject("leaseInfo").put("renewalIntervalInSecs", 5).put("durationInSecs", 10);
+        eureka.register(brief);
+        core.time.advance(Duration.ofSeconds(25));
+        assertThat(listed()).contains("a DOWN", "b UP");
+
+        core.operators.instances().deregister(CALLER, ORDERS, CoreFixture.at("web", 80));
+
+        assertThat(listed()).hasSize(10).allMatch(row -> row.matches("other.* UP"));
+    }
+
+    private void registerTenOthers() {
+        for (int i = 0; i < 10; i++) {
+            eureka.register(instance("orders", "other" + i, "web-" + i, 80));
+        }
+    }
+
     /** Calls the core, because a route would wait for time that only this thread can move. */
     private static void register(Trio trio, int member, String id) {
         await(trio, instances(trio, member).register(CALLER, ORDERS, stored(id)));

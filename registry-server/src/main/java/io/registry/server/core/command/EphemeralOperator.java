@@ -5,6 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.DistroProtocol;
+import io.registry.distro.model.Cause;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
@@ -79,9 +80,12 @@ public final class EphemeralOperator {
         return true;
     }
 
+    /** A registration that equals what a timeout wrote is still written, so that mass-loss protection learns of it. */
     void publishHeartbeatInstance(ClientId client, ServiceKey service, InstanceBytes instance) {
         Publication old = data(client).about(service);
-        if (instance.equals(old) && !distro.isOrphan(client)) {
+        DistroRecord<ClientData> record = distro.record(client);
+        boolean timedOut = record != null && record.cause() == Cause.HEARTBEAT_MISSED;
+        if (instance.equals(old) && !timedOut && !distro.isOrphan(client)) {
             return;
         }
         checkRoom(service, old, 1);

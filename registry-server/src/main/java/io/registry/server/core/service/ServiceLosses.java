@@ -142,10 +142,13 @@ final class ServiceLosses {
         returned.forEach(this::strip);
     }
 
-    /** Records a deregistration. */
+    /** Records a deregistration. That of an unhealthy heartbeat client releases its address, whoever lost it. */
     void leaves(ClientId client, Publication before) {
         uncount(client, before);
-        drop(client);
+        if (!isLive(client, before)) {
+            Instance instance = before.instances().get(0).instance();
+            forget(instance.ip(), instance.port());
+        }
     }
 
     /**

@@ -187,17 +187,27 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     public void changed(DistroChange<ServiceKey, ClientData> change) {
         ClientData before = data(change.before());
         ClientData after = data(change.after());
-        if (change.keys().isEmpty()) {
+        Collection<ServiceKey> keys = change.keys();
+        if (keys.isEmpty() && followsTimeout(change)) {
+            keys = after.publications().keySet();
+        }
+        if (keys.isEmpty()) {
             updateVersion(change.client(), change.after(), after);
             return;
         }
-        for (ServiceKey key : change.keys()) {
+        for (ServiceKey key : keys) {
             Publication old = before.about(key);
             Publication now = after.about(key);
             if (old != null || now != null) {
                 publication(key, change, old, now);
             }
         }
+    }
+
+    /** A registration after a timeout releases a retained instance, even if it leaves the record's content as it is. */
+    private static boolean followsTimeout(DistroChange<ServiceKey, ClientData> change) {
+        DistroRecord<ClientData> before = change.before();
+        return change.cause() == Cause.PUBLISHED && before != null && before.cause() == Cause.HEARTBEAT_MISSED;
     }
 
     /** Updates the version of unchanged content. The version decides between publishers of the same instance. */

@@ -162,6 +162,34 @@ class HeartbeatLossTest extends Publishers {
     }
 
     @Test
+    void aRegistrationAsUnhealthyEndsTheInstancesHoldOnEveryMember() {
+        Trio trio = registeredOnThree();
+        trio.time.advance(Duration.ofSeconds(92));
+
+        trio.node(2)
+                .core
+                .operators()
+                .instances()
+                .register(CALLER, orders, beating(0, EUREKA).withHealthy(false));
+        trio.time.advance(SECOND);
+
+        assertHealthy(trio, addresses(1, 20), 1, 2, 3);
+    }
+
+    @Test
+    void deregisteringAnUnhealthyInstanceReleasesTheConnectionHeldAtItsAddress() {
+        registerBeating(0, 1, NACOS);
+        advanceTo(16);
+        register(12);
+        lose(0, 12);
+        assertThat(healthy()).hasSize(12);
+
+        core.operators.instances().deregister(CALLER, orders, CoreFixture.at(ip(0), 80));
+
+        assertThat(core.shown(orders)).isEqualTo(addresses(1, 12));
+    }
+
+    @Test
     void anInstanceDeregisteredWhileUnhealthyDoesNotReturnWithALaterHold() {
         registerBeating(0, 12, NACOS);
         advanceTo(5);
