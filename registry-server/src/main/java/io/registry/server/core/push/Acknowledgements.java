@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Acknowledgements {
 
-    /** Receives the outcome of a push. */
+    /** Receives the outcome of a push. It must not keep the push: no budget covers that once it has been read. */
     interface Waiter {
         void completed(Outcome outcome);
     }
@@ -61,6 +61,11 @@ final class Acknowledgements {
             waiting.remove(id);
             found.waiter().completed(success ? Outcome.ACKNOWLEDGED : Outcome.REFUSED);
         }
+    }
+
+    /** Ends the wait for a push that a newer one has replaced, without an outcome. False if it is not awaited. */
+    boolean forget(long id) {
+        return waiting.remove(id) != null;
     }
 
     int size() {

@@ -1,6 +1,7 @@
 package io.registry.server.core.push;
 
 import io.registry.distro.model.ClientId;
+import io.registry.distro.port.Cancellable;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.ConfigKey;
@@ -60,6 +61,10 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         /** Id of the last unacknowledged push, or 0. */
         long outstanding;
 
+        /** The timer that resends it. */
+        @Nullable
+        Cancellable retry;
+
         int attempts;
         boolean due;
 
@@ -112,7 +117,7 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         Listener known = subscribed == null ? null : subscribed.entries.get(named.key());
         if (known != null && known.named.equals(named)) {
             // The response to this request reports any change, so stop resending.
-            known.outstanding = 0;
+            stopAwaiting(known);
             known.view = view;
             return;
         }
@@ -246,6 +251,7 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
 
     private void forget(Listener listener) {
         undecided.remove(listener);
+        stopAwaiting(listener);
         ConfigKey key = listener.named.key();
         Map<ClientId, Listener> ofKey = byKey.get(key);
         if (ofKey != null) {
@@ -306,12 +312,13 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         if (listener.due) {
             return;
         }
+        stopAwaiting(listener);
         long id = pushes.acknowledgements().nextId();
         listener.outstanding = id;
         listener.attempts++;
         pushes.acknowledgements().await(id, listener.client.id, outcome -> {
-            if (outcome == Acknowledgements.Outcome.ACKNOWLEDGED && listener.outstanding == id) {
-                listener.outstanding = 0;
+            if (outcome == Acknowledgements.Outcome.ACKNOWLEDGED) {
+                stopAwaiting(listener);
             }
         });
         try {
@@ -320,11 +327,21 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
             pushes.failed(listener.client.id, listener.named.key(), e);
         }
         if (listener.attempts < ATTEMPTS_MAX) {
-            var unused = loop.after(RETRY_DELAY, () -> {
+            listener.retry = loop.after(RETRY_DELAY, () -> {
                 if (listener.outstanding == id) {
                     send(listener);
                 }
             });
+        }
+    }
+
+    /** All notifications of a listener are alike, so only the last one is awaited. */
+    private void stopAwaiting(Listener listener) {
+        pushes.acknowledgements().forget(listener.outstanding);
+        listener.outstanding = 0;
+        if (listener.retry != null) {
+            listener.retry.cancel();
+            listener.retry = null;
         }
     }
 

@@ -36,4 +36,8 @@ final class Deltas {
         }
         return known.orElse(null);
     }
+
+    void clear() {
+        found.clear();
+    }
 }

@@ -34,6 +34,12 @@ public final class FuzzyWatch<K extends Comparable<K>> implements Consumer<Regis
     /** How many keys one message names: the wire protocol's limit. */
     private static final int BATCH_MAX = 10;
 
+    /**
+     * How many messages of a watch may await their acknowledgement or their retry; an initial sync has up to 50. Further
+     * changes merge into one difference, as for a blocked stream.
+     */
+    private static final int UNACKNOWLEDGED_MAX = 64;
+
     /** Estimated memory per known key, excluding its name. */
     private static final long KEY_BYTES = 128;
 
@@ -63,6 +69,9 @@ public final class FuzzyWatch<K extends Comparable<K>> implements Consumer<Regis
 
         /** The keys that the running initial sync has covered. It continues after them when its stream was blocked. */
         final Set<K> synced = new TreeSet<>();
+
+        /** Messages that await their acknowledgement or their retry. */
+        int unacknowledged;
 
         boolean cancelled;
         boolean behind;
@@ -199,14 +208,16 @@ public final class FuzzyWatch<K extends Comparable<K>> implements Consumer<Regis
 
     /** Sends deferred changes after the client's stream has become writable. */
     public void ready(ClientId client) {
-        for (Watch watch : List.copyOf(byClient.getOrDefault(client, Map.of()).values())) {
-            if (watch.behind) {
-                watch.behind = false;
-                if (watch.initial == null) {
-                    catchUp(watch);
-                } else {
-                    begin(watch);
-                }
+        List.copyOf(byClient.getOrDefault(client, Map.of()).values()).forEach(this::sendDeferred);
+    }
+
+    private void sendDeferred(Watch watch) {
+        if (watch.behind) {
+            watch.behind = false;
+            if (watch.initial == null) {
+                catchUp(watch);
+            } else {
+                begin(watch);
             }
         }
     }
@@ -308,7 +319,7 @@ public final class FuzzyWatch<K extends Comparable<K>> implements Consumer<Regis
         if (watch.cancelled || pusher == null) {
             return false;
         }
-        if (!pushes.canPush(pusher)) {
+        if (watch.unacknowledged >= UNACKNOWLEDGED_MAX || !pushes.canPush(pusher)) {
             watch.behind = true;
             return false;
         }
@@ -325,14 +336,24 @@ public final class FuzzyWatch<K extends Comparable<K>> implements Consumer<Regis
             return false;
         }
         message.keys().forEach(key -> setKnown(watch, key, message.present()));
+        watch.unacknowledged++;
         acknowledgements.await(id, watch.client, outcome -> {
             if (outcome == Acknowledgements.Outcome.ACKNOWLEDGED) {
-                message.acknowledged().run();
+                release(watch, message.acknowledged());
             } else {
-                loop.after(config.retryDelay(), () -> retry(watch, message));
+                loop.after(config.retryDelay(), () -> release(watch, () -> retry(watch, message)));
             }
         });
         return true;
+    }
+
+    /** Frees a message's place. Deferred changes follow once half are free, so that they leave in few messages. */
+    private void release(Watch watch, Runnable then) {
+        watch.unacknowledged--;
+        then.run();
+        if (watch.unacknowledged == UNACKNOWLEDGED_MAX / 2) {
+            sendDeferred(watch);
+        }
     }
 
     /** Resends the part of a message that later messages have not superseded. */

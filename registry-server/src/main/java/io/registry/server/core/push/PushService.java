@@ -50,10 +50,19 @@ public final class PushService implements Consumer<RegistryEvent> {
     /** Delay before an empty list is pushed to a new subscriber. Providers re-register within 3 s of reconnecting. */
     private static final Duration EMPTY_AFTER = Duration.ofSeconds(6);
 
+    /**
+     * The awaited pushes of one slot. Beyond this, a push takes the place of the one before it. The oldest stay, so that
+     * a slow subscriber's acknowledgements still count.
+     */
+    private static final int UNACKNOWLEDGED_MAX = 4;
+
     /** One cause can fail thousands of pushes, so the log line is rate-limited. */
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(PushService.class);
+
+    /** What is kept of a push until its outcome. {@code change} tells a delta from a full list. */
+    private record Awaited(long id, boolean change, PastView view, long dirtySinceNanos) {}
 
     private final RegistryLoop loop;
     private final ServiceManager services;
@@ -412,9 +421,10 @@ public final class PushService implements Consumer<RegistryEvent> {
             }
             return;
         }
+        long revision = view.revision();
         loop.after(EMPTY_AFTER, () -> {
-            if (slot.sentRevision == view.revision()) {
-                slot.sentRevision = view.revision() - 1;
+            if (slot.sentRevision == revision) {
+                slot.sentRevision = revision - 1;
                 queue.behind(slot);
             }
         });
@@ -504,8 +514,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         }
         long id = acknowledgements.nextId();
         long dirtySince = slot.dirtySinceNanos == 0 ? nanos.getAsLong() : slot.dirtySinceNanos;
-        Push push = push(slot, id, answer, delta);
-        slot.subscriber.pusher.send(push);
+        slot.subscriber.pusher.send(push(slot, id, answer, delta));
         slot.dirtySinceNanos = 0;
         PastView sent = view.past();
         slot.sent(sent, answer);
@@ -515,9 +524,17 @@ public final class PushService implements Consumer<RegistryEvent> {
             waits.acknowledged(slot);
             return length;
         }
-        slot.outstanding = id;
-        acknowledgements.await(id, slot.subscriber.client, outcome -> over(slot, push, sent, dirtySince, outcome));
+        await(slot, new Awaited(id, delta != null, sent, dirtySince));
         return length;
+    }
+
+    private void await(PushSlot slot, Awaited push) {
+        boolean replaces = slot.unacknowledged >= UNACKNOWLEDGED_MAX && acknowledgements.forget(slot.outstanding);
+        if (!replaces) {
+            slot.unacknowledged++;
+        }
+        slot.outstanding = push.id();
+        acknowledgements.await(push.id(), slot.subscriber.client, outcome -> over(slot, push, outcome));
     }
 
     /** Returns the delta since the last push, or null if the full list must be sent. */
@@ -536,9 +553,11 @@ public final class PushService implements Consumer<RegistryEvent> {
         return new Push.Change(id, delta, put);
     }
 
-    private void over(PushSlot slot, Push push, PastView sent, long dirtySince, Acknowledgements.Outcome outcome) {
+    private void over(PushSlot slot, Awaited push, Acknowledgements.Outcome outcome) {
+        slot.unacknowledged--;
+        PastView sent = push.view();
         boolean acknowledged = outcome == Acknowledgements.Outcome.ACKNOWLEDGED;
-        observer.over(nanos.getAsLong() - dirtySince, acknowledged);
+        observer.over(nanos.getAsLong() - push.dirtySinceNanos(), acknowledged);
         // If nothing is outstanding, a newer push has completed, and this older failure no longer matters.
         if (acknowledged || (slot.outstanding != 0 && !slot.dropped)) {
             failedPushes.over(slot, acknowledged);
@@ -547,7 +566,7 @@ public final class PushService implements Consumer<RegistryEvent> {
             slot.acknowledged(sent);
             waits.acknowledged(slot);
         }
-        boolean change = push instanceof Push.Change;
+        boolean change = push.change();
         // A rejected delta invalidates all later deltas. Send one full list to recover.
         boolean misfit = change && outcome == Acknowledgements.Outcome.REFUSED && push.id() > slot.fullPushId;
         if (slot.outstanding != push.id() && !misfit) {
@@ -576,10 +595,13 @@ public final class PushService implements Consumer<RegistryEvent> {
 
     private void drop(PushSlot slot) {
         slot.dropped = true;
+        // Timers and awaited pushes keep the slot for a while.
+        slot.lastSent = null;
         if (slot.topic.slots.remove(slot)) {
             slots = slots() - 1;
             if (slot.topic.slots.isEmpty()) {
                 topics.remove(slot.topic.service);
+                slot.topic.deltas.clear();
             }
         }
         slot.subscriber.blocked.remove(slot);

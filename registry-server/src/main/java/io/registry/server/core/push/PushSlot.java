@@ -33,6 +33,9 @@ final class PushSlot {
     /** Id of the last push until it completes; otherwise 0. */
     long outstanding;
 
+    /** How many pushes wait for their acknowledgement. */
+    int unacknowledged;
+
     /** Id of the last push with a full list. */
     long fullPushId;
 

@@ -92,6 +92,33 @@ class ConfigListenersTest {
     }
 
     @Test
+    void onlyTheLastNotificationIsAwaitedAndResent() {
+        CoreFixture.Receiver client = listen(core.connect("1"), "");
+
+        for (int i = 0; i < 100; i++) {
+            publish(KEY, "text " + i);
+        }
+
+        assertThat(core.pushes.outstanding()).isOne();
+        core.time.advance(Duration.ofMinutes(1));
+        assertThat(client.pushes).as("with two retries").hasSize(102);
+        assertThat(core.pushes.outstanding()).isZero();
+    }
+
+    @Test
+    void acknowledgedNotificationIsNotResent() {
+        CoreFixture.Receiver client = listen(core.connect("1"), "");
+        publish(KEY, "text");
+
+        core.operators
+                .connections()
+                .acknowledged(client.client, client.pushes.get(0).id(), true);
+        core.time.advance(Duration.ofMinutes(1));
+
+        assertThat(client.pushes).hasSize(1);
+    }
+
+    @Test
     void tenThousandListenersLeaveRoomForOtherTurns() {
         List<CoreFixture.Receiver> all = IntStream.range(0, 10_000)
                 .mapToObj(i -> listen(core.connect("c" + i), ""))

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.core.CoreFixture;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -177,6 +179,57 @@ class FuzzyWatchTest {
                         Push.FuzzySync.class,
                         sync -> assertThat(sync.services())
                                 .containsExactly("public@@DEFAULT_GROUP@@orders", "public@@DEFAULT_GROUP@@stock"));
+    }
+
+    @Test
+    void unacknowledgedMessagesAreBoundedAndTheRestFollowsAsADifference() {
+        watch(false, List.of());
+        core.time.advance(Duration.ofMillis(100));
+
+        for (int i = 0; i < 500; i++) {
+            publish("brief" + i % 50);
+            core.operators.connections().deregister(CoreFixture.CALLER, publisher.client, service("brief" + i % 50));
+        }
+        publish("stays");
+        assertThat(watcher.pushes).hasSize(64);
+        core.time.advance(Duration.ofSeconds(62));
+        assertThat(core.pushes.outstanding()).isBetween(1, 64);
+
+        for (int read = 0; read < watcher.pushes.size(); read++) {
+            acknowledge(read);
+        }
+        assertThat(known()).containsExactly("public@@DEFAULT_GROUP@@stays");
+        assertThat(core.pushes.outstanding()).isZero();
+    }
+
+    @Test
+    void aBurstOfServicesArrivesWholeOnceAcknowledged() {
+        watch(true, List.of());
+        core.time.advance(Duration.ofMillis(100));
+
+        for (int i = 0; i < 90; i++) {
+            publish("s" + i);
+        }
+        for (int read = 0; read < watcher.pushes.size(); read++) {
+            acknowledge(read);
+        }
+
+        assertThat(known()).hasSize(90);
+    }
+
+    /** Returns the services that the watcher knows from its pushes. */
+    private Set<String> known() {
+        Set<String> known = new HashSet<>();
+        for (Push push : watcher.pushes) {
+            if (push instanceof Push.FuzzySync sync) {
+                known.addAll(sync.services());
+            } else if (push instanceof Push.FuzzyChange change && change.added()) {
+                known.add(change.service());
+            } else {
+                known.remove(((Push.FuzzyChange) push).service());
+            }
+        }
+        return known;
     }
 
     @Test

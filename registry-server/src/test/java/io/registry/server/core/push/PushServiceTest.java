@@ -8,6 +8,9 @@ import io.registry.api.model.ServiceKey;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.persistent.Switches;
 import io.registry.server.core.service.Selection;
+import io.registry.server.core.service.ServicePayload;
+import io.registry.server.testkit.Await;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -195,6 +198,46 @@ class PushServiceTest {
         core.time.advance(Duration.ofMinutes(1));
 
         assertThat(subscriber.pushes).hasSize(2);
+    }
+
+    @Test
+    void anUnacknowledgedPushDoesNotKeepItsList() {
+        subscribe();
+        core.time.advance(Duration.ofSeconds(1));
+        publish(1);
+        WeakReference<ServicePayload> list = new WeakReference<>(
+                ((Push.Service) subscriber.pushes.remove(0)).answer().payload());
+
+        publish(2);
+        core.time.advance(Duration.ofMillis(100));
+
+        assertThat(core.pushes.outstanding()).isEqualTo(2);
+        Await.until("the first list is collected", Duration.ofSeconds(10), () -> {
+            System.gc();
+            return list.get() == null;
+        });
+    }
+
+    @Test
+    void onlyTheOldestPushesAndTheNewestAreAwaited() {
+        subscribe();
+        core.time.advance(Duration.ofSeconds(1));
+
+        for (int port = 1; port <= 50; port++) {
+            publish(port);
+            core.time.advance(Duration.ofMillis(50));
+        }
+
+        assertThat(subscriber.pushes).hasSize(50);
+        assertThat(core.pushes.outstanding()).isEqualTo(4);
+        core.operators
+                .connections()
+                .acknowledged(subscriber.client, subscriber.pushes.get(0).id(), true);
+        assertThat(core.pushes.outstanding()).isEqualTo(3);
+        core.time.advance(Duration.ofSeconds(5));
+        assertThat(subscriber.pushes).as("with the newest again").hasSize(51);
+        acknowledge(true);
+        assertThat(core.pushes.outstanding()).isZero();
     }
 
     @Test
