@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
  * <p>Each subscriber, service and filter has one slot, which is either current or behind; states are never queued. The
  * {@link PushQueue} decides when the slots of a service are served. A blocked
  * subscriber gets the latest state when its stream becomes writable. A push is delayed briefly after a response to the
- * same subscriber, because the two use different streams and the client keeps whichever arrives last. A push that fails
+ * same subscriber, because the two use different streams and the client keeps whichever arrives last. Responses during
+ * that delay do not prolong it; if one of them may be older than the push, the push is repeated. A push that fails
  * locally is retried and does not affect other subscribers. A list above a subscriber's {@link MessageLimit} is withheld,
  * and so are deltas to it, which would hide its size until the subscriber reconnects.
  *
@@ -443,9 +444,15 @@ public final class PushService implements Consumer<RegistryEvent> {
     private long tryPush(PushSlot slot) {
         if (slot.dropped || !isBehind(slot)) {
             slot.dirtySinceNanos = 0;
+            slot.hold = null;
             return NOT_SENT;
         }
-        if (slot.dueMillis() > clock.monotonicMillis()) {
+        long now = clock.monotonicMillis();
+        long settleUntil = slot.settleUntilMillis;
+        if (slot.hold == null && settleUntil > now) {
+            slot.hold = new PushSlot.Hold(settleUntil, services.revision(slot.topic.service));
+        }
+        if (slot.dueMillis() > now) {
             postpone(slot);
             return NOT_SENT;
         }
@@ -518,6 +525,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         slot.dirtySinceNanos = 0;
         PastView sent = view.past();
         slot.sent(sent, answer);
+        endHold(slot);
         observer.sent(nanos.getAsLong() - dirtySince, answer.payload().count() == 0);
         if (!slot.subscriber.pusher.acknowledges()) {
             slot.acknowledged(sent);
@@ -526,6 +534,17 @@ public final class PushService implements Consumer<RegistryEvent> {
         }
         await(slot, new Awaited(id, delta != null, sent, dirtySince));
         return length;
+    }
+
+    /** Repeats the push that has just left if a response from the time of its hold may be older, and still under way. */
+    private void endHold(PushSlot slot) {
+        PushSlot.Hold hold = slot.hold;
+        slot.hold = null;
+        if (hold != null && hold.revision() != slot.sentRevision && slot.settleUntilMillis > clock.monotonicMillis()) {
+            slot.hold = new PushSlot.Hold(slot.settleUntilMillis, slot.sentRevision);
+            slot.sentRevision = hold.revision();
+            whenDue(slot, queue::behind);
+        }
     }
 
     private void await(PushSlot slot, Awaited push) {

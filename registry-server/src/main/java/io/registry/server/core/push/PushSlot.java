@@ -14,6 +14,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class PushSlot {
 
+    /**
+     * A push's wait for the responses that preceded it. Later responses do not prolong it.
+     *
+     * @param revision the service's revision at the start; no later response is older
+     */
+    record Hold(long untilMillis, long revision) {}
+
     final Subscriber subscriber;
     final Topic topic;
     final Selection selection;
@@ -46,8 +53,12 @@ final class PushSlot {
     @Nullable
     InstanceSnapshot lastSent;
 
-    /** No push before this time of the monotonic clock. */
+    /** When all responses so far should have arrived, on the monotonic clock. */
     volatile long settleUntilMillis;
+
+    /** Set from the time that responses delay a push until it is sent. */
+    @Nullable
+    Hold hold;
 
     /** Whether another attempt to push is scheduled. */
     boolean postponed;
@@ -126,6 +137,6 @@ final class PushSlot {
     }
 
     long dueMillis() {
-        return Math.max(settleUntilMillis, retryAtMillis);
+        return Math.max(hold == null ? settleUntilMillis : hold.untilMillis(), retryAtMillis);
     }
 }

@@ -12,6 +12,7 @@ import io.registry.server.core.service.ServicePayload;
 import io.registry.server.testkit.Await;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("FutureReturnValueIgnored") // on manual time every stage is complete when the call returns
@@ -79,6 +80,72 @@ class PushServiceTest {
         core.time.advance(Duration.ofMillis(50));
 
         assertThat(subscriber.pushes).hasSize(1);
+    }
+
+    @Test
+    void steadyQueriesDelayAPushOnlyOnce() {
+        subscribe();
+        core.time.advance(Duration.ofSeconds(1));
+        queryFor(10);
+
+        publish(1);
+        queryFor(30);
+        assertThat(subscriber.pushes).as("while an older response is under way").isEmpty();
+        queryFor(10);
+        assertThat(subscriber.pushes).hasSize(1);
+        queryFor(1_000);
+
+        assertThat(subscriber.pushes).hasSize(1);
+    }
+
+    @Test
+    void steadyPollsDelayAPushOnlyOnce() {
+        subscribe();
+        core.time.advance(Duration.ofSeconds(1));
+        subscribe();
+
+        publish(1);
+        for (int i = 0; i < 5; i++) {
+            subscribe();
+            core.time.advance(Duration.ofMillis(10));
+        }
+
+        assertThat(subscriber.lastHosts()).contains("\"port\":1,");
+    }
+
+    /** Queries and changes never pause for the settle time, and then both end. */
+    @Test
+    void theLastPushFollowsEveryOlderResponseByTheSettleTime() {
+        subscribe();
+        core.time.advance(Duration.ofSeconds(1));
+        Random random = new Random(1);
+        for (int round = 0, port = 0; round < 50; round++) {
+            subscriber.pushes.clear();
+            for (int change = 0; change < 10; change++) {
+                queryFor(10 + 10 * random.nextInt(4));
+                query();
+                publish(++port);
+            }
+            assertThat(subscriber.pushes).as("pushes in round %d", round).isNotEmpty();
+            queryFor(40);
+            subscriber.pushes.clear();
+
+            queryFor(200);
+
+            assertThat(subscriber.lastHosts()).contains("\"port\":" + port + ",");
+            acknowledge(true);
+        }
+    }
+
+    private void query() {
+        core.operators.connections().query(subscriber.client, orders, Selection.ALL);
+    }
+
+    private void queryFor(int millis) {
+        for (int passed = 0; passed < millis; passed += 10) {
+            query();
+            core.time.advance(Duration.ofMillis(10));
+        }
     }
 
     @Test
