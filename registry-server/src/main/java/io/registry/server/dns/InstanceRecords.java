@@ -8,13 +8,14 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Record;
 
 /**
  * The records of a list of instances. Their order depends only on addresses and ports, so it is the same on every
  * member: HAProxy, which reads truncated answers, would otherwise keep dropping servers.
  *
- * @param hosts a CNAME for each instance that has a host name; empty if any has an IP address
+ * @param hosts a CNAME for each instance that has only a host name; empty if any has an IP address
  * @param targets the addresses of the SRV records' targets
  */
 record InstanceRecords(
@@ -22,6 +23,9 @@ record InstanceRecords(
 
     /** HAProxy divides SRV weights by 256, so this gives it ten steps. */
     private static final int WEIGHT_MAX = 2_560;
+
+    /** The metadata key under which a Eureka instance keeps the address that it has registered beside its host name. */
+    private static final String EUREKA_IP = "eureka.ipAddr";
 
     /** See {@link RecordFactory#target}. */
     private record Endpoint(String target, int port, double weight) {
@@ -33,7 +37,7 @@ record InstanceRecords(
     static InstanceRecords of(List<Instance> instances, RecordFactory records) {
         List<Endpoint> all = new ArrayList<>(instances.size());
         for (Instance instance : instances) {
-            String target = RecordFactory.target(instance.ip());
+            String target = target(instance);
             if (target != null) {
                 all.add(new Endpoint(target, instance.port(), instance.weight()));
             }
@@ -48,6 +52,17 @@ record InstanceRecords(
                 weighted(addresses.isEmpty() ? targets : List.of(), records::cname),
                 srv(endpoints, records),
                 new LazyRecords<>(addresses, address -> records.address(address.target())));
+    }
+
+    /** Prefers a known address to a host name, which forwarders and load balancers would not resolve. */
+    private static @Nullable String target(Instance instance) {
+        String registered = RecordFactory.target(instance.ip());
+        String ip = instance.metadata().get(EUREKA_IP);
+        if (ip == null || (registered != null && !RecordFactory.isHost(registered))) {
+            return registered;
+        }
+        String known = RecordFactory.target(ip);
+        return known == null || RecordFactory.isHost(known) || RecordFactory.isWildcard(known) ? registered : known;
     }
 
     /** A record may occur only once in a set, so neighbors that give the same one add their weights. */

@@ -77,6 +77,10 @@ final class RecordFactory {
         return target.endsWith(".");
     }
 
+    static boolean isWildcard(String hex) {
+        return hex.chars().allMatch(digit -> digit == '0');
+    }
+
     static boolean isIpv4(String hex) {
         return hex.length() == 8;
     }

@@ -12,8 +12,11 @@ import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * DNS over TCP (RFC 7766): any number of queries per connection, each after two bytes of length. A connection is not
- * read while a reply waits for it.
+ * read while a reply waits for it. If all connections are taken, the host that has the most gives up its longest idle one.
  *
  * <p><b>Threading</b>: {@link #serve} needs a thread of its own, which owns all connections; {@link #close} ends it
  * from any other.
@@ -33,7 +36,7 @@ import org.slf4j.LoggerFactory;
 final class TcpPort implements AutoCloseable {
 
     /**
-     * Beyond each of these, the connection is closed.
+     * Beyond each of these, a connection is closed.
      *
      * @param unsentBytes the replies that wait for all connections together
      * @param idle the time without a complete query
@@ -62,6 +65,8 @@ final class TcpPort implements AutoCloseable {
 
     /** The one that has been idle longest comes first. */
     private final Set<Connection> connections = new LinkedHashSet<>();
+
+    private final Map<InetAddress, Integer> countByHost = new HashMap<>();
 
     private int unsentBytes;
     private long acceptAgainNanos;
@@ -132,13 +137,15 @@ final class TcpPort implements AutoCloseable {
         if (channel == null) {
             return;
         }
-        int share = responder.mayAsk(channel.socket().getInetAddress()) ? 1 : REFUSED_SHARE;
-        if (connections.size() >= limits.connections() / share) {
-            rejected.increment();
-            channel.close();
+        Connection connection = new Connection(channel);
+        if (!responder.mayAsk(connection.from) && connections.size() >= limits.connections() / REFUSED_SHARE) {
+            connection.reject();
             return;
         }
-        Connection connection = new Connection(channel);
+        if (connections.size() >= limits.connections()) {
+            makeRoom();
+        }
+        countByHost.merge(connection.from, 1, Integer::sum);
         connection.touch();
         try {
             channel.setOption(StandardSocketOptions.TCP_NODELAY, true)
@@ -149,6 +156,14 @@ final class TcpPort implements AutoCloseable {
             LOG.debug("DNS over TCP", e);
             connection.close();
         }
+    }
+
+    private void makeRoom() {
+        Integer most = Collections.max(countByHost.values());
+        connections.stream()
+                .filter(connection -> most.equals(countByHost.get(connection.from)))
+                .findFirst()
+                .ifPresent(Connection::reject);
     }
 
     private void closeIdle() {
@@ -244,7 +259,9 @@ final class TcpPort implements AutoCloseable {
 
         void close() {
             keep(null);
-            connections.remove(this);
+            if (connections.remove(this)) {
+                countByHost.computeIfPresent(from, (host, open) -> open == 1 ? null : open - 1);
+            }
             count.set(connections.size());
             try {
                 channel.close();

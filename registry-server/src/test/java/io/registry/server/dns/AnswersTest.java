@@ -158,6 +158,35 @@ class AnswersTest {
         assertThat(dns.answers("orders", Type.SRV)).hasSize(2).contains("0 1 80 db2.example.");
     }
 
+    @Test
+    void aHostNameGivesWayToTheAddressThatEurekaKeepsBesideIt() {
+        dns.publish(
+                ORDERS, named("3f2a9c1b7d10", "10.0.0.1"), named("web.example", "fd00::2"), named("a..b", "10.0.0.3"));
+
+        assertThat(dns.addresses("orders")).containsExactlyInAnyOrder("10.0.0.1", "10.0.0.3");
+        assertThat(dns.answers("orders", Type.AAAA)).containsExactly("fd00:0:0:0:0:0:0:2");
+        assertThat(dns.answers("orders", Type.SRV)).hasSize(3).contains("0 1 80 0a000001.addr" + DOMAIN);
+        assertThat(DnsFixture.data(dns.ask("orders", Type.SRV), Section.ADDITIONAL))
+                .containsExactly("10.0.0.1", "10.0.0.3", "fd00:0:0:0:0:0:0:2");
+    }
+
+    @Test
+    void eurekasAddressIsIgnoredIfItIsNoneOrTheInstanceHasItsOwn() {
+        for (String useless : List.of("", "other.example", "10.0.0.256", "0.0.0.0", "::", "fe80::1%eth0")) {
+            dns.publish(ORDERS, named("web.example", useless));
+            assertThat(dns.addresses("orders")).as(useless).containsExactly("web.example.");
+        }
+
+        dns.publish(ORDERS, named("10.0.0.1", "10.0.0.2"));
+        assertThat(dns.addresses("orders")).containsExactly("10.0.0.1");
+    }
+
+    private static Instance named(String host, String ipAddr) {
+        return Instance.builder(host, 80)
+                .metadata(Map.of("eureka.ipAddr", ipAddr))
+                .build();
+    }
+
     /** A registered address, the SRV target that it becomes, and the type and data of its address record. */
     private record Host(String ip, String target, int type, String data) {
         static Host random(Random random) {

@@ -59,7 +59,7 @@ final class DnsFixture {
                 "registry.internal",
                 Duration.ofSeconds(5),
                 namespaces,
-                IpNetworks.of(List.of("127.0.0.1")));
+                IpNetworks.of(List.of("127.0.0.1", "127.0.0.3")));
         server = new DnsServer(config, "127.0.0.1", core.discovery, this::wallMillis, nanos::get);
         server.bind(new Meters(meters));
         core.witness = server::onEvent;

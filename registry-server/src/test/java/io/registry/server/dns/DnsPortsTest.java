@@ -38,6 +38,8 @@ class DnsPortsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration IDLE = TcpPort.Limits.DEFAULTS.idle();
 
+    private static final InetAddress SECOND_HOST = new InetSocketAddress("127.0.0.3", 0).getAddress();
+
     private final int port = Ports.free();
     private final DnsFixture dns = new DnsFixture(null, port);
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -137,18 +139,48 @@ class DnsPortsTest {
     }
 
     @Test
-    void connectionsAndQueriesBeyondTheirLimitsAreClosed() throws IOException {
-        open(new TcpPort.Limits(1, 0, IDLE));
-        Socket first = connect();
-        ask(first);
+    void theHostWithTheMostConnectionsGivesUpItsLongestIdleOne() throws IOException {
+        open(new TcpPort.Limits(4, 0, IDLE));
+        Socket balancer = ask(connect(SECOND_HOST));
+        Socket active = ask(connect());
+        Socket idle = ask(connect());
+        Socket younger = ask(connect());
+        ask(active);
 
-        assertThat(connect().getInputStream().read()).isEqualTo(-1);
+        ask(connect(SECOND_HOST));
+
+        assertThat(idle.getInputStream().read()).isEqualTo(-1);
+        for (Socket kept : List.of(balancer, active, younger)) {
+            ask(kept);
+        }
+        assertThat(connections()).isEqualTo(4);
+        assertThat(rejected()).isOne();
+    }
+
+    @Test
+    void aFloodOfConnectionsDoesNotCloseThatOfAnotherHost() throws IOException {
+        open(new TcpPort.Limits(10, 0, IDLE));
+        Socket balancer = ask(connect(SECOND_HOST));
+
+        for (int i = 0; i < 50; i++) {
+            ask(connect());
+        }
+
+        ask(balancer);
+        assertThat(connections()).isEqualTo(10);
+    }
+
+    @Test
+    void aQueryBeyondItsLimitClosesTheConnection() throws IOException {
+        open(TcpPort.Limits.DEFAULTS);
+        Socket first = ask(connect());
+
         first.getOutputStream()
                 .write(ByteBuffer.allocate(2).putChar((char) 1_233).array());
         assertThat(first.getInputStream().read()).isEqualTo(-1);
 
         ask(connect());
-        assertThat(rejected()).isEqualTo(2);
+        assertThat(rejected()).isOne();
     }
 
     @Test
@@ -211,9 +243,10 @@ class DnsPortsTest {
         return socket;
     }
 
-    private static void ask(Socket socket) throws IOException {
+    private static Socket ask(Socket socket) throws IOException {
         socket.getOutputStream().write(frames("orders", Type.A, 1));
         assertThat(DnsFixture.data(read(socket), Section.ANSWER)).containsExactly("10.0.0.1");
+        return socket;
     }
 
     /** Returns queries with the ids from 0. */

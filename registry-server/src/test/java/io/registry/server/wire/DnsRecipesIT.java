@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.Program;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URLConnection;
+import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -96,12 +98,24 @@ class DnsRecipesIT {
 
     @Test
     void haproxyFollowsAScaleOutAndADrain() throws IOException {
-        String config = "defaults\n mode http\n timeout connect 5s\n timeout client 30s\n timeout server 30s\n"
-                + recipe("HAProxy").replace("orders.registry", "haproxy.registry");
-
-        run(Program.assume("haproxy"), config, "-db", "-f");
+        runHaproxy("haproxy");
 
         assertFollows("haproxy", "127.0.3.");
+    }
+
+    @Test
+    void haproxyCallsAEurekaInstanceThatHasAHostName() throws IOException {
+        runHaproxy("cart");
+
+        registerOverEureka("cart", "127.0.5.1", backend("127.0.5.1"));
+
+        awaitCalled("127.0.5.1");
+    }
+
+    private void runHaproxy(String service) throws IOException {
+        String config = "defaults\n mode http\n timeout connect 5s\n timeout client 30s\n timeout server 30s\n"
+                + recipe("HAProxy").replace("orders.registry", service + ".registry");
+        run(Program.assume("haproxy"), config, "-db", "-f");
     }
 
     @Test
@@ -188,6 +202,13 @@ class DnsRecipesIT {
                                     .count()
                             == MANY);
         }
+        registerOverEureka("named", "127.0.5.2", 80);
+        Await.until(
+                "the address of an instance with a host name",
+                PATIENCE,
+                () -> dig.output("-r", "@127.0.0.1", "-p", "" + port, "+short", "named.registry.internal")
+                        .strip()
+                        .equals("127.0.5.2"));
         assertThat(dig.output("-r", "@127.0.0.1", "-p", "" + port, "unknown.registry.internal"))
                 .contains("status: NXDOMAIN");
     }
@@ -214,6 +235,12 @@ class DnsRecipesIT {
 
     /** Starts and registers an instance that answers with its address, which this returns. */
     private String serve(String service, String ip, int weight) throws IOException {
+        register("public", service, ip, backend(ip), weight);
+        return ip;
+    }
+
+    /** Returns the port. */
+    private int backend(String ip) throws IOException {
         HttpServer backend = HttpServer.create(new InetSocketAddress(ip, 0), 0);
         backend.createContext("/", exchange -> {
             exchange.getResponseHeaders().add("Backend", ip);
@@ -222,8 +249,19 @@ class DnsRecipesIT {
         });
         backend.start();
         backends.add(backend);
-        register("public", service, ip, backend.getAddress().getPort(), weight);
-        return ip;
+        return backend.getAddress().getPort();
+    }
+
+    /** As Spring does in a container: with a host name that nobody else resolves. */
+    private static void registerOverEureka(String service, String ip, int port) {
+        String json = """
+                {"instance": {"app": "%s", "vipAddress": "%1$s", "hostName": "3f2a9c1b7d10", "ipAddr": "%s",
+                 "port": {"$": %d, "@enabled": "true"}, "dataCenterInfo": {"name": "MyOwn"}}}
+                """.formatted(service, ip, port);
+        HttpRequest.Builder request = Administrator.request(server.url("/eureka/apps/" + service))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(json));
+        assertThat(http.anonymous(request).statusCode()).isEqualTo(204);
     }
 
     private static void register(String namespace, String service, String ip, int port, int weight) {
