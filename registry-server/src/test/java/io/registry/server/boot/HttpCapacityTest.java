@@ -12,12 +12,15 @@ import io.registry.server.testkit.Await;
 import io.registry.server.testkit.RawConnections;
 import io.registry.server.testkit.TestCertificates;
 import io.registry.server.testkit.TestServer;
+import java.io.IOException;
 import java.net.Socket;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -29,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever clients do on the HTTP port, probes and diagnosis are answered, and they tell what is short. */
@@ -172,6 +176,36 @@ class HttpCapacityTest {
 
         assertThat(writes).allSatisfy(write -> assertThat(head(write)).startsWith("HTTP/1.1 200"));
         awaitShortage("http-threads");
+    }
+
+    /** Each asks for more than its socket holds, and one of the four threads may wait for a reader. */
+    @ParameterizedTest
+    @CsvSource({"/console/console.css, 400", "/actuator/prometheus, 150"})
+    void callersThatReadNothingLeaveThreadsToOthers(String path, int requests) throws IOException {
+        String cutOff = "registry_limit_reached_total{resource=\"http-buffers\"}";
+        double before = metric(server, cutOff);
+        String pipelined = get(path).repeat(requests - 1) + get(path).replace("Host:", "Connection: close\r\nHost:");
+        clients.open(pipelined);
+        awaitBlockedWrite();
+
+        Socket last = clients.open(pipelined);
+
+        Await.until("the first is cut off", SOON, () -> metric(server, cutOff) == before + 1);
+        assertThat(send(server, "GET", "/v1/ns/operator/metrics").statusCode()).isEqualTo(200);
+        last.setSoTimeout((int) SOON.toMillis());
+        String late = new String(last.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+        assertThat(late.split("HTTP/1.1 200", -1).length - 1)
+                .as("responses to the last one")
+                .isEqualTo(requests);
+        assertThat(server.log()).doesNotContain(" ERROR ");
+    }
+
+    private static void awaitBlockedWrite() {
+        Await.until(
+                "a thread waits for its reader",
+                SOON,
+                () -> Thread.getAllStackTraces().values().stream()
+                        .anyMatch(stack -> Arrays.toString(stack).matches(".*Object\\.wait.*PortSocket\\.doWrite.*")));
     }
 
     @Test

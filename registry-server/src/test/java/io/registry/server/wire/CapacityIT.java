@@ -40,7 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
 class CapacityIT {
 
     private static final int HEAP_MEGABYTES = 300;
-    private static final int THREADS = 16;
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final List<String> PROBES = List.of("/actuator/health/liveness", "/actuator/health/readiness");
     private static final List<TestServer> MEMBERS = new ArrayList<>();
@@ -72,7 +71,8 @@ class CapacityIT {
                     "--registry.cluster.members=" + addresses,
                     "--registry.cluster.secret=a secret of the tests",
                     "--registry.distro.transport=http",
-                    "--server.tomcat.threads.max=" + THREADS,
+                    // A caller that reads nothing can hold one thread, but not all of several.
+                    "--server.tomcat.threads.max=1",
                     // No timeout may free a resource before the restart is over.
                     "--server.tomcat.connection-timeout=5m",
                     "--registry.connection.setup-timeout=1m"));
@@ -157,14 +157,14 @@ class CapacityIT {
     @Order(4)
     void threads() throws IOException {
         new Http(exhausted).send("POST", "/v1/cs/configs", "dataId", "d", "group", "g", "content", "x".repeat(12_000));
-        clients.open(THREADS + 4, get("/v1/cs/configs?dataId=d&group=g").repeat(800));
+        clients.open(4, get("/v1/cs/configs?dataId=d&group=g").repeat(800));
 
         survives("http-threads", () -> {});
 
         Socket client = clients.open(get("/v1/ns/operator/metrics"));
         PROBES.forEach(this::assertAnswers);
         assertThat(client.getInputStream().available())
-                .as("all threads are still held")
+                .as("the thread is still held")
                 .isZero();
     }
 

@@ -37,9 +37,10 @@ import org.slf4j.LoggerFactory;
  * The entry point of the HTTP API. Checks path, readiness, route, access, body type and parameter formats in that
  * order, and runs the handler. All that differs between protocols comes from the {@link Mount} of the path.
  *
- * <p>Slow callers hold no thread: late bodies are read, and long responses written, asynchronously.
+ * <p>Late bodies are read, and long responses written, without a thread. Callers that leave short responses unread hold
+ * only the few threads that {@link BlockedWrites} allows.
  *
- * <p><b>Threading</b>: stateless.
+ * <p><b>Threading</b>: thread-safe.
  */
 public final class ApiServlet extends HttpServlet {
 
@@ -53,6 +54,8 @@ public final class ApiServlet extends HttpServlet {
     private final transient CallListener listener;
     private final transient BodyBudget bodies;
     private final transient HttpCapacity capacity;
+    private final transient ResponseBudget answers;
+    private final transient ResponseBudget reservedAnswers;
 
     public ApiServlet(Routes routes, AuthFilter auth, BodyBudget bodies, HttpCapacity capacity) {
         this.routes = routes;
@@ -60,6 +63,8 @@ public final class ApiServlet extends HttpServlet {
         this.listener = auth.listener();
         this.bodies = bodies;
         this.capacity = capacity;
+        this.answers = bodies.newResponseBudget(false, capacity.connections()::nanos);
+        this.reservedAnswers = bodies.newResponseBudget(true, capacity.connections()::nanos);
     }
 
     /** Returns the URL patterns under which the container must call this servlet: the first segment of each mount. */
@@ -103,7 +108,7 @@ public final class ApiServlet extends HttpServlet {
     }
 
     private ResponseBudget answers(Exchange exchange) {
-        return bodies.answers(capacity.paths().contains(exchange.uri));
+        return capacity.paths().contains(exchange.uri) ? reservedAnswers : answers;
     }
 
     /** Tomcat decodes and normalizes the URI again to find the context path in it, which only an unusual one needs. */

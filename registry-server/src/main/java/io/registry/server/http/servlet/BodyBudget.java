@@ -4,6 +4,7 @@ import io.registry.server.http.Route;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +26,6 @@ public final class BodyBudget {
     private final int bodyBytesMax;
     private final long allBytesMax;
     private final AtomicLong allBytes = new AtomicLong();
-    private final ResponseBudget answers;
-    private final ResponseBudget reservedAnswers;
     private final LongAdder rejected;
 
     /**
@@ -39,13 +38,12 @@ public final class BodyBudget {
     public BodyBudget(int bodyBytesMax, long allBytesMax, LongAdder rejected) {
         this.bodyBytesMax = bodyBytesMax;
         this.allBytesMax = allBytesMax;
-        this.answers = new ResponseBudget(allBytesMax, rejected);
-        this.reservedAnswers = new ResponseBudget(RESERVED_BYTES_MAX, rejected);
         this.rejected = rejected;
     }
 
-    ResponseBudget answers(boolean reserved) {
-        return reserved ? reservedAnswers : answers;
+    /** Creates the budget for the responses of {@link ReservedPaths}, or for all others. */
+    ResponseBudget newResponseBudget(boolean reserved, LongSupplier nanos) {
+        return new ResponseBudget(reserved ? RESERVED_BYTES_MAX : allBytesMax, rejected, nanos);
     }
 
     int bodyBytesMax(@Nullable Route route) {

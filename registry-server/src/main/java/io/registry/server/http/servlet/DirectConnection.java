@@ -3,7 +3,6 @@ package io.registry.server.http.servlet;
 import jakarta.servlet.ServletConnection;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import org.apache.tomcat.util.net.NioEndpoint.NioSocketWrapper;
 
 /**
  * A plain-text HTTP/1.1 connection whose socket accepts body bytes directly. Tomcat's non-blocking output either
@@ -17,11 +16,8 @@ final class DirectConnection extends PortConnection {
     /** The JDK copies each write into a direct buffer of this size, which it caches per thread. */
     private static final int WRITE_BYTES_MAX = 128 * 1024;
 
-    private final NioSocketWrapper socket;
-
-    DirectConnection(ServletConnection connection, Runnable markMember, NioSocketWrapper socket) {
-        super(connection, markMember);
-        this.socket = socket;
+    DirectConnection(ServletConnection connection, Runnable markMember, PortSocket socket) {
+        super(connection, markMember, socket);
     }
 
     /**

@@ -55,6 +55,11 @@ public final class HttpConnections {
         this.nanos = nanos;
     }
 
+    /** Reads the port's clock. */
+    long nanos() {
+        return nanos.getAsLong();
+    }
+
     /** Counts the connections of clients. */
     public int count() {
         return (int) locked(() -> count);

@@ -14,7 +14,7 @@ public final class HttpCounters {
     /** Requests that found all threads for clients busy. */
     public final LongAdder threads = new LongAdder();
 
-    /** Requests rejected for lack of memory for their body or their response. */
+    /** Requests rejected for lack of memory for their body or their response, and slow readers that were cut off. */
     public final LongAdder buffers = new LongAdder();
 
     /** Rejected long polls. */

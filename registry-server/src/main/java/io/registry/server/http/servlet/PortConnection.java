@@ -5,10 +5,13 @@ import jakarta.servlet.ServletConnection;
 /** A connection of the HTTP port, as a servlet sees it. */
 class PortConnection implements ServletConnection {
 
+    final PortSocket socket;
+
     private final ServletConnection connection;
     private final Runnable markMember;
 
-    PortConnection(ServletConnection connection, Runnable markMember) {
+    PortConnection(ServletConnection connection, Runnable markMember, PortSocket socket) {
+        this.socket = socket;
         this.connection = connection;
         this.markMember = markMember;
     }

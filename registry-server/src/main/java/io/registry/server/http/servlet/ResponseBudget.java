@@ -1,21 +1,36 @@
 package io.registry.server.http.servlet;
 
 import io.registry.server.http.Response;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the memory of responses in flight: their bodies, plus Tomcat's buffer for each connection. A shared array
- * counts once. A single response is always admitted, whatever its size.
+ * counts once. A single response is always admitted, whatever its size. A reader may take any time, until another
+ * response needs its memory.
  *
  * <p><b>Threading</b>: thread-safe; the lock guards all mutable fields.
  */
 final class ResponseBudget {
 
+    /** How long a response is safe from being cut off. */
+    static final Duration GRACE = Duration.ofSeconds(10);
+
     private final long bytesMax;
     private final LongAdder rejected;
+    private final LongSupplier nanos;
     private final ReentrantLock lock = new ReentrantLock();
+
+    /** The oldest comes first. */
+    private final Set<Reservation> reservations = new LinkedHashSet<>();
 
     /** The reference count of each array. */
     private final IdentityHashMap<byte[], Integer> parts = new IdentityHashMap<>();
@@ -23,39 +38,61 @@ final class ResponseBudget {
     private int answers;
     private long bytes;
 
-    ResponseBudget(long bytesMax, LongAdder rejected) {
+    /** {@code rejected} counts the responses that are refused or cut off; {@code nanos} is a monotonic clock. */
+    ResponseBudget(long bytesMax, LongAdder rejected, LongSupplier nanos) {
         this.bytesMax = bytesMax;
         this.rejected = rejected;
+        this.nanos = nanos;
     }
 
     long bytesMax() {
         return bytesMax;
     }
 
-    /** Reserves memory for a response, or returns false and reserves nothing. */
-    boolean take(Response response) {
+    /** Reserves memory for a response, or returns null and changes nothing. */
+    @Nullable
+    Reservation take(Response response, Reader reader) {
         lock.lock();
         try {
+            long now = nanos.getAsLong();
             count(response, 1);
-            if (answers == 1 || bytes <= bytesMax) {
-                return true;
+            if (!fits() && !makeRoom(now)) {
+                count(response, -1);
+                rejected.increment();
+                return null;
             }
-            count(response, -1);
-            rejected.increment();
-            return false;
+            Reservation reservation = new Reservation(response, reader, now);
+            reservations.add(reservation);
+            return reservation;
         } finally {
             lock.unlock();
         }
     }
 
-    /** Releases a successful reservation. */
-    void release(Response response) {
-        lock.lock();
-        try {
-            count(response, -1);
-        } finally {
-            lock.unlock();
+    private boolean fits() {
+        return answers == 1 || bytes <= bytesMax;
+    }
+
+    /** Cuts off the oldest readers if that is enough, and only those whose memory is needed. */
+    private boolean makeRoom(long now) {
+        Deque<Reservation> slow = new ArrayDeque<>();
+        for (Reservation oldest : reservations) {
+            if (fits() || now - oldest.sinceNanos < GRACE.toNanos()) {
+                break;
+            }
+            count(oldest.response, -1);
+            slow.push(oldest);
         }
+        boolean enough = fits();
+        for (Reservation each : slow) {
+            count(each.response, 1);
+            if (enough && !fits()) {
+                each.release();
+                each.reader.cutOff();
+                rejected.increment();
+            }
+        }
+        return enough;
     }
 
     private void count(Response response, int by) {
@@ -72,6 +109,32 @@ final class ResponseBudget {
             } else {
                 parts.put(part, before + by);
                 bytes += before == 0 ? part.length : 0;
+            }
+        }
+    }
+
+    /** The memory of one response. */
+    final class Reservation {
+
+        private final Response response;
+        private final Reader reader;
+        private final long sinceNanos;
+
+        private Reservation(Response response, Reader reader, long sinceNanos) {
+            this.response = response;
+            this.reader = reader;
+            this.sinceNanos = sinceNanos;
+        }
+
+        /** Idempotent. The reader is not cut off afterwards, so its connection may serve another request. */
+        void release() {
+            lock.lock();
+            try {
+                if (reservations.remove(this)) {
+                    count(response, -1);
+                }
+            } finally {
+                lock.unlock();
             }
         }
     }

@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes short responses directly and long ones without blocking, so that a slow reader holds no thread.
+ * Writes short responses directly and long ones without blocking, so that a slow reader holds no thread. A short one
+ * waits only behind earlier responses that are unread, and then within {@link BlockedWrites}.
  *
  * <p><b>Threading</b>: Tomcat delivers one event at a time.
  */
@@ -31,19 +32,17 @@ final class ResponseWriter implements WriteListener {
 
     private final AsyncContext async;
     private final ServletOutputStream out;
-    private final Response response;
-    private final ResponseBudget budget;
+    private final ResponseBudget.Reservation memory;
     private final byte[][] parts;
     private final @Nullable DirectConnection direct;
     private int part;
     private int offset;
-    private boolean ended;
 
-    private ResponseWriter(AsyncContext async, ServletOutputStream out, Response response, ResponseBudget budget) {
+    private ResponseWriter(
+            AsyncContext async, ServletOutputStream out, Response response, ResponseBudget.Reservation memory) {
         this.async = async;
         this.out = out;
-        this.response = response;
-        this.budget = budget;
+        this.memory = memory;
         this.parts = response.parts();
         HttpServletRequest request = (HttpServletRequest) async.getRequest();
         // Only Tomcat's own stream discards the body of a response to HEAD.
@@ -89,8 +88,12 @@ final class ResponseWriter implements WriteListener {
     static void writeLater(Response response, ResponseBudget budget, Dialect dialect, AsyncContext async) {
         if (response.length() <= SHORT_BYTES_MAX) {
             writeNow(response, async);
-        } else if (budget.take(response)) {
-            writeLong(response, budget, async);
+            return;
+        }
+        PortConnection connection = (PortConnection) async.getRequest().getServletConnection();
+        ResponseBudget.Reservation memory = budget.take(response, connection.socket);
+        if (memory != null) {
+            writeLong(response, memory, async);
         } else {
             String text = "responses in flight: " + budget.bytesMax() + " bytes (expected: fewer, try again later)";
             writeNow(dialect.error(ErrorCode.OVER_LIMIT, text), async);
@@ -106,17 +109,17 @@ final class ResponseWriter implements WriteListener {
         async.complete();
     }
 
-    private static void writeLong(Response response, ResponseBudget budget, AsyncContext async) {
+    private static void writeLong(Response response, ResponseBudget.Reservation memory, AsyncContext async) {
         HttpServletResponse servlet = (HttpServletResponse) async.getResponse();
         try {
             start(response, servlet);
             ServletOutputStream out = servlet.getOutputStream();
-            // Only the connection's write timeout ends a stalled response.
+            // Only the connection's write timeout, or the budget, ends a slow response.
             async.setTimeout(0);
-            out.setWriteListener(new ResponseWriter(async, out, response, budget));
+            out.setWriteListener(new ResponseWriter(async, out, response, memory));
         } catch (IOException e) {
             log.debug("response not sent", e);
-            budget.release(response);
+            memory.release();
             async.complete();
         }
     }
@@ -157,10 +160,7 @@ final class ResponseWriter implements WriteListener {
     }
 
     private void end() {
-        if (!ended) {
-            ended = true;
-            budget.release(response);
-        }
+        memory.release();
         async.complete();
     }
 

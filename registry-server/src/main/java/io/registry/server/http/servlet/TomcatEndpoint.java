@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Here {@link HttpConnections} decides which sockets stay. While all of Tomcat's threads are busy, a reserve thread
  * looks at the first bytes of each new request: it serves {@link ReservedPaths} itself, and queues the others for Tomcat.
+ * At most a quarter of the threads wait for readers; see {@link BlockedWrites}.
  *
  * <p><b>Threading</b>: Tomcat's acceptor, poller and workers, and the reserve.
  */
@@ -69,6 +70,7 @@ final class TomcatEndpoint extends NioEndpoint {
     private final Semaphore slowRequests = new Semaphore(4);
 
     private volatile @Nullable HttpCapacity capacity;
+    private volatile @Nullable BlockedWrites blockedWrites;
     private @Nullable Future<?> deadlines;
 
     void limit(HttpCapacity limits) {
@@ -83,6 +85,8 @@ final class TomcatEndpoint extends NioEndpoint {
     public void startInternal() throws Exception {
         HttpConnections all = capacity().connections();
         setMaxConnections(-1);
+        blockedWrites =
+                new BlockedWrites(Math.max(1, getMaxThreads() / 4), capacity().counters().buffers);
         super.startInternal();
         Duration timeout = Duration.ofMillis(getConnectionTimeout());
         if (timeout.toMillis() > 0) {
@@ -99,18 +103,40 @@ final class TomcatEndpoint extends NioEndpoint {
         super.stopInternal();
     }
 
-    /** Runs on the acceptor, for each accepted socket. */
+    /** Runs on the acceptor, for each accepted socket. Replaces Tomcat's method, which has no hook for a {@link PortSocket}. */
     @Override
     protected boolean setSocketOptions(SocketChannel channel) {
         while (!capacity().connections().makeRoomForNew() && !isPaused()) {
             LockSupport.parkNanos(ACCEPT_RETRY.toNanos());
         }
-        boolean registered = super.setSocketOptions(channel);
-        SocketWrapperBase<NioChannel> socket = connections.get(channel);
-        if (registered && socket != null) {
-            track(socket);
+        NioChannel buffered = bufferedChannel();
+        PortSocket socket = new PortSocket(channel, buffered, this, Objects.requireNonNull(blockedWrites));
+        socket.setKeepAliveLeft(getMaxKeepAliveRequests());
+        socket.setReadTimeout(getConnectionTimeout());
+        socket.setWriteTimeout(getConnectionTimeout());
+        // Tomcat closes the socket that it finds here if this method returns false.
+        connections.put(channel, socket);
+        try {
+            buffered.reset(channel, socket);
+            socketProperties.setProperties(channel.socket());
+            channel.configureBlocking(false);
+            getPoller().register(socket);
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("accepted connection not set up: cause={}", e.toString());
+            return false;
         }
-        return registered;
+        track(socket);
+        return true;
+    }
+
+    private NioChannel bufferedChannel() {
+        NioChannel recycled = getNioChannels() == null ? null : getNioChannels().pop();
+        return recycled != null
+                ? recycled
+                : createChannel(new SocketBufferHandler(
+                        socketProperties.getAppReadBufSize(),
+                        socketProperties.getAppWriteBufSize(),
+                        socketProperties.getDirectBuffer()));
     }
 
     /** The poller may report a socket, and even close it, before the acceptor gets here. */
@@ -135,15 +161,8 @@ final class TomcatEndpoint extends NioEndpoint {
 
     /** Ends a connection as Tomcat does after a timeout, so that the listeners of its request release their memory. */
     private void abort(SocketWrapperBase<NioChannel> socket) {
-        SocketChannel channel = socket.getSocket().getIOChannel();
-        try {
-            if (channel != null) {
-                // An error page must not block this thread.
-                channel.shutdownOutput();
-            }
-        } catch (IOException e) {
-            LOG.debug("connection already closed", e);
-        }
+        // An error page must not block this thread.
+        ((PortSocket) socket).cutOff();
         socket.setError(new IOException("evicted or overdue"));
         super.processSocket(socket, SocketEvent.ERROR, false);
         socket.close();

@@ -11,7 +11,6 @@ import org.apache.coyote.http11.Http11NioProtocol;
 import org.apache.coyote.http11.Http11Processor;
 import org.apache.tomcat.util.http.parser.HttpParser;
 import org.apache.tomcat.util.net.AbstractEndpoint.Handler.SocketState;
-import org.apache.tomcat.util.net.NioEndpoint.NioSocketWrapper;
 import org.apache.tomcat.util.net.SocketEvent;
 import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.jspecify.annotations.Nullable;
@@ -74,11 +73,11 @@ public final class TomcatProtocol extends Http11NioProtocol {
             protected ServletConnection getServletConnection() {
                 ServletConnection connection = super.getServletConnection();
                 boolean verbatim = !isSSLEnabled() && "off".equals(getCompression());
-                SocketWrapperBase<?> socket = getSocketWrapper();
+                PortSocket socket = (PortSocket) getSocketWrapper();
                 Runnable markMember = () -> endpoint.markMember(socket);
-                return verbatim && socket instanceof NioSocketWrapper plain
-                        ? new DirectConnection(connection, markMember, plain)
-                        : new PortConnection(connection, markMember);
+                return verbatim
+                        ? new DirectConnection(connection, markMember, socket)
+                        : new PortConnection(connection, markMember, socket);
             }
 
             @Override

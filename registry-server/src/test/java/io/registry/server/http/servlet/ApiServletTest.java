@@ -97,6 +97,8 @@ class ApiServletTest {
     /** The query strings of the requests that released their thread before they were answered. */
     private static final Set<String> SUSPENDED = ConcurrentHashMap.newKeySet();
 
+    private static final AtomicLong SKIPPED_NANOS = new AtomicLong();
+
     private static final byte[] LONG = "x".repeat(2_000_000).getBytes(StandardCharsets.UTF_8);
 
     /** Larger than a socket's buffers, and without repetition, so that a lost or reordered write shows. */
@@ -152,7 +154,10 @@ class ApiServletTest {
         TOMCAT.setBaseDir(directory.toString());
         HttpCounters counters = new HttpCounters();
         HttpCapacity capacity = new HttpCapacity(
-                new HttpConnections(new HttpLimits(1_000, 1L << 30, false), counters, System::nanoTime),
+                new HttpConnections(
+                        new HttpLimits(1_000, 1L << 30, false),
+                        counters,
+                        () -> System.nanoTime() + SKIPPED_NANOS.get()),
                 counters,
                 new ReservedPaths(List.of("/nacos/v1/ns/reserved"), List.of()),
                 RESERVE);
@@ -459,6 +464,22 @@ class ApiServletTest {
             assertThat(raw("GET", "/v1/ns/reserved", "", "")).startsWith("HTTP/1.1 200");
         }
         awaitRoomForAResponse();
+    }
+
+    @Test
+    void aSlowReaderIsCutOffWhenAnotherNeedsItsMemory() throws IOException {
+        try (RawConnections readers = new RawConnections(TOMCAT.getConnector().getLocalPort())) {
+            Socket slow = readers.open(RawConnections.get("/v1/ns/numbers"));
+            assertThat(RawConnections.head(slow)).startsWith("HTTP/1.1 200");
+            assertThat(raw("GET", "/v1/ns/long", "", "")).contains("responses in flight");
+
+            SKIPPED_NANOS.addAndGet(ResponseBudget.GRACE.toNanos());
+
+            assertThat(raw("GET", "/v1/ns/long", "", ""))
+                    .startsWith("HTTP/1.1 200")
+                    .hasSizeGreaterThan(3 * LONG.length);
+            assertThat(readAll(slow)).hasSizeLessThan(NUMBERS.length());
+        }
     }
 
     @Test

@@ -3,16 +3,78 @@ package io.registry.server.http.servlet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.http.Response;
+import io.registry.server.http.servlet.ResponseBudget.Reservation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
 
 class ResponseBudgetTest {
 
+    private final AtomicLong nanos = new AtomicLong();
+    private final LongAdder rejected = new LongAdder();
+    private final List<String> cutOff = new ArrayList<>();
+
     /** What the container holds for each connection comes to the answers, 16 KB of long ones. */
-    private final ResponseBudget budget = new ResponseBudget(240_000, new LongAdder());
+    private final ResponseBudget budget = new ResponseBudget(240_000, rejected, nanos::get);
 
     private static byte[] bytes(int length) {
         return new byte[length];
+    }
+
+    private boolean admits(Response response) {
+        return budget.take(response, () -> cutOff.add("another")) != null;
+    }
+
+    private Reservation reserve(String reader, Response response) {
+        return Objects.requireNonNull(budget.take(response, () -> cutOff.add(reader)), reader);
+    }
+
+    @Test
+    void aSlowReaderIsCutOffOnlyAfterItsGraceAndWhenItsMemoryIsNeeded() {
+        Reservation slow = reserve("slow", Response.json(bytes(100_000)));
+        nanos.addAndGet(ResponseBudget.GRACE.toNanos() - 1);
+        assertThat(admits(Response.json(bytes(100_000)))).isFalse();
+        nanos.incrementAndGet();
+        reserve("small", Response.json(bytes(20_000))).release();
+        assertThat(cutOff).isEmpty();
+
+        reserve("next", Response.json(bytes(100_000)));
+
+        assertThat(cutOff).containsExactly("slow");
+        assertThat(rejected.sum()).isEqualTo(2);
+        slow.release();
+        assertThat(admits(Response.json(bytes(100_000))))
+                .as("released only once")
+                .isFalse();
+    }
+
+    @Test
+    void noReaderIsCutOffInVain() {
+        reserve("small", Response.json(bytes(10_000)));
+        reserve("large", Response.json(bytes(60_000)));
+        nanos.addAndGet(ResponseBudget.GRACE.toNanos());
+        reserve("young", Response.json(bytes(20_000)));
+
+        assertThat(admits(Response.json(bytes(200_000)))).isFalse();
+        assertThat(cutOff).isEmpty();
+
+        assertThat(admits(Response.json(bytes(60_000)))).isTrue();
+        assertThat(cutOff).containsExactly("large");
+    }
+
+    @Test
+    void allSlowReadersOfOneListMakeRoomForTheNext() {
+        Response list = Response.shared("text/plain", bytes(100_000));
+        reserve("first", list);
+        reserve("second", list);
+        nanos.addAndGet(ResponseBudget.GRACE.toNanos());
+
+        assertThat(admits(Response.json(bytes(1_000_000)))).isTrue();
+
+        assertThat(cutOff).containsExactlyInAnyOrder("first", "second");
     }
 
     @Test
@@ -21,19 +83,19 @@ class ResponseBudgetTest {
         Response one = Response.json(bytes(10_000), shared, bytes(10_000));
         Response two = Response.json(bytes(10_000), shared, bytes(10_000));
 
-        assertThat(budget.take(one)).isTrue();
-        assertThat(budget.take(two)).isTrue();
-        assertThat(budget.take(Response.json(bytes(10_000)))).isFalse();
-        budget.release(one);
-        assertThat(budget.take(Response.json(bytes(40_000)))).isTrue();
-        assertThat(budget.take(Response.json(bytes(10_000)))).isFalse();
+        Reservation first = reserve("first", one);
+        assertThat(admits(two)).isTrue();
+        assertThat(admits(Response.json(bytes(10_000)))).isFalse();
+        first.release();
+        assertThat(admits(Response.json(bytes(40_000)))).isTrue();
+        assertThat(admits(Response.json(bytes(10_000)))).isFalse();
     }
 
     @Test
     void manyWhoAreSentTheSameAreBoundedByTheirConnections() {
         Response shared = Response.json(bytes(1), bytes(60_000), bytes(1));
         int sent = 0;
-        while (budget.take(shared)) {
+        while (admits(shared)) {
             sent++;
         }
 
@@ -44,10 +106,10 @@ class ResponseBudgetTest {
     void anAnswerThatIsAloneIsSentHoweverLong() {
         Response longer = Response.json(bytes(1_000_000));
 
-        assertThat(budget.take(longer)).isTrue();
-        assertThat(budget.take(longer)).isFalse();
-        assertThat(budget.take(Response.json(bytes(1)))).isFalse();
-        budget.release(longer);
-        assertThat(budget.take(Response.json(bytes(100_000)))).isTrue();
+        Reservation first = reserve("first", longer);
+        assertThat(admits(longer)).isFalse();
+        assertThat(admits(Response.json(bytes(1)))).isFalse();
+        first.release();
+        assertThat(admits(Response.json(bytes(100_000)))).isTrue();
     }
 }

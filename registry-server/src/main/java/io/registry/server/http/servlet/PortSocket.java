@@ -1,0 +1,58 @@
+package io.registry.server.http.servlet;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import org.apache.tomcat.util.net.NioChannel;
+import org.apache.tomcat.util.net.NioEndpoint;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A socket of the HTTP port, whose thread waits for the reader only within {@link BlockedWrites}. Every response passes
+ * here, also those of Spring and of Tomcat itself. A write that the socket accepts costs nothing more.
+ *
+ * <p><b>Threading</b>: as Tomcat's; {@link #cutOff} from any thread.
+ */
+final class PortSocket extends NioEndpoint.NioSocketWrapper implements Reader {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PortSocket.class);
+
+    /** Tomcat's own channel object goes to another connection after the close. */
+    private final SocketChannel channel;
+
+    private final BlockedWrites blocked;
+
+    PortSocket(SocketChannel channel, NioChannel buffered, NioEndpoint endpoint, BlockedWrites blocked) {
+        super(buffered, endpoint);
+        this.channel = channel;
+        this.blocked = blocked;
+    }
+
+    @Override
+    protected void doWrite(boolean block, ByteBuffer bytes) throws IOException {
+        if (!block || previousIOException != null) {
+            super.doWrite(block, bytes);
+            return;
+        }
+        super.doWrite(false, bytes);
+        if (bytes.hasRemaining() || getSocket().getOutboundRemaining() > 0) {
+            blocked.begin(this);
+            try {
+                super.doWrite(true, bytes);
+            } finally {
+                blocked.end(this);
+            }
+        }
+    }
+
+    /** The poller then reports the socket as writable, which wakes a blocked thread or calls the write listener. */
+    @Override
+    public void cutOff() {
+        try {
+            channel.shutdownOutput();
+        } catch (IOException e) {
+            LOG.debug("connection already closed", e);
+        }
+    }
+}
