@@ -132,7 +132,11 @@ final class ResponseWriter implements WriteListener {
                 offset = 0;
             }
             if (part == parts.length) {
-                end();
+                // Tomcat would write what it still buffers at the completion, and block.
+                out.flush();
+                if (out.isReady()) {
+                    end();
+                }
                 return;
             }
             if (direct != null && parts[part].length - offset > SHORT_BYTES_MAX) {

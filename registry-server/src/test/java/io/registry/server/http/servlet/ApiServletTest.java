@@ -41,7 +41,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -105,6 +107,9 @@ class ApiServletTest {
     private static final String NUMBERS =
             IntStream.range(0, 1_000_000).mapToObj(Integer::toString).collect(Collectors.joining(","));
 
+    /** A second port, whose send buffers are as small as those of a new connection on a real network. */
+    private static Connector smallBuffers;
+
     private static Routes routes() {
         Param.Given<String> a = Param.text("a", "Echoed.").orElse("-");
         Param<String> name = Param.text("name", "Echoed.");
@@ -124,6 +129,11 @@ class ApiServletTest {
                 .get("/echo", echo)
                 .patch("/echo", echo)
                 .get("/long", of(call -> Response.json(LONG, LONG, LONG)))
+                .get(
+                        "/sized",
+                        of(call -> Response.json(
+                                        new byte[Integer.parseInt(call.params().get(a))]))
+                                .params(a))
                 .get("/medium", of(call -> Response.json(new byte[20_000])))
                 .get("/reserved", of(call -> Response.json(new byte[20_000])))
                 .get("/refuse", of(call -> {
@@ -161,13 +171,10 @@ class ApiServletTest {
                 counters,
                 new ReservedPaths(List.of("/nacos/v1/ns/reserved"), List.of()),
                 RESERVE);
-        TomcatProtocol protocol = new TomcatProtocol();
-        protocol.limit(capacity);
-        TOMCAT.setConnector(new Connector(protocol));
-        TOMCAT.getConnector().setPort(0);
-        TOMCAT.getConnector().setProperty("address", "127.0.0.1");
-        TOMCAT.getConnector().setProperty("minSpareThreads", "2");
-        TOMCAT.getConnector().setProperty("maxThreads", "2");
+        TOMCAT.setConnector(connector(capacity));
+        smallBuffers = connector(capacity);
+        smallBuffers.setProperty("socket.txBufSize", "16384");
+        TOMCAT.getService().addConnector(smallBuffers);
         TOMCAT.getEngine().getPipeline().addValve(new UnreadBodies());
         TOMCAT.getEngine().getPipeline().addValve(new MalformedRequests());
         TOMCAT.getEngine().getPipeline().addValve(new ValveBase(true) {
@@ -192,6 +199,17 @@ class ApiServletTest {
         servlet.setAsyncSupported(true);
         servlet.addMapping("/*");
         TOMCAT.start();
+    }
+
+    private static Connector connector(HttpCapacity capacity) {
+        TomcatProtocol protocol = new TomcatProtocol();
+        protocol.limit(capacity);
+        Connector connector = new Connector(protocol);
+        connector.setPort(0);
+        connector.setProperty("address", "127.0.0.1");
+        connector.setProperty("minSpareThreads", "2");
+        connector.setProperty("maxThreads", "2");
+        return connector;
     }
 
     @AfterAll
@@ -440,6 +458,25 @@ class ApiServletTest {
             String bodies = readAll(socket).replaceAll("(?s)HTTP/1.1 200.*?\r\n\r\n", "|");
 
             assertThat(bodies.replace(NUMBERS, "numbers")).isEqualTo("|[numbers]|[numbers]");
+        }
+    }
+
+    /** Some of them fill the socket with their last bytes. If they waited on a thread, one would cut off another. */
+    @Test
+    void theEndOfALongResponseHoldsNoThread() throws IOException {
+        try (RawConnections readers = new RawConnections(smallBuffers.getLocalPort())) {
+            Map<Integer, Socket> bySize = new LinkedHashMap<>();
+            for (int size = 17_000; size < 64_000; size += 2_000) {
+                Socket reader = readers.open(RawConnections.get("/v1/ns/sized?a=" + size));
+                assertThat(RawConnections.head(reader)).startsWith("HTTP/1.1 200");
+                bySize.put(size, reader);
+            }
+
+            for (Map.Entry<Integer, Socket> each : bySize.entrySet()) {
+                int size = each.getKey();
+                assertThat(each.getValue().getInputStream().readNBytes(size).length)
+                        .isEqualTo(size);
+            }
         }
     }
 
