@@ -65,6 +65,11 @@ public final class OutboundEnvelope {
         return bodyLength;
     }
 
+    /** Returns the arrays of the body, which must not be modified. */
+    public List<byte[]> parts() {
+        return parts;
+    }
+
     /** Returns the body in one new array. For logs and tests; sending does not need it. */
     public byte[] joinedBody() {
         byte[] joined = new byte[bodyLength];

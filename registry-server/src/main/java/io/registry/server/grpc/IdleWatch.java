@@ -92,7 +92,7 @@ final class IdleWatch {
         long stalled = Math.max(
                 stream != null && stream.hasLargeUnread() ? unread : 0,
                 connection.answers().unreadNanos(now));
-        if (stalled >= READ_TIMEOUT.toNanos() && !manager.outbound().hasRoom()) {
+        if (stalled >= READ_TIMEOUT.toNanos() && manager.outbound().isExhausted()) {
             LOG.warn(
                     "connection closed, client does not read and outbound memory is full: client={} bytes={}",
                     connection.client(),

@@ -1,5 +1,6 @@
 package io.registry.server.grpc;
 
+import io.registry.server.net.SharedArrays;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -15,9 +16,9 @@ import org.slf4j.LoggerFactory;
  * it.
  *
  * <p>A message of any size is admitted while the total is below the limit. Otherwise the sender waits for a callback.
- * {@link IdleWatch} closes connections that keep others waiting.
+ * Responses that wait keep their bodies meanwhile, and may take as much again. {@link IdleWatch} closes connections that keep others waiting.
  *
- * <p><b>Threading</b>: any thread. The lock guards the waiters; callbacks run outside it.
+ * <p><b>Threading</b>: any thread. The lock guards the waiters and the queued bodies; callbacks run outside it.
  */
 final class OutboundBudget {
 
@@ -33,6 +34,7 @@ final class OutboundBudget {
     private final AtomicLong bytes = new AtomicLong();
     private final ReentrantLock lock = new ReentrantLock();
     private final Set<Runnable> waiting = new LinkedHashSet<>();
+    private final SharedArrays queued = new SharedArrays();
 
     OutboundBudget(long bytesMax) {
         this.bytesMax = bytesMax;
@@ -44,6 +46,39 @@ final class OutboundBudget {
 
     boolean hasRoom() {
         return bytes.get() < bytesMax;
+    }
+
+    /** Returns whether others have to wait, or cannot even do that. */
+    boolean isExhausted() {
+        lock.lock();
+        try {
+            return !hasRoom() || queued.bytes() >= bytesMax;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Counts the body of a response that has to wait, or returns false if too many bytes wait already. */
+    boolean queue(List<byte[]> body) {
+        lock.lock();
+        try {
+            boolean admitted = queued.bytes() < bytesMax;
+            if (admitted) {
+                queued.add(body);
+            }
+            return admitted;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void dequeue(List<byte[]> body) {
+        lock.lock();
+        try {
+            queued.remove(body);
+        } finally {
+            lock.unlock();
+        }
     }
 
     void take(long size) {

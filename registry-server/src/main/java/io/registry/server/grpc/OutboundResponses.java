@@ -1,6 +1,8 @@
 package io.registry.server.grpc;
 
+import io.registry.proto.envelope.OutboundEnvelope;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
@@ -10,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Applies backpressure to the unary responses of one connection, whose client may request a lot and read nothing.
  *
  * <p>gRPC copies each response and buffers it until the client reads it. Responses above the connection's limit or the
- * {@link OutboundBudget} therefore queue here, where responses for the same service share their bytes.
+ * {@link OutboundBudget} therefore queue here, where responses for the same revision of a service share their bytes.
  *
  * <p><b>Threading</b>: any thread. Large responses are written on the transport's thread, in order with pushes.
  */
@@ -70,15 +72,20 @@ final class OutboundResponses {
         }
     }
 
+    private boolean fits(int bytes) {
+        return inFlightBytes == 0 || inFlightBytes + bytes <= IN_FLIGHT_MAX;
+    }
+
     private @Nullable Response next() {
         lock.lock();
         try {
             Response first = waiting.peek();
-            if (first == null || inFlightBytes > 0 && inFlightBytes + first.bytes > IN_FLIGHT_MAX) {
+            if (first == null || !fits(first.bytes)) {
                 return null;
             }
             if (budget.hasRoom()) {
                 waiting.remove();
+                first.dequeue();
                 first.inFlight = true;
                 inFlightBytes += first.bytes;
                 budget.take(first.bytes);
@@ -96,11 +103,17 @@ final class OutboundResponses {
 
         private int bytes;
         private Runnable write = () -> {};
+        private List<byte[]> queuedBody = List.of();
         private boolean inFlight;
         private boolean over;
 
-        /** Writes the response when the limits allow it, unless the call ends first. */
-        void send(int size, Runnable writing) {
+        /**
+         * Writes the response when the limits allow it, unless the call ends first.
+         *
+         * @return false if a large response would have to wait, and there is no memory for that
+         */
+        boolean send(OutboundEnvelope message, Runnable writing) {
+            int size = message.size();
             // Small responses skip the queue, so a health check does not wait behind a large list.
             if (size <= OutboundBudget.SHORT_MAX) {
                 if (hasInFlight()) {
@@ -109,12 +122,18 @@ final class OutboundResponses {
                 } else {
                     writing.run();
                 }
-                return;
+                return true;
             }
             lock.lock();
             try {
                 if (over) {
-                    return;
+                    return true;
+                }
+                if (!waiting.isEmpty() || !fits(size) || !budget.hasRoom()) {
+                    if (!budget.queue(message.parts())) {
+                        return false;
+                    }
+                    queuedBody = message.parts();
                 }
                 bytes = size;
                 write = writing;
@@ -123,6 +142,14 @@ final class OutboundResponses {
                 lock.unlock();
             }
             drain();
+            return true;
+        }
+
+        private void dequeue() {
+            if (!queuedBody.isEmpty()) {
+                budget.dequeue(queuedBody);
+                queuedBody = List.of();
+            }
         }
 
         /** Releases the response after the call has completed or was cancelled. */
@@ -138,6 +165,7 @@ final class OutboundResponses {
                     released = bytes;
                 } else {
                     waiting.remove(this);
+                    dequeue();
                 }
             } finally {
                 lock.unlock();

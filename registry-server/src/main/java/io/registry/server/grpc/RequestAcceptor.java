@@ -252,10 +252,10 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
             try {
                 answer = serve(connection, received);
             } catch (RuntimeException e) {
-                send(failed(type, e));
+                send(type, failed(type, e));
                 return;
             }
-            answer.whenComplete((value, problem) -> send(problem == null ? value : failed(type, problem)));
+            answer.whenComplete((value, problem) -> send(type, problem == null ? value : failed(type, problem)));
         }
 
         @Override
@@ -268,9 +268,12 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
             response.over();
         }
 
-        private void send(OutboundEnvelope answer) {
+        private void send(String type, OutboundEnvelope answer) {
             OutboundEnvelope sent = within(connection.limit(), answer);
-            response.send(sent.size(), () -> write(sent));
+            if (!response.send(sent, () -> write(sent))) {
+                String text = "too many large responses wait for clients to read, try again later";
+                send(type, failed(type, new RegistryException(ErrorCode.OVERLOADED, text)));
+            }
         }
 
         private void write(OutboundEnvelope answer) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
+import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.service.Selection;
@@ -99,11 +100,31 @@ class OutboundBudgetTest {
     @Test
     void whoHasJustAskedForMuchHasNotKeptAnybodyWaiting() {
         OutboundResponses answers = new OutboundResponses(new OutboundBudget(1), Runnable::run);
-        answers.begin().send(1 << 20, () -> {});
+        answers.begin().send(megabyte(), () -> {});
 
         assertThat(answers.unreadNanos(Duration.ofHours(1).toNanos())).isZero();
         assertThat(answers.unreadNanos(Duration.ofHours(2).toNanos()))
                 .isEqualTo(Duration.ofHours(1).toNanos());
+    }
+
+    @Test
+    void aClientWhoseUnreadResponsesFillTheQueueIsClosed() {
+        GrpcFixture.Client deaf = node.connect();
+        OutboundResponses answers = deaf.connection().answers();
+        OutboundEnvelope half = OutboundEnvelope.answer("Response", new byte[600_000]);
+        assertThat(answers.begin().send(half, () -> {})).isTrue();
+        advance(15);
+        assertThat(deaf.connection().registered()).isTrue();
+
+        assertThat(answers.begin().send(megabyte(), () -> {})).isTrue();
+        assertThat(node.manager.outbound().hasRoom()).isTrue();
+        advance(4);
+
+        assertThat(deaf.connection().registered()).isFalse();
+    }
+
+    private static OutboundEnvelope megabyte() {
+        return OutboundEnvelope.answer("Response", new byte[1 << 20]);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.registry.server.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.proto.envelope.OutboundEnvelope;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,11 @@ class OutboundResponsesTest {
 
     private OutboundResponses.Response send(String name, int bytes) {
         OutboundResponses.Response response = responses.begin();
-        response.send(bytes, () -> written.add(name));
+        // Subtracts the envelope, whose length depends on that of the body.
+        int body =
+                2 * bytes - OutboundEnvelope.answer("Response", new byte[bytes]).size();
+        assertThat(response.send(OutboundEnvelope.answer("Response", new byte[body]), () -> written.add(name)))
+                .isTrue();
         return response;
     }
 

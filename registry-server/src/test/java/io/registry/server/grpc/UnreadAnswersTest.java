@@ -46,8 +46,15 @@ class UnreadAnswersTest {
         Readiness readiness = new Readiness(() -> null);
         readiness.enter(Readiness.Phase.UP);
         Authorizer authorizer = GrpcFixture.authorizer(core);
+        GrpcConfig defaults = GrpcConfig.defaults("127.0.0.1", 0);
         return SdkServer.over(
-                GrpcConfig.defaults("127.0.0.1", 0),
+                new GrpcConfig(
+                        defaults.address(),
+                        0,
+                        defaults.transport(),
+                        defaults.limits(),
+                        new GrpcConfig.Unfinished(32 << 20, 64 << 20, 8 << 20),
+                        defaults.idle()),
                 null,
                 readiness,
                 core.operators.connections(),
@@ -122,13 +129,39 @@ class UnreadAnswersTest {
         return answer;
     }
 
-    @Test
-    void longAnswersWaitWhereTheyShareTheirBytesAndShortOnesPass() throws Exception {
+    private void setUpConnection() throws Exception {
         new Answer(
                         channel.newCall(Methods.CLIENT_STREAM, CallOptions.DEFAULT),
                         "ConnectionSetupRequest",
                         GrpcFixture.SETUP)
                 .read();
+    }
+
+    @Test
+    void answersOfDifferentRevisionsWaitOnlyWithinTheBudget() throws Exception {
+        setUpConnection();
+
+        List<Answer> answers = new ArrayList<>();
+        for (int i = 0; i < 12; i++) {
+            Instance instance = new Instance("", "10.0.1." + i, 80, 1, true, true, false, "DEFAULT", Map.of());
+            core.services.changed(core.store
+                    .apply(new PersistentCommand.PutInstance(CoreFixture.service("large"), instance))
+                    .change());
+            answers.add(ask("large"));
+            assertThat(ask("small").read()).contains("\"hosts\":[]");
+        }
+
+        assertThat(answers.get(11).read()).contains("too many large responses wait");
+        for (int i = 0; i < 8; i++) {
+            assertThat(answers.get(i).read()).contains("\"10.0.1." + i + "\"");
+        }
+        answers.forEach(answer -> answer.call.cancel("not wanted any more", null));
+        assertThat(ask("large").read()).contains("\"10.0.1.11\"");
+    }
+
+    @Test
+    void longAnswersWaitWhereTheyShareTheirBytesAndShortOnesPass() throws Exception {
+        setUpConnection();
         long before = PlatformDependent.usedDirectMemory();
 
         List<Answer> answers = new ArrayList<>();

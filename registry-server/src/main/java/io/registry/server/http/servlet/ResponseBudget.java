@@ -1,11 +1,12 @@
 package io.registry.server.http.servlet;
 
 import io.registry.server.http.Response;
+import io.registry.server.net.SharedArrays;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
@@ -32,11 +33,9 @@ final class ResponseBudget {
     /** The oldest comes first. */
     private final Set<Reservation> reservations = new LinkedHashSet<>();
 
-    /** The reference count of each array. */
-    private final IdentityHashMap<byte[], Integer> parts = new IdentityHashMap<>();
-
+    private final SharedArrays bodies = new SharedArrays();
     private int answers;
-    private long bytes;
+    private long bufferBytes;
 
     /** {@code rejected} counts the responses that are refused or cut off; {@code nanos} is a monotonic clock. */
     ResponseBudget(long bytesMax, LongAdder rejected, LongSupplier nanos) {
@@ -55,9 +54,9 @@ final class ResponseBudget {
         lock.lock();
         try {
             long now = nanos.getAsLong();
-            count(response, 1);
+            add(response);
             if (!fits() && !makeRoom(now)) {
-                count(response, -1);
+                remove(response);
                 rejected.increment();
                 return null;
             }
@@ -70,7 +69,7 @@ final class ResponseBudget {
     }
 
     private boolean fits() {
-        return answers == 1 || bytes <= bytesMax;
+        return answers == 1 || bodies.bytes() + bufferBytes <= bytesMax;
     }
 
     /** Cuts off the oldest readers if that is enough, and only those whose memory is needed. */
@@ -80,12 +79,12 @@ final class ResponseBudget {
             if (fits() || now - oldest.sinceNanos < GRACE.toNanos()) {
                 break;
             }
-            count(oldest.response, -1);
+            remove(oldest.response);
             slow.push(oldest);
         }
         boolean enough = fits();
         for (Reservation each : slow) {
-            count(each.response, 1);
+            add(each.response);
             if (enough && !fits()) {
                 each.release();
                 each.reader.cutOff();
@@ -95,22 +94,16 @@ final class ResponseBudget {
         return enough;
     }
 
-    private void count(Response response, int by) {
-        answers += by;
-        bytes += by * (long) Math.min(response.length(), ResponseWriter.STEP_BYTES);
-        for (byte[] part : response.parts()) {
-            if (part.length == 0) {
-                continue;
-            }
-            int before = parts.getOrDefault(part, 0);
-            if (before + by == 0) {
-                parts.remove(part);
-                bytes -= part.length;
-            } else {
-                parts.put(part, before + by);
-                bytes += before == 0 ? part.length : 0;
-            }
-        }
+    private void add(Response response) {
+        answers++;
+        bufferBytes += Math.min(response.length(), ResponseWriter.STEP_BYTES);
+        bodies.add(List.of(response.parts()));
+    }
+
+    private void remove(Response response) {
+        answers--;
+        bufferBytes -= Math.min(response.length(), ResponseWriter.STEP_BYTES);
+        bodies.remove(List.of(response.parts()));
     }
 
     /** The memory of one response. */
@@ -131,7 +124,7 @@ final class ResponseBudget {
             lock.lock();
             try {
                 if (reservations.remove(this)) {
-                    count(response, -1);
+                    remove(response);
                 }
             } finally {
                 lock.unlock();
