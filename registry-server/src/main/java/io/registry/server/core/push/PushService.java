@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
  * <p>Each subscriber, service and filter has one slot, which is either current or behind; states are never queued. The
  * {@link PushQueue} decides when the slots of a service are served. A blocked
  * subscriber gets the latest state when its stream becomes writable. A push is delayed briefly after a response to the
- * same subscriber, because the two use different streams and the client keeps whichever arrives last. Responses during
- * that delay do not prolong it; if one of them may be older than the push, the push is repeated. A push that fails
+ * same subscriber, because the two use different streams and the client keeps whichever arrives last. Steady responses
+ * prolong that delay only to a bound; if one of them may then be older than the push, it is repeated. A push that fails
  * locally is retried and does not affect other subscribers. A list above a subscriber's {@link MessageLimit} is withheld,
  * and so are deltas to it, which would hide its size until the subscriber reconnects.
  *
@@ -56,6 +56,9 @@ public final class PushService implements Consumer<RegistryEvent> {
      * a slow subscriber's acknowledgements still count.
      */
     private static final int UNACKNOWLEDGED_MAX = 4;
+
+    /** The longest delay of a push by responses that never pause, in multiples of the settle time. */
+    private static final int SETTLES_MAX = 5;
 
     /** One cause can fail thousands of pushes, so the log line is rate-limited. */
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
@@ -448,9 +451,11 @@ public final class PushService implements Consumer<RegistryEvent> {
             return NOT_SENT;
         }
         long now = clock.monotonicMillis();
-        long settleUntil = slot.settleUntilMillis;
-        if (slot.hold == null && settleUntil > now) {
-            slot.hold = new PushSlot.Hold(settleUntil, services.revision(slot.topic.service));
+        if (slot.settleUntilMillis <= now) {
+            slot.hold = null;
+        } else if (slot.hold == null && slot.retryAtMillis <= now) {
+            long until = now + SETTLES_MAX * config.settle().toMillis();
+            slot.hold = new PushSlot.Hold(until, services.revision(slot.topic.service));
         }
         if (slot.dueMillis() > now) {
             postpone(slot);

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class PushSlot {
 
     /**
-     * A push's wait for the responses that preceded it. Later responses do not prolong it.
+     * A push's wait for responses to settle.
      *
+     * @param untilMillis when it ends although further responses have prolonged it
      * @param revision the service's revision at the start; no later response is older
      */
     record Hold(long untilMillis, long revision) {}
@@ -56,7 +57,7 @@ final class PushSlot {
     /** When all responses so far should have arrived, on the monotonic clock. */
     volatile long settleUntilMillis;
 
-    /** Set from the time that responses delay a push until it is sent. */
+    /** Set while responses delay a push. */
     @Nullable
     Hold hold;
 
@@ -137,6 +138,7 @@ final class PushSlot {
     }
 
     long dueMillis() {
-        return Math.max(hold == null ? settleUntilMillis : hold.untilMillis(), retryAtMillis);
+        long settled = hold == null ? settleUntilMillis : Math.min(settleUntilMillis, hold.untilMillis());
+        return Math.max(settled, retryAtMillis);
     }
 }

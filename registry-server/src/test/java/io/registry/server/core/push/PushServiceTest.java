@@ -83,14 +83,30 @@ class PushServiceTest {
     }
 
     @Test
-    void steadyQueriesDelayAPushOnlyOnce() {
+    void aSecondQueryProlongsTheDelayOfAPush() {
+        subscribe();
+        core.time.advance(Duration.ofSeconds(1));
+        query();
+        publish(1);
+        core.time.advance(Duration.ofMillis(40));
+
+        query();
+        core.time.advance(Duration.ofMillis(49));
+        assertThat(subscriber.pushes).isEmpty();
+        core.time.advance(Duration.ofMillis(1));
+
+        assertThat(subscriber.pushes).hasSize(1);
+    }
+
+    @Test
+    void steadyQueriesDelayAPushForFiveSettleTimes() {
         subscribe();
         core.time.advance(Duration.ofSeconds(1));
         queryFor(10);
 
         publish(1);
-        queryFor(30);
-        assertThat(subscriber.pushes).as("while an older response is under way").isEmpty();
+        queryFor(240);
+        assertThat(subscriber.pushes).isEmpty();
         queryFor(10);
         assertThat(subscriber.pushes).hasSize(1);
         queryFor(1_000);
@@ -99,13 +115,13 @@ class PushServiceTest {
     }
 
     @Test
-    void steadyPollsDelayAPushOnlyOnce() {
+    void steadyPollsDelayAPushForFiveSettleTimes() {
         subscribe();
         core.time.advance(Duration.ofSeconds(1));
         subscribe();
 
         publish(1);
-        for (int i = 0; i < 5; i++) {
+        for (int i = 0; i < 25; i++) {
             subscribe();
             core.time.advance(Duration.ofMillis(10));
         }
@@ -119,9 +135,9 @@ class PushServiceTest {
         subscribe();
         core.time.advance(Duration.ofSeconds(1));
         Random random = new Random(1);
-        for (int round = 0, port = 0; round < 50; round++) {
+        for (int round = 0, port = 0; round < 30; round++) {
             subscriber.pushes.clear();
-            for (int change = 0; change < 10; change++) {
+            for (int change = 0; change < 30; change++) {
                 queryFor(10 + 10 * random.nextInt(4));
                 query();
                 publish(++port);
@@ -130,7 +146,7 @@ class PushServiceTest {
             queryFor(40);
             subscriber.pushes.clear();
 
-            queryFor(200);
+            queryFor(400);
 
             assertThat(subscriber.lastHosts()).contains("\"port\":" + port + ",");
             acknowledge(true);
