@@ -46,7 +46,7 @@ final class PortSocket extends NioEndpoint.NioSocketWrapper implements Reader {
         }
     }
 
-    /** The poller then reports the socket as writable, which wakes a blocked thread or calls the write listener. */
+    /** The poller then reports the socket as writable, so a write listener fails too. */
     @Override
     public void cutOff() {
         try {
