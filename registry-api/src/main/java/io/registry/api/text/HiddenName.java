@@ -22,7 +22,9 @@ public record HiddenName(String name, int character) {
             return Optional.empty();
         }
         // An ordinary space within the indentation ends the key, and puts the name into the value.
-        Matcher name = NAME.matcher(TypedText.plain(typed + " " + value).replaceAll("[\\x00\\p{Cf}]", ""));
+        boolean indented = TypedText.strip(typed).isEmpty() || value.contains("=");
+        String line = indented ? typed + " " + value : typed;
+        Matcher name = NAME.matcher(TypedText.plain(line).replaceAll("[\\x00\\p{Cf}]", ""));
         return name.lookingAt() ? Optional.of(new HiddenName(name.group(1), strange[0])) : Optional.empty();
     }
 

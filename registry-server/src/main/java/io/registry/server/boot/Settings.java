@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.env.ConfigTreePropertySource;
@@ -465,7 +466,7 @@ final class Settings {
      * data, and stays in use.
      */
     private Path path(String name, Given given, String rule) {
-        String meant = TypedText.unquoted(given.value());
+        String meant = meantPath(name, given);
         if (meant.isEmpty() && !new File(given.stripped()).exists()) {
             throw refusal(name, given.value(), rule, given);
         }
@@ -488,6 +489,19 @@ final class Settings {
                     "no quotes and no comment, or a path that exists");
         }
         return path(name, meant, given, rule);
+    }
+
+    /** A {@code #} starts no comment in an argument, nor in the name of an existing directory above the path. */
+    private String meantPath(String name, Given given) {
+        String whole = given.stripped();
+        String cut = TypedText.unquoted(whole);
+        if (!whole.startsWith(cut)) {
+            return cut;
+        }
+        boolean literal = arguments.contains(dots(name))
+                || Stream.iterate(new File(whole).getParentFile(), Objects::nonNull, File::getParentFile)
+                        .anyMatch(above -> above.getPath().length() > cut.length() && above.exists());
+        return literal && !cut.isEmpty() ? whole : cut;
     }
 
     private static Path path(String name, String text, Given given, String rule) {

@@ -19,6 +19,7 @@ import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.SimpleCommandLinePropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /** Settings as people type, paste and bring them along from Nacos. */
@@ -98,6 +99,34 @@ class SettingsTest {
 
         assertThat(RegistryProperties.read(settings).dataDir()).isEqualTo(meant);
         assertThat(settings.warnings()).singleElement().asString().startsWith("registry.data-dir: using " + meant);
+    }
+
+    @Test
+    void aNewPathBelowADirectoryWithANumberSignIsKept(@TempDir Path directory) throws IOException {
+        Path data = Files.createDirectory(directory.resolve("disk #2")).resolve("registry/data");
+        Settings settings = Settings.of(Map.of("registry.data-dir", data.toString()));
+
+        assertThat(RegistryProperties.read(settings).dataDir()).isEqualTo(data);
+        assertThat(settings.warnings()).isEmpty();
+    }
+
+    @Test
+    void aPathInAnArgumentHasNoComment(@TempDir Path directory) {
+        Path data = directory.resolve("node #2");
+        ConfigurableEnvironment environment = new AbstractEnvironment() {};
+        environment.getPropertySources().addFirst(new SimpleCommandLinePropertySource("--registry.data-dir=" + data));
+        Settings settings = Settings.of(environment);
+
+        assertThat(RegistryProperties.read(settings).dataDir()).isEqualTo(data);
+        assertThat(settings.warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"registry.example.com", "registry.example.com:5000/team"})
+    void theValueOfAChineseNameIsNotTakenForASetting(String value) {
+        Settings settings = Settings.of(Map.of("\u4ed3\u5e93", value));
+
+        assertThat(RegistryProperties.read(settings).port()).isEqualTo(8848);
     }
 
     @Test
