@@ -13,8 +13,10 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.env.DefaultPropertiesPropertySource;
+import org.springframework.core.env.CommandLinePropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
@@ -35,7 +37,7 @@ final class SpringSettings {
         EXPECTED,
         /** Applies, with a warning. */
         NAMED,
-        /** Hidden from Spring, with a warning. */
+        /** Hidden from Spring, with a warning. As an argument it applies, since that is meant for this server. */
         IGNORED
     }
 
@@ -56,7 +58,13 @@ final class SpringSettings {
                     Effect.EXPECTED,
                     ""),
             new Rule("management(metrics(tags|distribution|enable)|endpointhealthshow)", Effect.NAMED, OURS),
-            new Rule("management", Effect.IGNORED, "none; the probes and metrics are always under /nacos/actuator"),
+            // These leave the probes, and may have been set to hide the metrics.
+            new Rule(
+                    "managementendpointswebexposure(include=.*health|exclude=(?!.*(health|\\*)))"
+                            + "|managementendpointprometheusaccess=(?i:none)",
+                    Effect.NAMED,
+                    "none; registry.access.metrics=required protects the metrics"),
+            new Rule("management", Effect.IGNORED, "none; the probes and metrics belong under /nacos/actuator"),
             new Rule(
                     "servertomcataccesslog",
                     Effect.IGNORED,
@@ -122,16 +130,24 @@ final class SpringSettings {
         }
         Set<String> ignored = new TreeSet<>();
         namesByRule.forEach((rule, names) -> {
-            if (rule.effect() == Effect.IGNORED) {
+            boolean hide = rule.effect() == Effect.IGNORED && !(source instanceof CommandLinePropertySource<?>);
+            if (hide) {
                 ignored.addAll(names);
             }
             if (rule.effect() != Effect.EXPECTED) {
-                warnings.add((rule.effect() == Effect.IGNORED ? "not used: " : "passed to Spring unchecked: ")
-                        + String.join(", ", names) + " (expected: " + rule.expected() + "; from "
+                warnings.add((hide ? "not used: " : "passed to Spring unchecked: ")
+                        + shown(names) + " (expected: " + rule.expected() + "; from "
                         + (variables ? "the environment" : source.getName()) + ")");
             }
         });
         return ignored;
+    }
+
+    /** After a wrong separator, such as a full-width one, the name includes the value. */
+    private static String shown(Set<String> names) {
+        return names.stream()
+                .map(name -> name.replaceFirst("(?s)[^\\w.\\[\\]-].*", "..."))
+                .collect(Collectors.joining(", "));
     }
 
     private static PropertySource<?> without(EnumerablePropertySource<?> source, Set<String> names) {

@@ -12,9 +12,15 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.SimpleCommandLinePropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
@@ -24,7 +30,7 @@ class SpringSettingsTest {
     /** What the files of Nacos 1.4 to 3.x set or suggest, and other ways to lose the probes. */
     private static final List<String> IGNORED = List.of(
             "management.endpoints.web.exposure.include=prometheus",
-            "management.endpoints.web.exposure.exclude=prometheus",
+            "management.endpoints.web.exposure.exclude=health,prometheus",
             "management.endpoints.web.base-path=/manage",
             "management.endpoint.health.enabled=false",
             "management.server.port=-1",
@@ -99,6 +105,45 @@ class SpringSettingsTest {
     }
 
     @Test
+    void argumentsApplyWithAWarning() {
+        ConfigurableEnvironment environment = environment(new SimpleCommandLinePropertySource(
+                "--management.endpoints.web.base-path=/manage", "--server.tomcat.accesslog.enabled=true"));
+
+        assertThat(SpringSettings.filter(environment))
+                .hasSize(2)
+                .allMatch(line -> line.startsWith("passed to Spring unchecked: "));
+        assertThat(environment.getProperty("management.endpoints.web.base-path"))
+                .isEqualTo("/manage");
+        assertThat(environment.getProperty("server.tomcat.accesslog.enabled")).isEqualTo("true");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            MANAGEMENT_ENDPOINTS_WEB_EXPOSURE_INCLUDE | health,info
+            MANAGEMENT_ENDPOINTS_WEB_EXPOSURE_EXCLUDE | env,prometheus
+            MANAGEMENT_ENDPOINT_PROMETHEUS_ACCESS     | NONE
+            """)
+    void metricsThatWereTurnedOffStayOff(String name, String value) {
+        ConfigurableEnvironment environment = variables(Map.of(name, value));
+
+        assertThat(SpringSettings.filter(environment))
+                .singleElement()
+                .asString()
+                .startsWith("passed to Spring unchecked: " + name);
+        assertThat(environment.getProperty(name)).isEqualTo(value);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"spring.datasource.password\uff1dhush", "server.ssl.key-password:hush"})
+    void aValueAfterAWrongSeparatorIsNotShown(String name) {
+        assertThat(SpringSettings.filter(environment(new MapPropertySource("file", Map.of(name, "")))))
+                .singleElement()
+                .asString()
+                .contains("password")
+                .doesNotContain("hush");
+    }
+
+    @Test
     void documentedSettingsAndVariablesOfOthersCauseNoWarning() {
         assertThat(SpringSettings.filter(variables(Map.of(
                         "SERVER_PORT", "8848",
@@ -112,11 +157,13 @@ class SpringSettingsTest {
     }
 
     private static ConfigurableEnvironment variables(Map<String, Object> variables) {
+        return environment(new SystemEnvironmentPropertySource(
+                StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME, variables));
+    }
+
+    private static ConfigurableEnvironment environment(PropertySource<?> source) {
         ConfigurableEnvironment environment = new AbstractEnvironment() {};
-        environment
-                .getPropertySources()
-                .addFirst(new SystemEnvironmentPropertySource(
-                        StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME, variables));
+        environment.getPropertySources().addFirst(source);
         return environment;
     }
 
