@@ -13,4 +13,18 @@
   <name>registry-api</name>
   <description>The words of the registry: model, names, errors</description>
 
+  <build>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <configuration>
+            <!-- It is internal. -->
+            <excludePackageNames>io.registry.api.text</excludePackageNames>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
+  </build>
 </project>

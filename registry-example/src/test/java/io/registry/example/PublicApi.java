@@ -76,9 +76,10 @@ record PublicApi(SortedMap<String, Set<String>> declarations) {
         return of(new ClassFileImporter().importPaths(classes));
     }
 
-    /** Returns whether a package is a part of the client that applications must not use. */
+    /** Returns whether a package is a part of the libraries that applications must not use. */
     static boolean isInternal(String packageName) {
-        return packageName.startsWith("io.registry.client.") && !packageName.equals("io.registry.client.metrics");
+        return packageName.equals("io.registry.api.text")
+                || (packageName.startsWith("io.registry.client.") && !packageName.equals("io.registry.client.metrics"));
     }
 
     static PublicApi of(Collection<JavaClass> classes) {

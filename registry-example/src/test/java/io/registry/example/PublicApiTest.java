@@ -11,7 +11,6 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,9 +46,10 @@ class PublicApiTest {
                 .isEmpty();
     }
 
-    @Test
-    void theOtherPackagesOfTheClientSayThatTheyAreInternal() throws IOException {
-        Path sources = Repository.root().resolve("registry-client/src/main/java");
+    @ParameterizedTest
+    @ValueSource(strings = {"registry-api", "registry-client"})
+    void internalPackagesSaySo(String module) throws IOException {
+        Path sources = Repository.root().resolve(module).resolve("src/main/java");
         try (Stream<Path> files = Files.walk(sources)) {
             assertThat(files.filter(each -> each.endsWith("package-info.java")))
                     .isNotEmpty()
