@@ -203,7 +203,7 @@ final class ClientProperties {
 
     /** What exists under a name with quotes, a comment or an invisible character stays in use. */
     private static Path path(String text) {
-        String meant = TypedText.unquoted(text);
+        String meant = TypedText.unquotedPath(text);
         // File, unlike Path, takes any name.
         if (meant.equals(text) || meant.isEmpty() || new File(text).exists()) {
             return Path.of(text);
@@ -261,7 +261,8 @@ final class ClientProperties {
         }
         boolean bare = host.equals(endpoint);
         String port = bare ? properties.getOrDefault("endpointPort", "8080") : endpoint.substring(host.length() + 1);
-        if (Names.formatPort(port) != null) {
+        // With an empty port, the URL has that of HTTP.
+        if (!port.isEmpty() && Names.formatPort(port) != null) {
             throw ClientOptions.invalid(bare ? "endpointPort" : "endpoint", port, "a port up to 65535");
         }
         String list =

@@ -120,6 +120,15 @@ class SavedPropertiesTest {
         Files.createDirectory(commented);
 
         assertThat(options(properties).cacheDirectory()).isEqualTo(commented);
+        properties.setProperty(
+                "registry.cache-directory", commented.resolve("new").toString());
+        assertThat(options(properties).cacheDirectory()).isEqualTo(commented.resolve("new"));
+    }
+
+    @Test
+    void anEmptyEndpointPortStaysThatOfHttp() throws IOException {
+        assertThat(options(load("endpoint=e\nendpointPort=", UTF_8)).endpoint())
+                .isEqualTo("http://e:/nacos/serverlist");
     }
 
     private static Properties load(String text, Charset charset) throws IOException {

@@ -1,8 +1,11 @@
 package io.registry.api.text;
 
+import java.io.File;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Removes what typing and pasting add to a value: invisible characters, full-width forms, quotes and comments. */
 public final class TypedText {
@@ -33,8 +36,21 @@ public final class TypedText {
                         : COMMENT.matcher(strip(text)).replaceFirst(""));
     }
 
+    /** As {@link #unquoted}, but a {@code #} in the name of an existing directory above the path starts no comment. */
+    public static String unquotedPath(String text) {
+        String whole = text.strip();
+        String cut = unquoted(whole);
+        // File, unlike Path, takes any name.
+        boolean literal = !cut.isEmpty()
+                && whole.startsWith(cut)
+                && Stream.iterate(new File(whole).getParentFile(), Objects::nonNull, File::getParentFile)
+                        .anyMatch(above -> above.getPath().length() > cut.length() && above.exists());
+        return literal ? whole : cut;
+    }
+
     /**
-     * Replaces full-width forms, Chinese punctuation and all kinds of spaces with those of ASCII. Not for paths and passwords, which may contain any of them.
+     * Replaces full-width forms, Chinese punctuation and all kinds of spaces with those of ASCII. Not for paths and
+     * passwords, which may contain any of them.
      */
     public static String plain(String text) {
         StringBuilder plain = new StringBuilder(text.length());

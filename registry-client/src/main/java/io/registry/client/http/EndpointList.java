@@ -17,9 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls an address server for the server list, one {@code ip[:port]} per line, with {@code #} before
- * comments: every second until a list arrives, then
- * every 30 s. A failure or an empty list keeps the previous list.
+ * Polls an address server for the server list, one {@code ip[:port]} per line, with {@code #} before comments: every
+ * second until a list arrives, then every 30 s. A failure or an empty list keeps the previous list.
  *
  * <p><b>Threading</b>: for the client loop.
  */

@@ -27,7 +27,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.env.ConfigTreePropertySource;
@@ -491,17 +490,11 @@ final class Settings {
         return path(name, meant, given, rule);
     }
 
-    /** A {@code #} starts no comment in an argument, nor in the name of an existing directory above the path. */
+    /** A {@code #} starts no comment in an argument. */
     private String meantPath(String name, Given given) {
         String whole = given.stripped();
-        String cut = TypedText.unquoted(whole);
-        if (!whole.startsWith(cut)) {
-            return cut;
-        }
-        boolean literal = arguments.contains(dots(name))
-                || Stream.iterate(new File(whole).getParentFile(), Objects::nonNull, File::getParentFile)
-                        .anyMatch(above -> above.getPath().length() > cut.length() && above.exists());
-        return literal && !cut.isEmpty() ? whole : cut;
+        String cut = TypedText.unquotedPath(whole);
+        return arguments.contains(dots(name)) && !cut.isEmpty() && whole.startsWith(cut) ? whole : cut;
     }
 
     private static Path path(String name, String text, Given given, String rule) {
