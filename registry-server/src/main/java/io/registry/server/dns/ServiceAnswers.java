@@ -1,14 +1,17 @@
 package io.registry.server.dns;
 
 import io.registry.api.model.Instance;
+import io.registry.api.model.InstanceKey;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.service.Selection;
+import io.registry.server.core.service.ServicePayload;
 import io.registry.server.core.service.ServiceView;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,10 +72,24 @@ final class ServiceAnswers {
 
     /** Filters afterwards, as Nacos's clients do: a list of only the healthy would bypass the protection threshold. */
     private InstanceRecords build(String cluster) {
-        List<Instance> callable = view.payload(Selection.of(cluster)).snapshot().instances().stream()
+        ServicePayload listed = view.payload(Selection.of(cluster));
+        Map<InstanceKey, List<Instance>> replicas = servingReplicas(listed.reachProtectionThreshold());
+        List<Instance> callable = listed.snapshot().instances().stream()
                 .map(InstanceBytes::instance)
                 .filter(instance -> instance.healthy() && instance.weight() > 0)
+                .flatMap(instance -> replicas.getOrDefault(instance.key(), List.of(instance)).stream())
                 .toList();
         return InstanceRecords.of(callable, records);
+    }
+
+    /** The list has one instance for a host name and port, but each of Eureka's replicas there has its own IP address. */
+    private Map<InstanceKey, List<Instance>> servingReplicas(boolean unhealthyToo) {
+        if (!view.ephemeral()) {
+            return Map.of();
+        }
+        return view.eurekaInstances().stream()
+                .map(view::withOverrides)
+                .filter(replica -> (replica.healthy() || unhealthyToo) && replica.enabled() && replica.weight() > 0)
+                .collect(Collectors.groupingBy(Instance::key));
     }
 }

@@ -15,6 +15,7 @@ import io.registry.server.core.persistent.InstancePatch;
 import io.registry.server.core.persistent.OverrideTarget;
 import io.registry.server.core.persistent.Selector;
 import io.registry.server.core.persistent.ServiceMetadata;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -179,6 +180,55 @@ class AnswersTest {
 
         dns.publish(ORDERS, named("10.0.0.1", "10.0.0.2"));
         assertThat(dns.addresses("orders")).containsExactly("10.0.0.1");
+    }
+
+    @Test
+    void eachServingReplicaBehindOneHostNameIsAnswered() {
+        registerReplica(ONE, true);
+        registerReplica(TWO, true);
+        registerReplica("10.0.0.3", true);
+        assertThat(dns.addresses("orders")).containsExactlyInAnyOrder(ONE, TWO, "10.0.0.3");
+
+        registerReplica(ONE, false);
+        assertThat(dns.addresses("orders")).containsExactlyInAnyOrder(TWO, "10.0.0.3");
+        assertThat(dns.answers("orders", Type.SRV)).hasSize(2);
+
+        DrainOperator.Target host = new DrainOperator.OfAddress(new Drain.Address("web", Drain.Address.ALL_PORTS));
+        assertThat(dns.core.operators.drains().start(host, InstanceOverride.NEVER))
+                .isCompleted();
+        assertThat(dns.addresses("orders")).isEmpty();
+    }
+
+    @Test
+    void aReplicaWhoseLeaseHasExpiredIsAnsweredOnlyBelowTheProtectionThreshold() {
+        registerReplica(ONE, true);
+        dns.core.time.advance(Duration.ofSeconds(22));
+        registerReplica(TWO, true);
+        assertThat(dns.addresses("orders")).containsExactly(TWO);
+
+        assertThat(dns.core.operators.services().update(ORDERS, new ServiceMetadata(true, 1, Map.of(), Selector.NONE)))
+                .isCompleted();
+
+        assertThat(dns.addresses("orders")).containsExactlyInAnyOrder(ONE, TWO);
+    }
+
+    @Test
+    void aLaterRegistrationOverNacosKeepsEurekasAddress() {
+        registerReplica(ONE, true);
+
+        dns.publish(ORDERS, Instance.of("web", 80));
+
+        assertThat(dns.addresses("orders")).containsExactly(ONE);
+    }
+
+    private void registerReplica(String ipAddr, boolean up) {
+        Instance replica = Instance.builder("web", 80)
+                .id("replica-" + ipAddr)
+                .enabled(up)
+                .metadata(Map.of("eureka.ipAddr", ipAddr, "eureka.status", up ? "UP" : "DOWN"))
+                .build();
+        assertThat(dns.core.operators.instances().register(CoreFixture.CALLER, ORDERS, replica))
+                .isCompleted();
     }
 
     private static Instance named(String host, String ipAddr) {
