@@ -90,8 +90,7 @@ final class ResponseWriter implements WriteListener {
             writeNow(response, async);
             return;
         }
-        PortConnection connection = (PortConnection) async.getRequest().getServletConnection();
-        ResponseBudget.Reservation memory = budget.take(response, connection.socket);
+        ResponseBudget.Reservation memory = budget.take(response, Reader.of(async.getRequest()));
         if (memory != null) {
             writeLong(response, memory, async);
         } else {

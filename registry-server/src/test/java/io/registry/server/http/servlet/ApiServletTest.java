@@ -58,6 +58,7 @@ import org.apache.catalina.connector.Connector;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.startup.Tomcat;
 import org.apache.catalina.valves.ValveBase;
+import org.apache.coyote.http2.Http2Protocol;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -107,7 +108,7 @@ class ApiServletTest {
     private static final String NUMBERS =
             IntStream.range(0, 1_000_000).mapToObj(Integer::toString).collect(Collectors.joining(","));
 
-    /** A second port, whose send buffers are as small as those of a new connection on a real network. */
+    /** A second port, whose send buffers are as small as those of a new connection on a real network. Offers HTTP/2. */
     private static Connector smallBuffers;
 
     private static Routes routes() {
@@ -174,6 +175,7 @@ class ApiServletTest {
         TOMCAT.setConnector(connector(capacity));
         smallBuffers = connector(capacity);
         smallBuffers.setProperty("socket.txBufSize", "16384");
+        smallBuffers.addUpgradeProtocol(new Http2Protocol());
         TOMCAT.getService().addConnector(smallBuffers);
         TOMCAT.getEngine().getPipeline().addValve(new UnreadBodies());
         TOMCAT.getEngine().getPipeline().addValve(new MalformedRequests());
@@ -478,6 +480,19 @@ class ApiServletTest {
                         .isEqualTo(size);
             }
         }
+    }
+
+    @Test
+    @Timeout(30)
+    void aLongResponseIsSentOverHttp2() throws Exception {
+        URI uri = URI.create("http://127.0.0.1:" + smallBuffers.getLocalPort() + "/nacos/v1/ns/sized?a=300000");
+
+        HttpResponse<byte[]> response =
+                HTTP.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofByteArray());
+
+        assertThat(response.version()).isEqualTo(HttpClient.Version.HTTP_2);
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.body().length).isEqualTo(300_000);
     }
 
     @Test
