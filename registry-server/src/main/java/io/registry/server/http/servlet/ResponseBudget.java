@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -22,8 +23,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class ResponseBudget {
 
-    /** How long a response is safe from being cut off. */
+    /** How long a response is at least safe from being cut off. */
     static final Duration GRACE = Duration.ofSeconds(10);
+
+    /**
+     * Readers share this member's line, so they are also safe for as long as all their responses take at this rate.
+     * Otherwise each of a crowd would be cut off before its end, try again, and cut off the next.
+     */
+    private static final long LINE_BYTES_PER_SECOND = 1 << 20;
 
     private final long bytesMax;
     private final LongAdder rejected;
@@ -36,6 +43,9 @@ final class ResponseBudget {
     private final SharedArrays bodies = new SharedArrays();
     private int answers;
     private long bufferBytes;
+
+    /** The lengths of the admitted responses. */
+    private long lineBytes;
 
     /** {@code rejected} counts the responses that are refused or cut off; {@code nanos} is a monotonic clock. */
     ResponseBudget(long bytesMax, LongAdder rejected, LongSupplier nanos) {
@@ -62,6 +72,7 @@ final class ResponseBudget {
             }
             Reservation reservation = new Reservation(response, reader, now);
             reservations.add(reservation);
+            lineBytes += response.length();
             return reservation;
         } finally {
             lock.unlock();
@@ -74,9 +85,10 @@ final class ResponseBudget {
 
     /** Cuts off the oldest readers if that is enough, and only those whose memory is needed. */
     private boolean makeRoom(long now) {
+        long graceNanos = Math.max(GRACE.toNanos(), TimeUnit.SECONDS.toNanos(lineBytes / LINE_BYTES_PER_SECOND));
         Deque<Reservation> slow = new ArrayDeque<>();
         for (Reservation oldest : reservations) {
-            if (fits() || now - oldest.sinceNanos < GRACE.toNanos()) {
+            if (fits() || now - oldest.sinceNanos < graceNanos) {
                 break;
             }
             remove(oldest.response);
@@ -125,6 +137,7 @@ final class ResponseBudget {
             try {
                 if (reservations.remove(this)) {
                     remove(response);
+                    lineBytes -= response.length();
                 }
             } finally {
                 lock.unlock();

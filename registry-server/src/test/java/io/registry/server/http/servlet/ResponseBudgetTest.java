@@ -5,10 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.server.http.Response;
 import io.registry.server.http.servlet.ResponseBudget.Reservation;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ResponseBudgetTest {
@@ -75,6 +81,41 @@ class ResponseBudgetTest {
         assertThat(admits(Response.json(bytes(1_000_000)))).isTrue();
 
         assertThat(cutOff).containsExactlyInAnyOrder("first", "second");
+    }
+
+    /** 300 readers of 10 MB need four minutes on the line. Room is for 96, who try again once a second. */
+    @Test
+    void aCrowdThatSharesOneLineIsServedWithoutCuttingItselfOff() {
+        ResponseBudget shared = new ResponseBudget(16 << 20, rejected, nanos::get);
+        Response list = Response.shared("text/plain", bytes(10 << 20));
+        Map<Integer, Reservation> reading = new HashMap<>();
+        long[] read = new long[300];
+        Set<Integer> waiting = IntStream.range(0, 300).boxed().collect(Collectors.toCollection(TreeSet::new));
+
+        for (int second = 0; second < 400; second++) {
+            for (int reader : List.copyOf(waiting)) {
+                Reservation memory = shared.take(list, () -> {
+                    reading.remove(reader);
+                    waiting.add(reader);
+                });
+                if (memory != null) {
+                    waiting.remove(reader);
+                    reading.put(reader, memory);
+                    read[reader] = 0;
+                }
+            }
+            Map<Integer, Reservation> all = Map.copyOf(reading);
+            all.forEach((reader, memory) -> {
+                read[reader] += 12_000_000 / all.size();
+                if (read[reader] >= list.length()) {
+                    reading.remove(reader);
+                    memory.release();
+                }
+            });
+            nanos.addAndGet(1_000_000_000);
+        }
+
+        assertThat(waiting.size() + reading.size()).as("readers without the list").isZero();
     }
 
     @Test
