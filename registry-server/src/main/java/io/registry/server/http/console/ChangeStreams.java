@@ -16,6 +16,7 @@ import io.registry.server.http.ResultBody;
 import io.registry.server.http.Route;
 import io.registry.server.http.Routes;
 import io.registry.server.http.StreamHandler;
+import io.registry.server.http.servlet.ResponseBudget;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -34,7 +35,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -55,6 +55,7 @@ final class ChangeStreams {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeStreams.class);
     private static final int CALLS_MAX = 8;
     private static final int RESPONSE_BYTES_MAX = 1 << 20;
+    private static final long UNREAD_BYTES_MAX = 16L << 20;
     private static final byte[] NO_BODY = {};
 
     /** Only a write reveals that the reader has gone. */
@@ -83,7 +84,7 @@ final class ChangeStreams {
     private final int streamsMax;
     private final Semaphore room;
     private final LongAdder rejected;
-    private final AtomicLong blockedBytes = new AtomicLong();
+    private final ResponseBudget unreadLines;
     private final AtomicBoolean ticking = new AtomicBoolean();
     private long checkedAt;
     private volatile boolean stopping;
@@ -99,6 +100,8 @@ final class ChangeStreams {
         this.streamsMax = streamsMax;
         this.room = new Semaphore(streamsMax);
         this.rejected = rejected;
+        // A line that finds no memory is offered again, so it counts as no rejection.
+        this.unreadLines = new ResponseBudget(UNREAD_BYTES_MAX, new LongAdder(), nanos);
         this.auth = auth;
         this.threads = threads;
         this.nanos = nanos;
@@ -189,7 +192,7 @@ final class ChangeStreams {
         }
         LineStream stream;
         try {
-            stream = new LineStream(request, servlet, blockedBytes);
+            stream = new LineStream(request, servlet, unreadLines);
         } catch (IOException | RuntimeException e) {
             room.release();
             throw e;

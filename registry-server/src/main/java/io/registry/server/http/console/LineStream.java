@@ -1,5 +1,6 @@
 package io.registry.server.http.console;
 
+import io.registry.server.http.servlet.ResponseBudget;
 import io.registry.server.http.servlet.UnreadBodies;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.AsyncEvent;
@@ -10,14 +11,15 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * A response that stays open and carries lines. It queues nothing: a line that the socket cannot take is refused, and
- * Tomcat's write timeout ends a stream that is not read.
+ * Tomcat's write timeout ends a stream that is not read. Tomcat buffers the rest of one line, within a {@link
+ * ResponseBudget}, so a slow stream is cut off when others need that memory.
  *
  * <p><b>Threading</b>: thread-safe; never waits for the network.
  */
@@ -26,25 +28,24 @@ public final class LineStream implements WriteListener, AsyncListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(LineStream.class);
 
-    /** Tomcat buffers the rest of one line per blocked stream. Beyond this total, only short lines are written. */
-    private static final long BLOCKED_BYTES_MAX = 16L << 20;
-
+    /** Shorter lines need no budget: the number of streams bounds them. */
     private static final int SHORT_BYTES_MAX = 16 << 10;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final AsyncContext async;
     private final ServletOutputStream out;
-    private final AtomicLong allBlockedBytes;
+    private final ResponseBudget budget;
     private final CompletableFuture<LineStream> opened = new CompletableFuture<>();
     private final CompletableFuture<LineStream> ended = new CompletableFuture<>();
-    private int blockedBytes;
+    private ResponseBudget.@Nullable Reservation memory;
+    private boolean blocked;
     private boolean unflushed;
     private boolean closed;
 
-    /** {@code allBlockedBytes} is shared by the streams of a node. */
-    public LineStream(HttpServletRequest request, HttpServletResponse response, AtomicLong allBlockedBytes)
+    /** {@code budget} is shared by the streams of a node. */
+    public LineStream(HttpServletRequest request, HttpServletResponse response, ResponseBudget budget)
             throws IOException {
-        this.allBlockedBytes = allBlockedBytes;
+        this.budget = budget;
         UnreadBodies.giveUpUnread(request, response);
         response.setContentType(MEDIA_TYPE);
         response.setHeader("Cache-Control", "no-store,no-transform");
@@ -72,17 +73,25 @@ public final class LineStream implements WriteListener, AsyncListener {
         }
     }
 
-    /** Writes a line, which includes its line feed. Returns false if the stream is blocked or closed. */
-    boolean offer(byte[] line) {
+    /** Writes a line, which includes its line feed. Returns false if the stream is blocked or closed, or memory is short. */
+    public boolean offer(byte[] line) {
         lock.lock();
         try {
-            boolean overBudget = line.length > SHORT_BYTES_MAX && allBlockedBytes.get() > BLOCKED_BYTES_MAX;
-            if (closed || !opened.isDone() || blockedBytes > 0 || overBudget) {
+            if (closed || !opened.isDone() || blocked) {
                 return false;
             }
+            if (line.length > SHORT_BYTES_MAX) {
+                memory = budget.takeBuffer(line.length, async.getRequest());
+                if (memory == null) {
+                    return false;
+                }
+            }
+            blocked = true;
             out.write(line);
             unflushed = true;
-            setBlocked(flush() ? 0 : line.length);
+            if (flush()) {
+                unblock();
+            }
             return true;
         } catch (IOException | IllegalStateException e) {
             LOG.debug("stream not written, the caller has disconnected", e);
@@ -105,9 +114,12 @@ public final class LineStream implements WriteListener, AsyncListener {
         return out.isReady();
     }
 
-    private void setBlocked(int bytes) {
-        allBlockedBytes.addAndGet((long) bytes - blockedBytes);
-        blockedBytes = bytes;
+    private void unblock() {
+        blocked = false;
+        if (memory != null) {
+            memory.release();
+            memory = null;
+        }
     }
 
     void close() {
@@ -129,7 +141,7 @@ public final class LineStream implements WriteListener, AsyncListener {
         lock.lock();
         try {
             closed = true;
-            setBlocked(0);
+            unblock();
         } finally {
             lock.unlock();
         }
@@ -141,7 +153,7 @@ public final class LineStream implements WriteListener, AsyncListener {
         lock.lock();
         try {
             if (!closed && flush()) {
-                setBlocked(0);
+                unblock();
             }
         } finally {
             lock.unlock();

@@ -2,6 +2,7 @@ package io.registry.server.http.servlet;
 
 import io.registry.server.http.Response;
 import io.registry.server.net.SharedArrays;
+import jakarta.servlet.ServletRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading</b>: thread-safe; the lock guards all mutable fields.
  */
-final class ResponseBudget {
+public final class ResponseBudget {
 
     /** How long a response is at least safe from being cut off. */
     static final Duration GRACE = Duration.ofSeconds(10);
@@ -31,6 +32,8 @@ final class ResponseBudget {
      * Otherwise each of a crowd would be cut off before its end, try again, and cut off the next.
      */
     private static final long LINE_BYTES_PER_SECOND = 1 << 20;
+
+    private record Size(int length, List<byte[]> parts, int bufferBytes) {}
 
     private final long bytesMax;
     private final LongAdder rejected;
@@ -48,7 +51,7 @@ final class ResponseBudget {
     private long lineBytes;
 
     /** {@code rejected} counts the responses that are refused or cut off; {@code nanos} is a monotonic clock. */
-    ResponseBudget(long bytesMax, LongAdder rejected, LongSupplier nanos) {
+    public ResponseBudget(long bytesMax, LongAdder rejected, LongSupplier nanos) {
         this.bytesMax = bytesMax;
         this.rejected = rejected;
         this.nanos = nanos;
@@ -61,6 +64,16 @@ final class ResponseBudget {
     /** Reserves memory for a response, or returns null and changes nothing. */
     @Nullable
     Reservation take(Response response, Reader reader) {
+        int length = response.length();
+        return take(new Size(length, List.of(response.parts()), Math.min(length, ResponseWriter.STEP_BYTES)), reader);
+    }
+
+    /** Reserves memory for bytes that Tomcat will copy and buffer, or returns null and changes nothing. */
+    public @Nullable Reservation takeBuffer(int length, ServletRequest request) {
+        return take(new Size(length, List.of(), length), Reader.of(request));
+    }
+
+    private @Nullable Reservation take(Size response, Reader reader) {
         lock.lock();
         try {
             long now = nanos.getAsLong();
@@ -106,33 +119,33 @@ final class ResponseBudget {
         return enough;
     }
 
-    private void add(Response response) {
+    private void add(Size response) {
         answers++;
-        bufferBytes += Math.min(response.length(), ResponseWriter.STEP_BYTES);
-        bodies.add(List.of(response.parts()));
+        bufferBytes += response.bufferBytes();
+        bodies.add(response.parts());
     }
 
-    private void remove(Response response) {
+    private void remove(Size response) {
         answers--;
-        bufferBytes -= Math.min(response.length(), ResponseWriter.STEP_BYTES);
-        bodies.remove(List.of(response.parts()));
+        bufferBytes -= response.bufferBytes();
+        bodies.remove(response.parts());
     }
 
     /** The memory of one response. */
-    final class Reservation {
+    public final class Reservation {
 
-        private final Response response;
+        private final Size response;
         private final Reader reader;
         private final long sinceNanos;
 
-        private Reservation(Response response, Reader reader, long sinceNanos) {
+        private Reservation(Size response, Reader reader, long sinceNanos) {
             this.response = response;
             this.reader = reader;
             this.sinceNanos = sinceNanos;
         }
 
         /** Idempotent. The reader is not cut off afterwards, so its connection may serve another request. */
-        void release() {
+        public void release() {
             lock.lock();
             try {
                 if (reservations.remove(this)) {

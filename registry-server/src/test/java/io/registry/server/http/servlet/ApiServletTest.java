@@ -45,10 +45,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.catalina.Context;
@@ -102,6 +105,10 @@ class ApiServletTest {
 
     private static final AtomicLong SKIPPED_NANOS = new AtomicLong();
 
+    private static final ResponseBudget LINES = new ResponseBudget(3_000_000, new LongAdder(), SKIPPED_NANOS::get);
+    private static final BlockingQueue<LineStream> STREAMS = new LinkedBlockingQueue<>();
+    private static final Set<LineStream> ENDED_STREAMS = ConcurrentHashMap.newKeySet();
+
     private static final byte[] LONG = "x".repeat(2_000_000).getBytes(StandardCharsets.UTF_8);
 
     /** Larger than a socket's buffers, and without repetition, so that a lost or reordered write shows. */
@@ -150,7 +157,12 @@ class ApiServletTest {
                     throw new IllegalStateException("secret");
                 }))
                 .get("/ns/lines", Operation.stream("A test.", (request, response) -> {
-                    new LineStream(request, response, new AtomicLong()).start(broken, broken);
+                    new LineStream(request, response, LINES).start(broken, broken);
+                    return null;
+                }))
+                .get("/ns/stream", Operation.stream("A test.", (request, response) -> {
+                    LineStream stream = new LineStream(request, response, LINES);
+                    stream.start(() -> STREAMS.add(stream), () -> ENDED_STREAMS.add(stream));
                     return null;
                 }));
         return routes;
@@ -273,6 +285,28 @@ class ApiServletTest {
         try (LogCapture log = LogCapture.of(LineStream.class)) {
             assertThat(send("GET", "/v2/ns/lines", "", "").body()).isEmpty();
             assertThat(log.errors()).hasSize(2);
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void aSlowStreamIsCutOffWhenAnotherNeedsItsMemory() throws Exception {
+        try (RawConnections readers = new RawConnections(smallBuffers.getLocalPort())) {
+            readers.open(RawConnections.get("/v2/ns/stream"));
+            LineStream slow = STREAMS.take();
+            Socket reader = readers.open(RawConnections.get("/v2/ns/stream"));
+            LineStream other = STREAMS.take();
+            assertThat(slow.offer(LONG)).isTrue();
+            assertThat(other.offer(LONG)).isFalse();
+
+            SKIPPED_NANOS.addAndGet(ResponseBudget.GRACE.toNanos());
+
+            assertThat(other.offer(LONG)).isTrue();
+            Await.until("the slow stream ends", Duration.ofSeconds(20), () -> ENDED_STREAMS.contains(slow));
+            assertThat(RawConnections.head(reader)).startsWith("HTTP/1.1 200");
+            reader.getInputStream().skipNBytes(LONG.length);
+            Await.until("the next line is taken", Duration.ofSeconds(20), () -> other.offer(LONG));
+            assertThat(ENDED_STREAMS).doesNotContain(other);
         }
     }
 

@@ -115,7 +115,9 @@ class ResponseBudgetTest {
             nanos.addAndGet(1_000_000_000);
         }
 
-        assertThat(waiting.size() + reading.size()).as("readers without the list").isZero();
+        assertThat(waiting.size() + reading.size())
+                .as("readers without the list")
+                .isZero();
     }
 
     @Test
