@@ -77,13 +77,20 @@ final class LogFiles {
         return segments;
     }
 
-    /** Returns the last index that the result of {@link #check} reaches without a gap, after that of a snapshot. */
-    static long lastIndex(long snapshot, NavigableMap<Long, Long> segments) {
+    /**
+     * Returns the last index of a snapshot and the result of {@link #check} together.
+     *
+     * @throws UnusableLogException if there is a gap, at which Ratis would wait forever and could not be closed
+     */
+    long lastIndex(long snapshot, NavigableMap<Long, Long> segments) throws UnusableLogException {
         long last = snapshot;
         for (Map.Entry<Long, Long> segment : segments.entrySet()) {
-            if (segment.getKey() <= last + 1) {
-                last = Math.max(last, segment.getValue());
+            if (segment.getKey() > last + 1 && segment.getValue() >= segment.getKey()) {
+                throw new UnusableLogException("the log is damaged: " + directory + " lacks the entries " + (last + 1)
+                        + " to " + (segment.getKey() - 1) + " (expected: a segment or a snapshot with them; "
+                        + UnusableLogException.REMEDY + ")");
             }
+            last = Math.max(last, segment.getValue());
         }
         return last;
     }

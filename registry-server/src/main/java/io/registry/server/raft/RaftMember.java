@@ -79,14 +79,15 @@ final class RaftMember implements AutoCloseable {
     /**
      * Removes what a crash has left unfinished. Call before {@link #open}.
      *
-     * @return the last index up to which the files are complete; -1 if there are none
-     * @throws UnusableLogException if the files are corrupt
+     * @return the last index that the files hold; -1 if there are none
+     * @throws UnusableLogException if the files are corrupt or have a gap
      */
     static long recover(RaftConfig config) throws IOException {
-        var segments = new LogFiles(directory(config).resolve("current")).check();
+        LogFiles files = new LogFiles(directory(config).resolve("current"));
+        var segments = files.check();
         SnapshotFiles snapshots = new SnapshotFiles(directory(config));
         snapshots.recover();
-        return LogFiles.lastIndex(snapshots.latestIndex(), segments);
+        return files.lastIndex(snapshots.latestIndex(), segments);
     }
 
     /**

@@ -13,7 +13,7 @@ import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node whose log has lost entries does not start under its id. */
 class LogContinuityTest {
@@ -47,9 +47,29 @@ class LogContinuityTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"log_inprogress, ends at entry", "snapshot., although it had reached entry"})
-    void aStandaloneLogWithoutOneOfItsFilesDoesNotOpen(String deleted, String message) throws IOException {
+    @Test
+    void aStandaloneLogWithoutItsLastSegmentOpensOnlyWithoutTheMark() throws IOException {
+        RaftConfig config = compactedLogWithout("log_inprogress");
+
+        try (LogFixture log = LogFixture.launch(config, mark)) {
+            assertRefused(log, "ends at entry");
+        }
+        try (LogFixture log = LogFixture.open(config)) {
+            assertThat(log.instances()).isEqualTo(16);
+        }
+    }
+
+    @ParameterizedTest(name = "it is marked: {0}")
+    @ValueSource(booleans = {true, false})
+    void aStandaloneLogWithoutItsSnapshotDoesNotOpen(boolean marked) throws IOException {
+        RaftConfig config = compactedLogWithout("snapshot.");
+
+        try (LogFixture log = LogFixture.launch(config, marked ? mark : new LogFixture.Mark())) {
+            assertRefused(log, "lacks the entries 0 to");
+        }
+    }
+
+    private RaftConfig compactedLogWithout(String deleted) throws IOException {
         RaftConfig config = new RaftConfig(directory, "test", LogFixture.NODE, 0, 20, null);
         // Each start closes a segment, which the snapshot then replaces.
         for (int start = 0; start < 2; start++) {
@@ -71,10 +91,7 @@ class LogContinuityTest {
         for (Path file : LogFixture.files(directory, deleted)) {
             Files.delete(file);
         }
-
-        try (LogFixture log = LogFixture.launch(config, mark)) {
-            assertRefused(log, message);
-        }
+        return config;
     }
 
     @Test
