@@ -128,13 +128,17 @@ final class Group implements Closeable {
         return Optional.empty();
     }
 
-    /** Returns the list that has most of the answering members: one of them may be left over from an earlier cluster. */
+    /**
+     * Returns the list that has most of the answering members: one of them may be left over from an earlier cluster. Of
+     * equals the shortest wins, because it is nearest to a majority, like that of a forced cluster.
+     */
     private static Known mostCommon(List<Hello> members) {
         return Collections.max(
                 members.stream().map(Hello::known).toList(),
-                Comparator.comparingLong(list -> members.stream()
-                        .filter(member -> list.has(member.self().id()))
-                        .count()));
+                Comparator.comparingLong((Known list) -> members.stream()
+                                .filter(member -> list.has(member.self().id()))
+                                .count())
+                        .thenComparingInt(list -> -list.members().size()));
     }
 
     private void check(Hello hello, List<ClusterMember> others) throws IOException {

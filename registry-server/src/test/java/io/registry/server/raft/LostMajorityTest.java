@@ -10,6 +10,7 @@ import io.registry.server.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,6 +66,36 @@ class LostMajorityTest {
 
             emptied.awaitStarted();
             emptied.fixture().insist(LogFixture.put(1));
+        }
+    }
+
+    @Test
+    void anEmptiedNodeJoinsTheForcedClusterWhileALostMemberRunsWithItsOldData() throws IOException {
+        try (GroupFixture group = new GroupFixture(directory, 3, 0)) {
+            // In the order in which an empty node asks them.
+            List<Node> nodes = group.start().stream()
+                    .sorted(Comparator.comparing(node -> node.member.http()))
+                    .toList();
+            Node returned = nodes.get(0);
+            Node survivor = nodes.get(1);
+            Node emptied = nodes.get(2);
+            nodes.forEach(Node::stop);
+            force(survivor, "forced");
+            returned.launch();
+            survivor.launch();
+            survivor.awaitStarted();
+            Await.until("it runs", SOON, () -> !survivor.log().strangers().isEmpty());
+
+            emptied.wipe();
+            emptied.launch();
+            Await.until(
+                    "told a list",
+                    SOON,
+                    () -> !emptied.log().membership().members().isEmpty());
+
+            assertThat(emptied.log().membership().members()).containsExactly(survivor.member);
+            survivor.log().changes().add(emptied.member.http());
+            emptied.awaitStarted();
         }
     }
 
