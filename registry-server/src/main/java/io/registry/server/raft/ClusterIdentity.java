@@ -58,7 +58,8 @@ final class ClusterIdentity {
                 // Never forwarded: the next leader decides anew. The next check sees the outcome.
                 var unused = member.submit(CommandCodec.encode(commit(id)));
             }
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
+            // Ratis throws either if it closes the log meanwhile, which must not end the process.
             LOG.warn("the cluster's id was not stored, retrying: cause={}", e.toString());
         }
     }
