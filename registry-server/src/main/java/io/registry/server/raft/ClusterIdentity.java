@@ -4,8 +4,8 @@ import io.registry.server.core.persistent.ClusterSwitches;
 import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.storage.NodeIdentity;
 import java.io.IOException;
-import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +32,7 @@ final class ClusterIdentity {
     }
 
     static String newId() {
-        return UUID.randomUUID().toString();
+        return NodeIdentity.newId().value();
     }
 
     /** Returns the command that commits an id. */

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +26,7 @@ final class LogContinuity {
     private final RaftConfig config;
     private final LogMark mark;
     private final LongSupplier nanos;
+    private final ReentrantLock lock = new ReentrantLock();
     private long markedNanos;
 
     LogContinuity(RaftConfig config, LogMark mark, LongSupplier nanos) {
@@ -35,15 +37,20 @@ final class LogContinuity {
     }
 
     /** Throws {@link UnusableLogException} if a member's directory of an older version, which has no mark, lacks its log. */
-    synchronized void checkUnmarked(boolean member) throws IOException {
-        if (mark.reached().isPresent()) {
-            return;
+    void checkUnmarked(boolean member) throws IOException {
+        lock.lock();
+        try {
+            if (mark.reached().isPresent()) {
+                return;
+            }
+            Path root = RaftMember.directory(config);
+            if (member && !Files.exists(root.resolve("current").resolve("raft-meta"))) {
+                throw lost("is missing, although this node is a member");
+            }
+            mark.reach(LogMark.EMPTY);
+        } finally {
+            lock.unlock();
         }
-        Path root = RaftMember.directory(config);
-        if (member && !Files.exists(root.resolve("current").resolve("raft-meta"))) {
-            throw lost("is missing, although this node is a member");
-        }
-        mark.reach(LogMark.EMPTY);
     }
 
     /** Throws {@link UnusableLogException} if the log has once reached beyond its present last index. */
@@ -62,29 +69,44 @@ final class LogContinuity {
     }
 
     /** Marks the commit index, unless that was done recently. */
-    synchronized void markIfDue(RaftMember member) {
-        boolean first = mark.reached().orElse(LogMark.EMPTY) == LogMark.EMPTY;
-        if (first || nanos.getAsLong() - markedNanos >= MARK_INTERVAL.toNanos()) {
-            markNow(member);
+    void markIfDue(RaftMember member) {
+        lock.lock();
+        try {
+            boolean first = mark.reached().orElse(LogMark.EMPTY) == LogMark.EMPTY;
+            if (first || nanos.getAsLong() - markedNanos >= MARK_INTERVAL.toNanos()) {
+                markNow(member);
+            }
+        } finally {
+            lock.unlock();
         }
     }
 
-    synchronized void markNow(RaftMember member) {
-        long applied = member.machine().getLastAppliedTermIndex().getIndex();
-        if (applied <= mark.reached().orElse(LogMark.EMPTY)) {
-            return;
-        }
-        markedNanos = nanos.getAsLong();
+    void markNow(RaftMember member) {
+        lock.lock();
         try {
-            mark.reach(applied);
-        } catch (IOException e) {
-            // The earlier mark still holds, and a full disk is reported elsewhere.
-            LOG.debug("the log's index was not marked, retrying", e);
+            long applied = member.machine().getLastAppliedTermIndex().getIndex();
+            if (applied <= mark.reached().orElse(LogMark.EMPTY)) {
+                return;
+            }
+            markedNanos = nanos.getAsLong();
+            try {
+                mark.reach(applied);
+            } catch (IOException e) {
+                // The earlier mark still holds, and a full disk is reported elsewhere.
+                LOG.debug("the log's index was not marked, retrying", e);
+            }
+        } finally {
+            lock.unlock();
         }
     }
 
     /** Call before deleting the log of a node that never was a member. */
-    synchronized void reset() throws IOException {
-        mark.reach(LogMark.EMPTY);
+    void reset() throws IOException {
+        lock.lock();
+        try {
+            mark.reach(LogMark.EMPTY);
+        } finally {
+            lock.unlock();
+        }
     }
 }
