@@ -3,6 +3,7 @@ package io.registry.api;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.listen.ConfigListener;
+import io.registry.api.listen.ListenerHandle;
 import io.registry.api.model.Config;
 import io.registry.api.model.ServiceKey;
 import java.util.Optional;
@@ -107,7 +108,31 @@ public interface ConfigService extends AutoCloseable {
     /** As {@link #subscribe(String, String, ConfigListener)}, without blocking. Concurrent calls share requests. */
     CompletionStage<Void> subscribeAsync(String dataId, String group, ConfigListener listener);
 
-    /** Removes a listener, if it was added. Needs no server. A call of the listener that has begun is not awaited. */
+    /**
+     * As {@link #subscribe(String, String, ConfigListener)}, and returns a handle that unsubscribes. Suits a method
+     * reference, which is a new object each time. If this method throws, no subscription stays.
+     */
+    default ListenerHandle follow(String dataId, String group, ConfigListener listener) {
+        ListenerHandle handle = () -> {
+            if (status().state() != ClientStatus.State.CLOSED) {
+                unsubscribe(dataId, group, listener);
+            }
+        };
+        try {
+            subscribe(dataId, group, listener);
+        } catch (RegistryException e) {
+            if (e.isRetryable()) {
+                handle.close();
+            }
+            throw e;
+        }
+        return handle;
+    }
+
+    /**
+     * Removes a listener, if that very object was added. Needs no server. A call of the listener that has begun is not
+     * awaited.
+     */
     void unsubscribe(String dataId, String group, ConfigListener listener);
 
     /** As {@link #unsubscribe(String, String, ConfigListener)}, in the default group. */

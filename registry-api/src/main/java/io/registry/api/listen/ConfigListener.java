@@ -16,7 +16,7 @@ public interface ConfigListener {
 
     /**
      * Called with the current state, and then with each change of the text, in order. Changes that arrive during a call
-     * are merged.
+     * are merged. Servers announce no change of only the type, so it arrives when the client next reads the entry.
      *
      * @param now empty if a server has reported that the entry does not exist
      */

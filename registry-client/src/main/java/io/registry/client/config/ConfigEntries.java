@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -326,6 +327,7 @@ public final class ConfigEntries {
         @Override
         public void answered(GrpcConnection connection, ServerAnswer.Config answer) {
             ConfigVersion version = version(answer);
+            ConfigVersion earlier = view.believed();
             String before = md5();
             view.answered(connection, version, isTrusted(connection, version));
             if (version.equals(view.latest()) && !version.equals(saved)) {
@@ -344,7 +346,13 @@ public final class ConfigEntries {
             if (!listens.contains(key) || !md5().equals(before)) {
                 notifyListeners();
                 listen();
-            } else if (wasStale) {
+                return;
+            }
+            if (!Objects.equals(view.believed(), earlier)) {
+                // The type may differ, which no server compares.
+                notifyListeners();
+            }
+            if (wasStale) {
                 compareAgain.cancel();
                 compareAgain = loop.after(COMPARE_AGAIN, () -> pushed(key));
             }

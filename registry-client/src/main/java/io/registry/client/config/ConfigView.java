@@ -106,6 +106,13 @@ final class ConfigView {
     }
 
     private boolean mayBeOutdated(GrpcConnection connection, ConfigVersion answer) {
+        // The place of another server's text beside the write is unknown, and listeners must not get ahead of readers.
+        if (write != null
+                && write.connection != connection
+                && answer.config() != null
+                && !answer.md5().equals(write.version.md5())) {
+            return true;
+        }
         if (believed == null || connection == source) {
             return false;
         }

@@ -25,7 +25,7 @@ public final class ConfigSubscription implements Mailbox.Recipient {
     private final AtomicReference<@Nullable ConfigVersion> next = new AtomicReference<>();
     private volatile boolean ended;
 
-    /** The MD5 of the last state delivered; null before the first. Written by one call at a time. */
+    /** The MD5 and type of the last state delivered; null before the first. Written by one call at a time. */
     private @Nullable String delivered;
 
     /**
@@ -53,7 +53,7 @@ public final class ConfigSubscription implements Mailbox.Recipient {
         return owner == otherOwner;
     }
 
-    /** Delivers a state unless the listener already has its text. */
+    /** Delivers a state unless the listener already has its text and type. */
     public void offer(ConfigVersion version) {
         next.set(version);
         mailbox.signal();
@@ -76,15 +76,21 @@ public final class ConfigSubscription implements Mailbox.Recipient {
     @Override
     public void deliver() {
         ConfigVersion version = next.getAndSet(null);
-        if (version == null || ended || version.md5().equals(delivered)) {
+        if (version == null || ended || identity(version).equals(delivered)) {
             return;
         }
-        delivered = version.md5();
+        delivered = identity(version);
         try {
             listener.onChange(Optional.ofNullable(version.config()));
         } catch (Throwable e) { // a failing listener must not affect the others
             log.warn("listener failed: {}", subject, withoutMessage(e));
         }
+    }
+
+    private static String identity(ConfigVersion version) {
+        return version.config() == null
+                ? ""
+                : version.md5() + " " + version.config().type();
     }
 
     /** A parser's message often quotes the text. */

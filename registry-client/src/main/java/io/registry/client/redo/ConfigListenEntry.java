@@ -46,11 +46,12 @@ public final class ConfigListenEntry extends ConfigRedoEntry {
 
     private boolean batchListens;
     private List<Entry> stale = List.of();
+    private List<Entry> denied = List.of();
 
     /**
      * Creates an entry without subscriptions.
      *
-     * @param onStale receives each subscribed entry of which a server has another state
+     * @param onStale receives each subscribed entry of which a server has another state, or which it denies
      */
     public ConfigListenEntry(BiConsumer<GrpcConnection, Entry> onStale) {
         this.onStale = onStale;
@@ -125,6 +126,7 @@ public final class ConfigListenEntry extends ConfigRedoEntry {
     Ack acknowledgement(Envelope answer) throws MalformedBodyException {
         ServerAnswer.StaleConfigs read = ServerDecoder.staleConfigs(answer);
         stale = read.entries();
+        denied = read.denied();
         return read.ack();
     }
 
@@ -138,6 +140,8 @@ public final class ConfigListenEntry extends ConfigRedoEntry {
         listened.stream().filter(this::contains).forEach(key -> acknowledgedKeys.put(key, on));
         if (!listened.isEmpty()) {
             stale.forEach(key -> onStale.accept(on, key));
+            // Reading them shows the refusal, and goes on until the permission is back.
+            denied.forEach(key -> onStale.accept(on, key));
         }
     }
 

@@ -110,6 +110,21 @@ class ConfigTest {
     }
 
     @Test
+    void afterAReconnectAListenerGetsNoTextThatTheOwnWriteStillHides() {
+        config.publishConfig("a", GROUP, "own", "text");
+        world.server.kill(0, false);
+        world.await(() -> !config.status().healthy());
+        edit("a", "later");
+        world.server.start();
+        world.await(() -> config.status().healthy());
+
+        var unused = subscribe("a");
+        world.await(() -> heard.contains("later"));
+
+        assertThat(read()).isEqualTo("later");
+    }
+
+    @Test
     void absenceIsKeptOnDiskUntilTheEntryAppears(@TempDir Path cache) {
         assertThat(startWithDisk(cache).getConfig("a")).isEmpty();
         world.crash();

@@ -43,8 +43,21 @@ public final class ConfigAnswers {
 
     /** Encodes a listen response with the entries that are stale on the client. */
     public static OutboundEnvelope changed(List<Entry> entries) {
-        Utf8Json json =
-                Bodies.success(96 + entries.size() * 96).name("changedConfigs").beginArray();
+        return changed(entries, List.of());
+    }
+
+    /** The same, with the entries that the client may not read. Nacos has no such field, and its clients skip it. */
+    public static OutboundEnvelope changed(List<Entry> entries, List<Entry> denied) {
+        Utf8Json json = Bodies.success(96 + (entries.size() + denied.size()) * 96);
+        if (!denied.isEmpty()) {
+            entries(json.name("deniedConfigs"), denied);
+        }
+        entries(json.name("changedConfigs"), entries);
+        return OutboundEnvelope.answer("ConfigChangeBatchListenResponse", Bodies.endAnswer(json, true));
+    }
+
+    private static void entries(Utf8Json json, List<Entry> entries) {
+        json.beginArray();
         for (Entry entry : entries) {
             json.beginObject()
                     .field("group", entry.group())
@@ -52,7 +65,7 @@ public final class ConfigAnswers {
                     .field("tenant", entry.tenant())
                     .endObject();
         }
-        return OutboundEnvelope.answer("ConfigChangeBatchListenResponse", Bodies.endAnswer(json.endArray(), true));
+        json.endArray();
     }
 
     /** Whether a compare-and-set found another text. Servers tell that from other failures only by the message. */

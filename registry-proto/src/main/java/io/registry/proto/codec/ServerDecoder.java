@@ -65,7 +65,8 @@ public final class ServerDecoder {
     /** Decodes the response to a listen request. */
     public static ServerAnswer.StaleConfigs staleConfigs(Envelope envelope) throws MalformedBodyException {
         Properties read = read(envelope);
-        return new ServerAnswer.StaleConfigs(read.ack(envelope.type()), List.copyOf(read.changedConfigs));
+        return new ServerAnswer.StaleConfigs(
+                read.ack(envelope.type()), List.copyOf(read.changedConfigs), List.copyOf(read.deniedConfigs));
     }
 
     /** Decodes a push; returns null for an unknown type. */
@@ -247,6 +248,7 @@ public final class ServerDecoder {
         private String md5 = "";
         private long lastModified;
         private List<ConfigRequest.Entry> changedConfigs = List.of();
+        private List<ConfigRequest.Entry> deniedConfigs = List.of();
 
         static Properties of(BodyParser body) throws MalformedBodyException {
             Properties properties = new Properties();
@@ -308,6 +310,7 @@ public final class ServerDecoder {
                 case "md5" -> md5 = body.string();
                 case "lastModified" -> lastModified = body.longInteger();
                 case "changedConfigs" -> changedConfigs = configEntries(body);
+                case "deniedConfigs" -> deniedConfigs = configEntries(body);
                 default -> body.skip();
             }
         }

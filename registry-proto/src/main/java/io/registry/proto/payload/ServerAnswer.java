@@ -60,6 +60,17 @@ public sealed interface ServerAnswer {
         }
     }
 
-    /** The response to a listen request, with the entries whose MD5 differs from the client's. */
-    record StaleConfigs(Ack ack, List<ConfigRequest.Entry> entries) implements ServerAnswer {}
+    /**
+     * The response to a listen request.
+     *
+     * @param entries those whose MD5 differs from the client's
+     * @param denied those that the client may not read; Nacos names none
+     */
+    record StaleConfigs(Ack ack, List<ConfigRequest.Entry> entries, List<ConfigRequest.Entry> denied)
+            implements ServerAnswer {
+
+        public StaleConfigs(Ack ack, List<ConfigRequest.Entry> entries) {
+            this(ack, entries, List.of());
+        }
+    }
 }

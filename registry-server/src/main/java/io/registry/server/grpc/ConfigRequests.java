@@ -119,7 +119,7 @@ public final class ConfigRequests {
                 .thenApply(done -> ConfigAnswers.done(request.answerType()));
     }
 
-    /** Skips entries that are invalid or denied under the rule, and fails only if none remains. */
+    /** Skips invalid entries, names those that the rule denies, and fails only if none remains. */
     CompletionStage<OutboundEnvelope> listen(Caller caller, ConfigRequest.Listen listen, Rule rule) {
         if (listen.entries().size() > ENTRIES_MAX) {
             throw new RegistryException(
@@ -128,6 +128,7 @@ public final class ConfigRequests {
         }
         List<Map.Entry<Named, Known>> admitted = new ArrayList<>();
         List<Named> refused = new ArrayList<>();
+        List<Entry> denied = new ArrayList<>();
         RegistryException refusal = null;
         Function<Resource, AccessPolicy.Decision> access = authorizer.policy().decideEach(caller.attempt(null), rule);
         for (Known each : listen.entries()) {
@@ -135,6 +136,7 @@ public final class ConfigRequests {
                 Named named = new Named(key(each.entry()), each.entry().tenant());
                 if (listen.listen() && !admits(caller, access.apply(Resource.of(named.key())))) {
                     refused.add(named);
+                    denied.add(each.entry());
                     // One exception for many denials, because each costs a stack trace.
                     if (refusal == null || refusal.code() != ErrorCode.FORBIDDEN) {
                         refusal = new RegistryException(ErrorCode.FORBIDDEN, AccessPolicy.NOT_ALLOWED);
@@ -167,7 +169,7 @@ public final class ConfigRequests {
         // Listen first and compare afterwards, so no change is missed in between.
         return listeners
                 .listen(caller.client(), all)
-                .thenApply(begun -> ConfigAnswers.changed(stale(caller, admitted)));
+                .thenApply(begun -> ConfigAnswers.changed(stale(caller, admitted), denied));
     }
 
     /** A listener outlasts its request, so {@link RightsWatch} must know whose it is. */

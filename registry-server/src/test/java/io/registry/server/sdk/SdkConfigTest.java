@@ -8,6 +8,7 @@ import io.registry.api.NamingService;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.listen.ConfigListener;
+import io.registry.api.listen.ListenerHandle;
 import io.registry.api.model.Config;
 import io.registry.client.RegistryClient;
 import io.registry.client.Transport;
@@ -148,6 +149,36 @@ class SdkConfigTest {
             assertThat(naming.figures().pushes()).isPositive();
         } finally {
             release.complete(true);
+        }
+    }
+
+    @Test
+    void aHandleEndsTheSubscriptionOfAMethodReference(TestServer server) throws InterruptedException {
+        Heard heard = new Heard();
+        ListenerHandle handle;
+        try (ConfigService config = client(server.address()).buildConfig()) {
+            handle = config.follow(dataId, GROUP, heard::onChange);
+            heard.next(ABSENT);
+
+            handle.close();
+
+            assertThat(config.status().subscriptions()).isZero();
+        }
+        handle.close();
+    }
+
+    @Test
+    void aListenerHearsOfAnotherTypeOnceTheEntryIsRead(TestServer server) throws InterruptedException {
+        BlockingQueue<String> types = new LinkedBlockingQueue<>();
+        try (ConfigService config = client(server.address()).buildConfig()) {
+            config.publishConfig(dataId, GROUP, "a: 1", "text");
+            config.subscribe(dataId, now -> types.add(now.orElseThrow().type()));
+            assertThat(types.poll(SOON.toSeconds(), TimeUnit.SECONDS)).isEqualTo("text");
+
+            config.publishConfig(dataId, GROUP, "a: 1", "yaml");
+
+            assertThat(config.getConfig(dataId).map(Config::type)).contains("yaml");
+            assertThat(types.poll(SOON.toSeconds(), TimeUnit.SECONDS)).isEqualTo("yaml");
         }
     }
 
