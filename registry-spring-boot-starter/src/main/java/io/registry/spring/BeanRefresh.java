@@ -1,68 +1,127 @@
 package io.registry.spring;
 
+import io.registry.spring.PropertyValues.Changes;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
-import org.springframework.beans.factory.config.BeanDefinition;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
+import org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEvent;
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.env.EnumerablePropertySource;
-import org.springframework.core.env.MutablePropertySources;
 
-/** Brings beans up to date with the environment. Needs spring-cloud-context. */
+/**
+ * Refreshes the beans that a change affects, and no others. Spring Cloud's own refresh resets and discards all of them
+ * before it knows whether the new values work, which running requests would see. Needs spring-cloud-context.
+ *
+ * <p><b>Threading</b>: one change at a time.
+ */
 final class BeanRefresh {
 
-    private static final String SCOPE = "refresh";
-    /** The property source in which Spring Cloud keeps the plain form of encrypted values. */
-    private static final String DECRYPTED = "decrypted";
+    private static final Logger log = LoggerFactory.getLogger(BeanRefresh.class);
 
-    private BeanRefresh() {}
+    private static final String LEVEL = "logging.level.";
 
-    /** Rebinds configuration properties and creates refresh-scoped beans anew. Throws if one of them fails. */
-    static void run(ConfigurableApplicationContext context, Set<String> changed) {
-        RefreshScope scope = context.getBeanProvider(RefreshScope.class).getIfAvailable();
-        if (scope == null) {
-            // The application has set spring.cloud.refresh.enabled=false.
-            return;
+    private final ConfigurableApplicationContext context;
+    private final StagingScope scope;
+    private final PropertiesBeans properties;
+
+    private BeanRefresh(ConfigurableApplicationContext context, StagingScope scope) {
+        this.context = context;
+        this.scope = scope;
+        this.properties = new PropertiesBeans(context);
+    }
+
+    /** Called before the beans are created. Returns null if the application has disabled refreshing. */
+    static @Nullable BeanRefresh install(ConfigurableApplicationContext context) {
+        if (!(context.getBeanFactory().getRegisteredScope(StagingScope.NAME) instanceof RefreshScope original)) {
+            return null;
         }
-        postProcess(context, changed);
-        context.publishEvent(new EnvironmentChangeEvent(context, changed));
-        scope.refreshAll();
+        StagingScope scope = new StagingScope(original, context);
+        context.getBeanFactory().registerScope(StagingScope.NAME, scope);
+        return new BeanRefresh(context, scope);
+    }
 
-        // As at the start. Otherwise a bad value would fail each call of the bean, and not the change.
-        ConfigurableListableBeanFactory beans = context.getBeanFactory();
-        for (String name : beans.getBeanDefinitionNames()) {
-            BeanDefinition definition = beans.getBeanDefinition(name);
-            if (SCOPE.equals(definition.getScope()) && !definition.isLazyInit()) {
-                beans.getBean(name);
+    /** Whether an event of the context comes from Spring Cloud's own refresh. */
+    static boolean isRefresh(ApplicationEvent event) {
+        return event instanceof EnvironmentChangeEvent;
+    }
+
+    /** The methods of Spring Cloud's refresher are synchronized. */
+    Object monitor() {
+        ContextRefresher refresher =
+                context.getBeanProvider(ContextRefresher.class).getIfUnique();
+        return refresher == null ? this : refresher;
+    }
+
+    /**
+     * Switches the environment and the beans. If a bean fails, it switches back and throws.
+     *
+     * <p>Whatever can be tried aside is tried first. Only a scoped bean that is made of a properties bean has to wait
+     * until that has its new values.
+     */
+    void run(Changes changes, Runnable forth, Runnable back) {
+        List<PropertiesBeans.Update> applied = new ArrayList<>();
+        StagingScope.Stage stage = scope.open(changes);
+        try {
+            forth.run();
+            List<PropertiesBeans.Update> updates = properties.prepare(changes);
+            Set<String> updated =
+                    updates.stream().map(PropertiesBeans.Update::name).collect(Collectors.toSet());
+            stage.createIndependentOf(updated);
+            for (PropertiesBeans.Update update : updates) {
+                applied.add(update);
+                update.apply();
             }
+            stage.createRest();
+        } catch (RuntimeException | Error e) {
+            stage.discard();
+            back.run();
+            applied.forEach(BeanRefresh::undo);
+            throw e;
+        } finally {
+            stage.close();
+        }
+        stage.publish();
+    }
+
+    private static void undo(PropertiesBeans.Update update) {
+        try {
+            update.again().apply();
+        } catch (RuntimeException e) {
+            log.error(
+                    "cannot give {} its old values: {}",
+                    update.name(),
+                    Hold.rejected(e, false).detail());
         }
     }
 
-    /** Only Spring's own refresh follows further imports and decrypts values. It also reads all files again. */
-    private static void postProcess(ConfigurableApplicationContext context, Set<String> changed) {
-        MutablePropertySources sources = context.getEnvironment().getPropertySources();
-        if (sources.get(DECRYPTED) instanceof EnumerablePropertySource<?> decrypted
-                && Stream.of(decrypted.getPropertyNames()).noneMatch(name -> isEncrypted(sources, name))) {
-            // Spring replaces this source only if something is left to decrypt, and it hides all others.
-            sources.remove(DECRYPTED);
-        }
-        if (sources.contains(DECRYPTED)
-                || changed.stream()
-                        .anyMatch(name -> name.startsWith("spring.config.import") || isEncrypted(sources, name))) {
-            context.getBeanProvider(ContextRefresher.class).ifAvailable(ContextRefresher::refreshEnvironment);
-        }
+    /** Tells the listeners, such as those that set log levels or rebuild a gateway's routes. Throws if one does. */
+    void announce(Changes changes) {
+        changes.keys().stream()
+                .filter(key ->
+                        key.startsWith(LEVEL) && !context.getEnvironment().containsProperty(key))
+                .forEach(key -> resetLevel(key.substring(LEVEL.length())));
+        // With the context as its source, the event would make Spring Cloud rebind all properties beans.
+        context.publishEvent(new EnvironmentChangeEvent(context.getEnvironment(), changes.keys()));
+        context.publishEvent(new RefreshScopeRefreshedEvent());
     }
 
-    private static boolean isEncrypted(MutablePropertySources sources, String name) {
-        return sources.stream()
-                .filter(source -> !source.getName().equals(DECRYPTED)
-                        && !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source))
-                .flatMap(source -> Stream.ofNullable(source.getProperty(name)))
-                .limit(1)
-                .anyMatch(value -> String.valueOf(value).startsWith("{cipher}"));
+    private void resetLevel(String logger) {
+        boolean root = logger.equalsIgnoreCase(LoggingSystem.ROOT_LOGGER_NAME);
+        context.getBeanProvider(LoggingSystem.class)
+                .ifAvailable(logging -> logging.setLogLevel(root ? null : logger, root ? LogLevel.INFO : null));
+    }
+
+    /** Returns the properties beans that the changes affect, but that cannot be refreshed. */
+    List<String> fixedBeans(Changes changes) {
+        return properties.fixed(changes);
     }
 }

@@ -26,7 +26,9 @@ public class Boot3HealthAutoConfiguration {
     static Boot3HealthIndicator registryHealthIndicator(
             ObjectProvider<NamingService> naming,
             ObjectProvider<HealthProperties> settings,
-            ObjectProvider<ServiceNames> services) {
-        return new Boot3HealthIndicator(() -> new HealthCheck(naming.getObject(), settings.getObject(), services));
+            ObjectProvider<ServiceNames> services,
+            ObjectProvider<ImportStatus> imports) {
+        return new Boot3HealthIndicator(
+                () -> new HealthCheck(naming.getObject(), settings.getObject(), services, imports));
     }
 }

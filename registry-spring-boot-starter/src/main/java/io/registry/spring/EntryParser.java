@@ -103,7 +103,7 @@ final class EntryParser {
         }
         try {
             return loader.load(location.name(), resource(location, format, config.text()));
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | StackOverflowError e) { // a YAML alias may refer to itself
             String position = YAML_POSITION
                     .matcher(String.valueOf(e.getMessage()))
                     .results()

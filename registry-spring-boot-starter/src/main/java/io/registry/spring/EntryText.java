@@ -57,4 +57,11 @@ record EntryText(@Nullable Config config, List<Document> documents) {
     boolean isAbsent() {
         return config == null;
     }
+
+    /** Whether both are absent, or have the same text and type. */
+    boolean isSameAs(EntryText other) {
+        return config == null || other.config == null
+                ? isAbsent() && other.isAbsent()
+                : config.md5().equals(other.config.md5()) && config.type().equals(other.config.type());
+    }
 }

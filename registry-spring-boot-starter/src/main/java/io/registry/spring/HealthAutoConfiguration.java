@@ -22,7 +22,10 @@ public class HealthAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(name = "registryHealthIndicator")
     RegistryHealthIndicator registryHealthIndicator(
-            NamingService naming, HealthProperties settings, ObjectProvider<ServiceNames> services) {
-        return new RegistryHealthIndicator(new HealthCheck(naming, settings, services));
+            NamingService naming,
+            HealthProperties settings,
+            ObjectProvider<ServiceNames> services,
+            ObjectProvider<ImportStatus> imports) {
+        return new RegistryHealthIndicator(new HealthCheck(naming, settings, services, imports));
     }
 }

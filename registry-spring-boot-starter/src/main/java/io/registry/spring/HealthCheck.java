@@ -19,8 +19,14 @@ final class HealthCheck {
     private final NamingService naming;
     private final HealthProperties settings;
     private final ObjectProvider<ServiceNames> services;
+    private final ObjectProvider<ImportStatus> imports;
 
-    HealthCheck(NamingService naming, HealthProperties settings, ObjectProvider<ServiceNames> services) {
+    HealthCheck(
+            NamingService naming,
+            HealthProperties settings,
+            ObjectProvider<ServiceNames> services,
+            ObjectProvider<ImportStatus> imports) {
+        this.imports = imports;
         this.naming = naming;
         this.settings = settings;
         this.services = services;
@@ -42,6 +48,8 @@ final class HealthCheck {
         if (!refused.isEmpty()) {
             details.put("refused", refused);
         }
-        return new Result(status.healthy() && listing == null ? "UP" : settings.failureStatus(), details);
+        imports.ifAvailable(entries -> details.putAll(entries.details()));
+        boolean healthy = status.healthy() && listing == null && !details.containsKey(ImportStatus.HELD_BACK);
+        return new Result(healthy ? "UP" : settings.failureStatus(), details);
     }
 }

@@ -1,16 +1,24 @@
 package io.registry.spring;
 
 import java.lang.reflect.Method;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.config.ConfigDataLoaderContext;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
+import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.event.ApplicationFailedEvent;
 import org.springframework.boot.context.event.ApplicationStartingEvent;
 import org.springframework.boot.context.event.SpringApplicationEvent;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.Ordered;
+import org.springframework.core.io.ResourceLoader;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Keeps an application's {@link Imports} in its bootstrap context, which Spring Cloud also uses for each refresh. Hands
@@ -19,45 +27,116 @@ import org.springframework.context.ConfigurableApplicationContext;
  * <p>The bootstrap types are in different packages in Spring Boot 3 and 4, so they are called by reflection. The
  * start of an application that imports nothing uses none.
  */
-final class ImportBootstrap implements ApplicationListener<SpringApplicationEvent> {
+final class ImportBootstrap implements ApplicationListener<SpringApplicationEvent>, Ordered {
+
+    /** Set by Spring while it processes an application ahead of time. */
+    private static final String AOT_PROCESSING = "spring.aot.processing";
+    /** Only the environment of Spring Cloud's bootstrap application has this property source. */
+    private static final String CLOUD_BOOTSTRAP = "bootstrap";
+
+    /** The start whose files this thread loads. Spring gives a resolver no access to its environment. */
+    private static final ThreadLocal<ApplicationEnvironmentPreparedEvent> PREPARING = new ThreadLocal<>();
 
     private static final class Slot {
         private volatile @Nullable Imports imports;
+        private volatile boolean skipped;
+        /** Null if the imports are not followed. */
+        private volatile @Nullable ApplicationFiles files;
     }
 
     private volatile @Nullable ApplicationStartingEvent start;
 
     /** Returns the application's imports, which the first call creates. */
-    static Imports imports(ConfigDataLocationResolverContext context, Supplier<Imports> first) {
+    static Imports imports(ConfigDataLocationResolverContext context, ResourceLoader resources) {
         Slot slot = slot(ConfigDataLocationResolverContext.class, context);
         Imports imports = slot.imports;
-        if (imports == null) {
-            imports = first.get();
-            slot.imports = imports;
+        if (imports != null) {
+            return imports;
         }
+        ApplicationEnvironmentPreparedEvent prepared = PREPARING.get();
+        PREPARING.remove();
+        Binder settings = context.getBinder();
+        boolean skipped = Boolean.getBoolean(AOT_PROCESSING) || (prepared != null && isCloudBootstrap(prepared));
+        if (prepared != null && !skipped) {
+            ApplicationFiles files = new ApplicationFiles(
+                    prepared.getEnvironment(), resources, bootstrap(ConfigDataLocationResolverContext.class, context));
+            settings = files.preview(prepared.getSpringApplication().getAdditionalProfiles())
+                    .orElse(settings);
+            slot.files = files;
+        }
+        imports = new Imports(
+                skipped ? Optional.empty() : ClientSettings.bind(settings),
+                settings,
+                new EntryParser(resources.getClassLoader()));
+        slot.skipped = skipped;
+        slot.imports = imports;
         return imports;
+    }
+
+    /** Whether this is no real start, but AOT processing or Spring Cloud's bootstrap application. */
+    static boolean isSkipped(ConfigDataLoaderContext context) {
+        return slot(ConfigDataLoaderContext.class, context).skipped;
+    }
+
+    /** Spring Cloud runs that application anew for each refresh, so nothing could be held back or kept there. */
+    private static boolean isCloudBootstrap(ApplicationEnvironmentPreparedEvent prepared) {
+        if (!prepared.getEnvironment().getPropertySources().contains(CLOUD_BOOTSTRAP)) {
+            return false;
+        }
+        // No file is loaded yet. What is set now, the main application imports too.
+        String[] shared = Binder.get(prepared.getEnvironment())
+                .bind("spring.config.import", String[].class)
+                .orElse(new String[0]);
+        if (Stream.of(shared).noneMatch(location -> location.contains(ImportLocation.PREFIX))) {
+            throw new IllegalStateException("spring.config.import: a registry: location in Spring Cloud's bootstrap"
+                    + " file (expected: in application.properties or application.yaml)");
+        }
+        return true;
+    }
+
+    /** After Spring Cloud's bootstrap application has run, and just before Spring Boot loads the files. */
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE + 9;
     }
 
     @Override
     public void onApplicationEvent(SpringApplicationEvent event) {
         if (event instanceof ApplicationStartingEvent starting) {
             start = starting;
+        } else if (event instanceof ApplicationEnvironmentPreparedEvent prepared) {
+            PREPARING.set(prepared);
         } else if (event instanceof ApplicationContextInitializedEvent initialized) {
+            PREPARING.remove();
             ConfigurableApplicationContext context = initialized.getApplicationContext();
             if (context.getEnvironment().getPropertySources().stream()
                     .anyMatch(source -> source.getName().startsWith(ImportLocation.PREFIX))) {
-                importsOf(event).ifPresent(imports -> ImportRefresh.attach(imports, context));
+                slotOf(event).ifPresent(slot -> attach(slot, context));
             }
         } else if (event instanceof ApplicationFailedEvent) {
-            importsOf(event).ifPresent(Imports::close);
+            PREPARING.remove();
+            slotOf(event).map(slot -> slot.imports).ifPresent(Imports::close);
+        }
+    }
+
+    private static void attach(Slot slot, ConfigurableApplicationContext context) {
+        Imports imports = slot.imports;
+        ApplicationFiles files = slot.files;
+        if (imports != null && files != null) {
+            ImportRefresh.attach(imports, files, context);
         }
     }
 
     /** Returns nothing for the events of a child application, which arrive here too. */
-    private Optional<Imports> importsOf(SpringApplicationEvent event) {
+    private Optional<Slot> slotOf(SpringApplicationEvent event) {
         return Optional.ofNullable(start)
                 .filter(own -> own.getSpringApplication() == event.getSpringApplication())
-                .map(own -> slot(ApplicationStartingEvent.class, own).imports);
+                .map(own -> slot(ApplicationStartingEvent.class, own));
+    }
+
+    private static Object bootstrap(Class<?> type, Object owner) {
+        return Objects.requireNonNull(
+                ReflectionUtils.invokeMethod(ClassUtils.getMethod(type, "getBootstrapContext"), owner));
     }
 
     private static Slot slot(Class<?> type, Object owner) {

@@ -9,9 +9,13 @@ final class ImportLoader implements ConfigDataLoader<ImportedEntry> {
 
     @Override
     public ConfigData load(ConfigDataLoaderContext context, ImportedEntry entry) {
+        if (ImportBootstrap.isSkipped(context)) {
+            // Spring Cloud's refresh would put even an empty source in the place of the real one.
+            return ConfigData.EMPTY;
+        }
         // The option ranks a profile's entry above the profile's files beside the importing one.
         return entry.location().profileSpecific()
-                ? new ConfigData(entry.sources(), ConfigData.Option.PROFILE_SPECIFIC)
-                : new ConfigData(entry.sources());
+                ? new ConfigData(entry.state().sources(), ConfigData.Option.PROFILE_SPECIFIC)
+                : new ConfigData(entry.state().sources());
     }
 }

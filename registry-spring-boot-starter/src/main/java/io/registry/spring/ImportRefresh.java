@@ -4,78 +4,104 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.listen.ConfigListener;
 import io.registry.api.model.Config;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.BeanCreationException;
-import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.event.ApplicationContextEvent;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
-import org.springframework.core.NestedExceptionUtils;
-import org.springframework.util.ClassUtils;
 
 /**
- * Follows the imported entries from the end of a context's start until it closes. A subscription begins with the current
- * state, so a change since the import is not missed.
+ * Follows the imported entries from the end of a context's start until it closes. It keeps the registry's state of each
+ * entry beside the application's, and brings the two together whenever anything has happened. A subscription begins
+ * with the current state, so a change since the import is not missed.
  *
- * <p><b>Threading</b>: changes are applied one at a time, on a thread of their own.
+ * <p><b>Threading</b>: all state belongs to a thread of its own.
  */
-final class ImportRefresh implements ApplicationListener<ApplicationContextEvent> {
+final class ImportRefresh implements ApplicationListener<ApplicationEvent> {
 
     private static final Logger log = LoggerFactory.getLogger(ImportRefresh.class);
 
     private static final Duration SUBSCRIBE_AGAIN = Duration.ofSeconds(15);
     private static final Duration CHANGE_AWAITED = Duration.ofSeconds(30);
-    private static final String SPRING_CLOUD = "org.springframework.cloud.context.scope.refresh.RefreshScope";
+    private static final long RETRY_MIN_SECONDS = 1;
+    private static final long RETRY_MAX_SECONDS = 60;
     /** Logs each document with its values at DEBUG, which {@code --debug} turns on. */
     private static final String YAML_LOGGER = "org.springframework.boot.env.OriginTrackedYamlLoader";
 
     private final Imports imports;
     private final ConfigurableApplicationContext context;
-    private final ScheduledExecutorService thread = Timers.named("registry-config-refresh");
+    private final ImportSources sources;
+    private final ImportChange change;
+    private final ImportStatus status;
+    private final ScheduledThreadPoolExecutor thread = Timers.named("registry-config-refresh");
     /** Held during a change. Reentrant, because a listener of the change may close the context. */
-    private final Lock changing = new ReentrantLock();
+    private final ReentrantLock changing = new ReentrantLock();
 
-    private ImportRefresh(Imports imports, ConfigurableApplicationContext context) {
+    private final Map<ImportedEntry, Follower> followers = new LinkedHashMap<>();
+    private @Nullable Future<?> retry;
+    private long retrySeconds = RETRY_MIN_SECONDS;
+    private volatile boolean started;
+
+    private ImportRefresh(Imports imports, ApplicationFiles files, ConfigurableApplicationContext context) {
         this.imports = imports;
         this.context = context;
+        this.sources = new ImportSources(imports, files, context);
+        this.change = new ImportChange(imports, sources, context);
+        this.status = new ImportStatus(imports.service());
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     /** Called before the context has any bean. */
-    static void attach(Imports imports, ConfigurableApplicationContext context) {
+    static void attach(Imports imports, ApplicationFiles files, ConfigurableApplicationContext context) {
         imports.log();
-        imports.checkSource(context.getEnvironment());
+        imports.checkSettings(context.getEnvironment());
         if (imports.isEnabled()) {
-            context.addApplicationListener(new ImportRefresh(imports, context));
+            ImportRefresh refresh = new ImportRefresh(imports, files, context);
+            context.addApplicationListener(refresh);
+            context.getBeanFactory().registerSingleton("registryImportStatus", refresh.status);
         } else {
             log.info("importing nothing from the registry, since registry.client.enabled is false");
         }
     }
 
     @Override
-    public void onApplicationEvent(ApplicationContextEvent event) {
-        if (event.getApplicationContext() != context) {
+    public void onApplicationEvent(ApplicationEvent event) {
+        if (event.getSource() != context) {
             return;
         }
         if (event instanceof ContextRefreshedEvent) {
             context.getBeanProvider(LoggingSystem.class)
                     .ifAvailable(logging -> logging.setLogLevel(YAML_LOGGER, LogLevel.INFO));
-            imports.forEachEntry(this::begin);
+            imports.started();
+            imports.entries().forEach(this::begin);
+            started = true;
+            // This also starts the thread, so that it has the application's class loader.
+            thread.execute(this::reconcile);
         } else if (event instanceof ContextClosedEvent) {
             thread.shutdown();
             awaitChange();
             imports.close();
+        } else if (started
+                && SpringCloud.PRESENT
+                && BeanRefresh.isRefresh(event)
+                && !changing.isHeldByCurrentThread()) {
+            thread.execute(this::reconcile);
         }
     }
 
@@ -93,16 +119,10 @@ final class ImportRefresh implements ApplicationListener<ApplicationContextEvent
     }
 
     private void begin(ImportedEntry entry) {
-        imports.log();
-        entry.activate(context.getEnvironment());
         if (!entry.text().isAbsent()) {
             log.info("imported {} from {}", entry, imports.source());
         }
         markGood(entry);
-        if (entry.isFollowed()) {
-            // This also starts the thread, so that it has the application's class loader.
-            thread.execute(new Follower(entry)::subscribe);
-        }
     }
 
     private void markGood(ImportedEntry entry) {
@@ -116,76 +136,223 @@ final class ImportRefresh implements ApplicationListener<ApplicationContextEvent
         }
     }
 
-    /** Takes a text, or goes back to the old one if the beans cannot take it. */
-    private void apply(ImportedEntry entry, EntryText text) {
-        EntryText old = entry.text();
+    /** Applies as many of the waiting texts as the application can take. */
+    private void reconcile() {
+        changing.lock();
         try {
-            Set<String> changed = change(entry, text);
-            if (!changed.isEmpty()) {
-                log.info("{} has changed: properties={}", entry, changed.size());
+            synchronized (change.monitor()) {
+                do {
+                    updateFollowers();
+                } while (!thread.isShutdown() && applySome());
+                updateFollowers();
             }
+            followers.values().forEach(Follower::reportHold);
+            updateStatus();
+            scheduleRetry();
         } catch (RuntimeException e) {
-            report("keeping the old values of " + entry, withoutValues(e));
-            try {
-                change(entry, old);
-            } catch (RuntimeException again) {
-                report("cannot refresh the beans with the old values of " + entry, withoutValues(again));
-            }
-            return;
-        }
-        // A copy that the start has passed over may be the one that failed an earlier start.
-        if (text.config() != null && !text.config().fromDisk()) {
-            markGood(entry);
+            report("cannot follow the imported entries", Hold.rejected(e, false).detail());
+        } finally {
+            changing.unlock();
         }
     }
 
-    private Set<String> change(ImportedEntry entry, EntryText text) {
-        Set<String> changed = entry.change(text, context.getEnvironment());
-        if (!changed.isEmpty() && ClassUtils.isPresent(SPRING_CLOUD, ImportRefresh.class.getClassLoader())) {
-            BeanRefresh.run(context, changed);
+    /** Texts may depend on each other, so this tries all together, then all but one, and only then each alone. */
+    private boolean applySome() {
+        List<Follower> waiting = waiting();
+        List<List<Follower>> choices = new ArrayList<>();
+        if (waiting.size() > 1) {
+            choices.add(waiting);
         }
-        return changed;
+        if (waiting.size() > 2) {
+            waiting.forEach(out ->
+                    choices.add(waiting.stream().filter(each -> each != out).toList()));
+        }
+        waiting.forEach(each -> choices.add(List.of(each)));
+        return choices.stream().anyMatch(choice -> !thread.isShutdown() && apply(choice));
+    }
+
+    private List<Follower> waiting() {
+        return followers.values().stream().filter(Follower::isWaiting).toList();
+    }
+
+    private boolean apply(List<Follower> choice) {
+        Map<ImportedEntry, EntryText> texts = new HashMap<>();
+        choice.forEach(each -> texts.put(each.entry, each.wanted));
+        List<ImportedEntry> before =
+                imports.entries().stream().filter(sources::isImported).toList();
+        Hold hold = change.attempt(texts).orElse(null);
+        choice.forEach(each -> each.rejection = hold);
+        if (hold != null) {
+            return false;
+        }
+        for (ImportedEntry entry : imports.entries()) {
+            Config config = entry.text().config();
+            if (!sources.isImported(entry)) {
+                continue;
+            }
+            if (!before.contains(entry)) {
+                begin(entry);
+            } else if (texts.containsKey(entry)) {
+                log.info("{} has changed", entry);
+                // A copy that the start has passed over may be the one that failed an earlier start.
+                if (config != null && !config.fromDisk()) {
+                    markGood(entry);
+                }
+            }
+        }
+        return true;
+    }
+
+    /** An entry that only a waiting text imports is followed too, since its next change may be the cure. */
+    private void updateFollowers() {
+        imports.log();
+        boolean settled = waiting().isEmpty();
+        for (ImportedEntry entry : imports.entries()) {
+            boolean imported = sources.isImported(entry);
+            boolean dropped = !imported && (settled || !entry.state().followed());
+            Follower follower = followers.get(entry);
+            if (dropped) {
+                imports.forget(entry);
+            }
+            if (dropped || !entry.state().followed()) {
+                if (follower != null) {
+                    follower.end();
+                }
+            } else if (follower == null) {
+                follower = new Follower(entry);
+                followers.put(entry, follower);
+                follower.subscribe();
+            } else if (!imported && !follower.wanted.isSameAs(entry.text())) {
+                entry.take(follower.wanted);
+            }
+        }
+    }
+
+    private void updateStatus() {
+        Map<ImportLocation, Optional<Hold>> entries = new HashMap<>();
+        followers.values().stream()
+                .filter(each -> sources.isImported(each.entry))
+                .forEach(each -> entries.put(each.entry.location(), each.hold()));
+        status.update(entries, change.restartNeeded());
+    }
+
+    private void scheduleRetry() {
+        if (retry != null) {
+            retry.cancel(false);
+        }
+        if (followers.values().stream().anyMatch(each -> each.mayPass() || each.dependsOnType())) {
+            retry = thread.schedule(this::retry, retrySeconds, TimeUnit.SECONDS);
+            retrySeconds = Math.min(retrySeconds * 2, RETRY_MAX_SECONDS);
+        }
+    }
+
+    private void retry() {
+        followers.values().stream().filter(Follower::dependsOnType).forEach(Follower::readType);
+        if (followers.values().stream().anyMatch(Follower::mayPass)) {
+            reconcile();
+        } else {
+            scheduleRetry();
+        }
     }
 
     /** A failure that the close has caused is of no interest. */
-    private void report(String effect, String cause) {
+    private void report(String effect, @Nullable String cause) {
         if (!thread.isShutdown()) {
             log.error("{}: {}", effect, cause);
         }
     }
 
-    /** The messages of binding and conversion quote values, so this gives only names. */
-    private static String withoutValues(Throwable failure) {
-        StringBuilder names = new StringBuilder();
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof BindException binding) {
-                names.append(" property=").append(binding.getName());
-            } else if (cause instanceof BeanCreationException creation && creation.getBeanName() != null) {
-                names.append(" bean=").append(creation.getBeanName());
-            }
-        }
-        return NestedExceptionUtils.getMostSpecificCause(failure).getClass().getName() + names;
-    }
-
+    /** What the registry has of one entry. */
     private final class Follower implements ConfigListener {
 
         private final ImportedEntry entry;
+        /** The last well-formed state. */
+        private EntryText wanted;
+
+        private @Nullable Hold malformed;
+        private @Nullable Hold rejection;
+        private @Nullable Hold denial;
+        private @Nullable Hold reported;
+        private boolean ended;
 
         Follower(ImportedEntry entry) {
             this.entry = entry;
+            this.wanted = entry.text();
         }
 
         /** The client keeps a subscription through an outage, but drops one that is rejected at once. */
         void subscribe() {
-            var unused = imports.service()
-                    .subscribeAsync(entry.location().dataId(), entry.location().group(), this)
-                    .whenComplete((nothing, failure) -> {
-                        if (failure instanceof RegistryException known && !known.isRetryable()) {
-                            report("cannot follow " + entry + ", retrying", known.getMessage());
-                            var unusedTimer =
-                                    thread.schedule(this::subscribe, SUBSCRIBE_AGAIN.toMillis(), TimeUnit.MILLISECONDS);
-                        }
-                    });
+            if (!ended) {
+                var unused = imports.service()
+                        .subscribeAsync(
+                                entry.location().dataId(), entry.location().group(), this)
+                        .whenCompleteAsync((nothing, failure) -> subscribed(failure), thread);
+            }
+        }
+
+        private void subscribed(@Nullable Throwable failure) {
+            if (failure instanceof RegistryException known && !known.isRetryable()) {
+                denial = new Hold(Hold.Reason.DENIED, String.valueOf(known.getMessage()), true);
+                var unused = thread.schedule(this::subscribe, SUBSCRIBE_AGAIN.toMillis(), TimeUnit.MILLISECONDS);
+            } else {
+                denial = null;
+            }
+            reportHold();
+            updateStatus();
+        }
+
+        void end() {
+            ended = true;
+            followers.remove(entry);
+            imports.service()
+                    .unsubscribe(entry.location().dataId(), entry.location().group(), this);
+        }
+
+        boolean isWaiting() {
+            return malformed == null && !isDeleted() && !wanted.isSameAs(entry.text()) && sources.isImported(entry);
+        }
+
+        boolean mayPass() {
+            return isWaiting() && rejection != null && rejection.passing();
+        }
+
+        boolean dependsOnType() {
+            return imports.parser().extension(entry.location().dataId()).isEmpty()
+                    && (malformed != null || !wanted.isAbsent());
+        }
+
+        /** Servers announce no change of only the type. The client calls the listener if a read shows one. */
+        void readType() {
+            try {
+                imports.service()
+                        .getConfig(entry.location().dataId(), entry.location().group());
+            } catch (RegistryException e) {
+                log.debug("cannot read the type of {}: {}", entry, e.getMessage());
+            }
+        }
+
+        private boolean isDeleted() {
+            return wanted.isAbsent() && entry.state().required();
+        }
+
+        Optional<Hold> hold() {
+            if (denial != null || malformed != null) {
+                return Optional.ofNullable(denial != null ? denial : malformed);
+            }
+            if (isDeleted()) {
+                return Optional.of(new Hold(
+                        Hold.Reason.DELETED, "it was deleted, and the next start will fail without it", false));
+            }
+            return isWaiting() ? Optional.ofNullable(rejection) : Optional.empty();
+        }
+
+        void reportHold() {
+            Hold hold = ended || !sources.isImported(entry) ? null : hold().orElse(null);
+            if (hold != null && !hold.equals(reported)) {
+                String effect = hold.reason() == Hold.Reason.DENIED ? "cannot follow " : "keeping the old values of ";
+                report(effect + entry, hold.detail());
+            }
+            reported = hold;
         }
 
         @Override
@@ -195,20 +362,19 @@ final class ImportRefresh implements ApplicationListener<ApplicationContextEvent
 
         @Override
         public void onChange(Optional<Config> now) {
-            if (now.isEmpty() && entry.isRequired()) {
-                report("keeping the old values of " + entry, "it was deleted, and the next start will fail without it");
+            if (ended) {
                 return;
             }
-            changing.lock();
             try {
-                if (!thread.isShutdown()) {
-                    apply(entry, imports.parser().parse(entry.location(), now));
-                }
+                wanted = imports.parser().parse(entry.location(), now);
+                malformed = null;
             } catch (MalformedEntryException e) {
-                report("keeping the old values", String.valueOf(e.getMessage()));
-            } finally {
-                changing.unlock();
+                malformed = new Hold(Hold.Reason.MALFORMED, String.valueOf(e.getMessage()), false);
             }
+            rejection = null;
+            reported = null;
+            retrySeconds = RETRY_MIN_SECONDS;
+            reconcile();
         }
     }
 }

@@ -26,7 +26,7 @@ final class ImportResolver implements ConfigDataLocationResolver<ImportedEntry> 
     public List<ImportedEntry> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
         ImportLocation parsed = ImportLocation.parse(location);
         Imports imports = imports(context);
-        ImportedEntry entry = imports.entry(parsed);
+        ImportedEntry entry = imports.entry(parsed, parsed.optional());
         if (!parsed.optional() && entry.text().isAbsent() && imports.isEnabled()) {
             throw new ConfigDataLocationNotFoundException(
                     location, parsed.name() + " does not exist in " + imports.source(), null);
@@ -42,12 +42,11 @@ final class ImportResolver implements ConfigDataLocationResolver<ImportedEntry> 
         String extension = imports.parser().extension(parsed.dataId());
         return profiles.getAccepted().stream()
                 .flatMap(profile -> parsed.ofProfile(profile, extension).stream())
-                .map(imports::entry)
+                .map(derived -> imports.entry(derived, parsed.optional()))
                 .toList();
     }
 
     private Imports imports(ConfigDataLocationResolverContext context) {
-        return ImportBootstrap.imports(
-                context, () -> new Imports(context.getBinder(), new EntryParser(resources.getClassLoader())));
+        return ImportBootstrap.imports(context, resources);
     }
 }

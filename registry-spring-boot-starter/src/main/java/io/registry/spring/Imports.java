@@ -5,14 +5,17 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.Config;
 import io.registry.client.ConfigFactory;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,10 +34,16 @@ final class Imports implements AutoCloseable {
 
     private static final String DISABLED = "no registry, since registry.client.enabled is false";
     private static final Duration READ_AGAIN = Duration.ofMillis(200);
+    /** The client's properties that decide whom it talks to, how safely, and as whom. */
+    private static final Pattern DECISIVE =
+            Pattern.compile("(?i)server|endpoint|contextPath|port-?offset|namespace|username|password|tls");
+    /** Those that have no effect on imports. */
+    private static final Pattern IRRELEVANT = Pattern.compile("naming.*|project\\.name");
 
     private final EntryParser parser;
     private final Duration timeout;
     private final String source;
+    private final Properties properties;
     /** Null if the client is disabled; all entries are empty then. */
     private final @Nullable ConfigService service;
 
@@ -42,16 +51,23 @@ final class Imports implements AutoCloseable {
     /** Spring drops what is logged while it imports, so these lines wait. */
     private final Queue<Runnable> unlogged = new ConcurrentLinkedQueue<>();
 
-    private volatile Consumer<ImportedEntry> onEntry = entry -> {};
+    /** Whether reads no longer wait for a registry: one has done so in vain, or the start is over. */
+    private volatile boolean impatient;
 
-    Imports(Binder settings, EntryParser parser) {
-        Optional<ClientSettings> client = ClientSettings.bind(settings);
+    private volatile boolean started;
+
+    /**
+     * Creates imports that have read nothing.
+     *
+     * @param client empty to import nothing
+     */
+    Imports(Optional<ClientSettings> client, Binder settings, EntryParser parser) {
         this.parser = parser;
         this.timeout = settings.bindOrCreate(ImportProperties.PREFIX, ImportProperties.class)
                 .timeout();
         this.source = client.map(Imports::source).orElse(DISABLED);
-        this.service = client.map(enabled -> ConfigFactory.createConfigService(enabled.properties()))
-                .orElse(null);
+        this.properties = client.map(ClientSettings::properties).orElseGet(Properties::new);
+        this.service = client.isPresent() ? ConfigFactory.createConfigService(properties) : null;
     }
 
     private static String source(ClientSettings client) {
@@ -75,35 +91,52 @@ final class Imports implements AutoCloseable {
         return parser;
     }
 
-    /** Returns the entry of a location, which the first call reads. */
-    ImportedEntry entry(ImportLocation location) {
-        ImportedEntry known = entries.get(location.name());
-        if (known != null) {
-            known.namedBy(location);
-            return known;
-        }
-        ImportedEntry entry = new ImportedEntry(location, isEnabled() ? read(location) : EntryText.ABSENT);
-        entry.namedBy(location);
-        // A later refresh must ask again for a required entry that is absent now.
-        if (location.optional() || !entry.text().isAbsent() || !isEnabled()) {
+    /**
+     * Returns the entry of a location, which the first call reads.
+     *
+     * @param dispensable whether the application may start without an entry that cannot be read
+     */
+    ImportedEntry entry(ImportLocation location, boolean dispensable) {
+        ImportedEntry entry = entries.get(location.name());
+        if (entry == null) {
+            entry = new ImportedEntry(location, isEnabled() ? read(location, dispensable) : EntryText.ABSENT);
             entries.put(location.name(), entry);
-            onEntry.accept(entry);
         }
+        entry.namedBy(location);
         return entry;
     }
 
-    /** Passes on each entry, and those that a refresh adds later. */
-    void forEachEntry(Consumer<ImportedEntry> consumer) {
-        onEntry = consumer;
-        entries.values().forEach(consumer);
+    /** Returns all entries that were read, also for a change that was then held back. */
+    List<ImportedEntry> entries() {
+        return List.copyOf(entries.values());
     }
 
-    private EntryText read(ImportLocation location) {
-        Optional<Config> current = current(location);
+    void forget(ImportedEntry entry) {
+        entries.remove(entry.location().name());
+    }
+
+    /** From now on, an entry that cannot be read holds back the change that imports it. */
+    void started() {
+        started = true;
+        impatient = true;
+    }
+
+    private EntryText read(ImportLocation location, boolean dispensable) {
+        Optional<Config> current;
+        try {
+            current = current(location);
+        } catch (RegistryException e) {
+            if (!dispensable || (started && e.isRetryable())) {
+                throw new IllegalStateException(
+                        "cannot import " + location.name() + " from " + source + ": " + e.getMessage(), e);
+            }
+            unlogged.add(() -> log.warn("going on without the optional {}: {}", location.name(), e.getMessage()));
+            return EntryText.ABSENT;
+        }
         if (current.isPresent() && current.get().fromDisk()) {
             unlogged.add(() -> log.warn("no server has answered, using the disk copy: {}", location.name()));
             // The newest copy may be well-formed, and still be one that the application could not bind.
-            Optional<EntryText> good = lastGood(location).filter(text -> !text.isAbsent());
+            Optional<EntryText> good = lastGood(location);
             if (good.isPresent()) {
                 return good.get();
             }
@@ -112,9 +145,7 @@ final class Imports implements AutoCloseable {
             return parser.parse(location, current);
         } catch (MalformedEntryException e) {
             unlogged.add(() -> log.error("starting with the last good text: {}", e.getMessage()));
-            return lastGood(location)
-                    .filter(text -> location.optional() || !text.isAbsent())
-                    .orElseThrow(() -> e);
+            return lastGood(location).orElseThrow(() -> e);
         }
     }
 
@@ -125,11 +156,11 @@ final class Imports implements AutoCloseable {
             try {
                 return service().getConfig(location.dataId(), location.group());
             } catch (RegistryException e) {
-                if (!e.isRetryable()
-                        || System.nanoTime() - deadline >= 0
-                        || Thread.currentThread().isInterrupted()) {
-                    throw new IllegalStateException(
-                            "cannot import " + location.name() + " from " + source + ": " + e.getMessage(), e);
+                if (e.isRetryable() && System.nanoTime() - deadline >= 0) {
+                    impatient = true;
+                }
+                if (!e.isRetryable() || impatient || Thread.currentThread().isInterrupted()) {
+                    throw e;
                 }
                 LockSupport.parkNanos(READ_AGAIN.toNanos());
             }
@@ -139,7 +170,8 @@ final class Imports implements AutoCloseable {
     /** Another application may have marked a text as good that this one cannot parse. */
     private Optional<EntryText> lastGood(ImportLocation location) {
         try {
-            return Optional.of(parser.parse(location, service().getLastGood(location.dataId(), location.group())));
+            return Optional.of(parser.parse(location, service().getLastGood(location.dataId(), location.group())))
+                    .filter(text -> location.optional() || !text.isAbsent());
         } catch (RegistryException | MalformedEntryException e) {
             unlogged.add(() -> log.debug("no good copy: {}", e.getMessage()));
             return Optional.empty();
@@ -153,16 +185,33 @@ final class Imports implements AutoCloseable {
         }
     }
 
-    /** Fails if settings that Spring read after the imports name another registry, as those of a profile may. */
-    void checkSource(Environment environment) {
-        String settled = ClientSettings.bind(Binder.get(environment))
-                .map(Imports::source)
-                .orElse(source);
+    /** Fails if the final settings ask for another connection than the one that the entries came over. */
+    void checkSettings(Environment environment) {
+        Optional<ClientSettings> client = ClientSettings.bind(Binder.get(environment));
+        String settled = client.map(Imports::source).orElse(DISABLED);
         if (!settled.equals(source)) {
-            throw new IllegalStateException("registry.client: " + settled + ", but spring.config.import has used "
-                    + source + " (expected: the import in the same document as these settings, or these settings"
-                    + " in environment variables or arguments)");
+            throw tooLate(settled + ", but spring.config.import has used " + source);
         }
+        Properties wanted = client.map(ClientSettings::properties).orElseGet(Properties::new);
+        List<String> differing = Stream.of(wanted, properties)
+                .flatMap(each -> each.stringPropertyNames().stream())
+                .filter(name -> !Objects.equals(wanted.get(name), properties.get(name)))
+                .filter(IRRELEVANT.asMatchPredicate().negate())
+                .distinct()
+                .sorted()
+                .toList();
+        if (differing.stream().anyMatch(DECISIVE.asPredicate())) {
+            throw tooLate("other values of " + differing + " than spring.config.import has used");
+        }
+        if (!differing.isEmpty()) {
+            log.warn("ignoring client settings for imports, since they were set after the import: {}", differing);
+        }
+    }
+
+    private static IllegalStateException tooLate(String found) {
+        return new IllegalStateException("registry.client: " + found + " (expected: these settings in local files,"
+                + " system properties, environment variables or arguments; an imported entry, a profile that it"
+                + " activates and @DynamicPropertySource come too late)");
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.registry.spring;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.registry.api.NamingService;
 import io.registry.client.metrics.NamingServiceMetrics;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -19,5 +20,10 @@ public class MetricsAutoConfiguration {
     @ConditionalOnMissingBean
     NamingServiceMetrics registryNamingServiceMetrics(NamingService naming) {
         return new NamingServiceMetrics(naming);
+    }
+
+    @Bean
+    ImportMetrics registryImportMetrics(ObjectProvider<ImportStatus> imports) {
+        return new ImportMetrics(imports);
     }
 }

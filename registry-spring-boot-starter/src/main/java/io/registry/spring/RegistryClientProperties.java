@@ -29,4 +29,11 @@ public record RegistryClientProperties(
     public RegistryClientProperties {
         properties = Map.copyOf(properties);
     }
+
+    /** Leaves out the password, and the values of the further properties, which may hold one too. */
+    @Override
+    public String toString() {
+        return "RegistryClientProperties[enabled=" + enabled + ", serverAddr=" + serverAddr + ", namespace=" + namespace
+                + ", group=" + group + ", username=" + username + ", properties=" + properties.keySet() + "]";
+    }
 }

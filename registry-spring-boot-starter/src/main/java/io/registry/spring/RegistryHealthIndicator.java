@@ -5,7 +5,8 @@ import org.springframework.boot.health.contributor.Health;
 
 /**
  * Reports UP if a server is connected, has acknowledged all registrations and subscriptions, and did not reject the
- * last listing of services. Otherwise it reports {@code registry.health.failure-status}.
+ * last listing of services, and no imported entry is held back. Otherwise it reports
+ * {@code registry.health.failure-status}.
  */
 public final class RegistryHealthIndicator extends AbstractHealthIndicator {
 

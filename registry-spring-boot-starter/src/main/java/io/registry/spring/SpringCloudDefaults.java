@@ -17,6 +17,12 @@ public final class SpringCloudDefaults implements ApplicationContextInitializer<
     /** The gateway enables this filter if it finds any gRPC classes, then fails to start without grpc-netty. */
     private static final String GATEWAY_GRPC = "spring.cloud.gateway.server.webflux.filter.json-to-grpc.enabled";
 
+    private static final String NEVER_REFRESHABLE = "spring.cloud.refresh.never-refreshable";
+    /** Spring Cloud's own default for that. */
+    private static final String HIKARI = "com.zaxxer.hikari.HikariDataSource";
+    /** Spring Cloud's refresh drops its predicates, after which each discovery route matches every request. */
+    private static final String LOCATOR = "org.springframework.cloud.gateway.discovery.DiscoveryLocatorProperties";
+
     /** For Spring. */
     public SpringCloudDefaults() {}
 
@@ -29,6 +35,9 @@ public final class SpringCloudDefaults implements ApplicationContextInitializer<
         }
         if (!ClassUtils.isPresent("io.grpc.netty.NettyChannelBuilder", context.getClassLoader())) {
             defaults.put(GATEWAY_GRPC, false);
+        }
+        if (ClassUtils.isPresent(LOCATOR, context.getClassLoader())) {
+            defaults.put(NEVER_REFRESHABLE, HIKARI + "," + LOCATOR);
         }
         defaults.keySet().removeIf(environment::containsProperty);
         environment.getPropertySources().addLast(new MapPropertySource("registry", defaults));

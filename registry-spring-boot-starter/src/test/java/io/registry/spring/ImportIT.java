@@ -6,199 +6,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.api.ConfigService;
 import io.registry.api.error.RegistryException;
-import io.registry.client.RegistryClient;
-import io.registry.junit.RegistryExtension;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
-import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.SpringApplication;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.config.ConfigDataLocationNotFoundException;
-import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.origin.OriginLookup;
-import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
-import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
-import org.springframework.cloud.context.config.annotation.RefreshScope;
-import org.springframework.cloud.context.encrypt.EncryptorFactory;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
-import org.springframework.context.event.EventListener;
-import org.springframework.core.env.StandardEnvironment;
 
-/** Applications without a web server that import entries of a real registry. */
-class ImportIT {
-
-    private static final AtomicInteger NUMBER = new AtomicInteger();
-
-    @RegisterExtension
-    static final RegistryExtension SERVER = RegistryExtension.create();
-
-    @RegisterExtension
-    final Logs logs = new Logs();
-
-    @TempDir
-    Path directory;
-
-    private final String namespace = "imports-" + NUMBER.incrementAndGet();
-    private final List<ConfigurableApplicationContext> running = new ArrayList<>();
-
-    @ConfigurationProperties("shop")
-    static class Shop {
-        private volatile int limit;
-        private volatile List<String> items = List.of();
-
-        public void setLimit(int limit) {
-            this.limit = limit;
-        }
-
-        public void setItems(List<String> items) {
-            this.items = items;
-        }
-    }
-
-    static class Scoped {
-        private final int size;
-
-        Scoped(int size) {
-            this.size = size;
-        }
-
-        int size() {
-            return size;
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @EnableConfigurationProperties(Shop.class)
-    @ImportAutoConfiguration({
-        RegistryClientAutoConfiguration.class,
-        RefreshAutoConfiguration.class,
-        ConfigurationPropertiesRebinderAutoConfiguration.class
-    })
-    static class Application {
-
-        private final List<Set<String>> changes = new CopyOnWriteArrayList<>();
-
-        @Bean
-        @RefreshScope
-        Scoped scoped(@Value("${size:0}") int size) {
-            return new Scoped(size);
-        }
-
-        @EventListener
-        void changed(EnvironmentChangeEvent event) {
-            changes.add(event.getKeys());
-        }
-    }
-
-    /** A running application. */
-    private record App(ConfigurableApplicationContext context) {
-
-        String get(String property) {
-            return context.getEnvironment().getProperty(property, "unset");
-        }
-
-        Shop shop() {
-            return context.getBean(Shop.class);
-        }
-
-        int size() {
-            return context.getBean(Scoped.class).size();
-        }
-
-        void awaitValue(String property, String value) {
-            await(property + "=" + value, () -> get(property).equals(value));
-        }
-    }
-
-    @AfterEach
-    void stopAll() {
-        SERVER.mend();
-        running.forEach(ConfigurableApplicationContext::close);
-    }
-
-    private App start(String imports, String... settings) {
-        return start(application -> {}, imports, settings);
-    }
-
-    private App start(Consumer<SpringApplication> setup, String imports, String... settings) {
-        Map<String, String> all = new LinkedHashMap<>();
-        all.put("spring.config.import", imports);
-        all.put("spring.main.log-startup-info", "false");
-        all.put("registry.client.server-addr", SERVER.serverAddr());
-        all.put("registry.client.namespace", namespace);
-        all.put("registry.client.request-timeout", "60s");
-        all.put("registry.client.cache.directory", directory.resolve("cache").toString());
-        for (String setting : settings) {
-            int at = setting.indexOf('=');
-            all.put(setting.substring(0, at), setting.substring(at + 1));
-        }
-        SpringApplication application = new SpringApplication(Application.class);
-        application.setWebApplicationType(WebApplicationType.NONE);
-        // The machine's variables would override imported properties of the same name.
-        StandardEnvironment environment = new StandardEnvironment();
-        environment.getPropertySources().remove(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME);
-        application.setEnvironment(environment);
-        application.addInitializers(context -> logs.attach());
-        setup.accept(application);
-        ConfigurableApplicationContext context = application.run(all.entrySet().stream()
-                .filter(setting -> !setting.getValue().isEmpty())
-                .map(setting -> "--" + setting.getKey() + "=" + setting.getValue())
-                .toArray(String[]::new));
-        running.add(context);
-        return new App(context);
-    }
-
-    /** A new client each time, which no earlier outage delays. */
-    private void edit(Consumer<ConfigService> edit) {
-        try (ConfigService editor = RegistryClient.builder()
-                .serverAddr(SERVER.serverAddr())
-                .namespace(namespace)
-                .requestTimeout(Duration.ofSeconds(60))
-                .cacheDirectory(directory.resolve("editor"))
-                .buildConfig()) {
-            edit.accept(editor);
-        }
-    }
-
-    private void publish(String dataId, String text) {
-        edit(editor -> editor.publishConfig(dataId, "", text, "text"));
-    }
-
-    private void awaitLog(String text) {
-        await(text, () -> !logs.with(text).isEmpty());
-    }
-
-    /** Waits until the disk holds the texts as good, and stops the application. */
-    private void stop(App app, String dataId, String good) {
-        ConfigService config = app.context.getBean(ConfigService.class);
-        await(
-                "marked as good",
-                () -> config.getLastGood(dataId, "").orElseThrow().text().equals(good));
-        app.context.close();
-    }
+/** What an application imports at its start, and with which settings. */
+class ImportIT extends WithImports {
 
     @Test
     void entriesHaveThePrecedenceAndTheOriginsOfFiles() throws IOException {
@@ -229,7 +52,7 @@ class ImportIT {
                 .containsExactly("orders", "document", "shared", "file", "profile", "argument");
         assertThat(app.shop().items).containsExactly("z");
         assertThat(OriginLookup.getOrigin(
-                        app.context.getEnvironment().getPropertySources().get("configurationProperties"), "b"))
+                        app.context().getEnvironment().getPropertySources().get("configurationProperties"), "b"))
                 .hasToString("registry:DEFAULT_GROUP/orders.yaml - 8:4");
     }
 
@@ -247,17 +70,15 @@ class ImportIT {
 
     @Test
     void encryptedValuesFollowChanges() {
-        UnaryOperator<String> cipher =
-                value -> "{cipher}" + new EncryptorFactory().create("key").encrypt(value);
-        publish("orders.properties", "a=" + cipher.apply("1") + "\nb=" + cipher.apply("1"));
+        publish("orders.properties", "a=" + cipher("1") + "\nb=" + cipher("1"));
         App app = start("registry:orders.properties", "encrypt.key=key");
 
-        publish("orders.properties", "a=2\nb=" + cipher.apply("2"));
+        publish("orders.properties", "a=2\nb=" + cipher("2"));
         app.awaitValue("b", "2");
         publish("orders.properties", "a=2\nb=3");
         app.awaitValue("b", "3");
 
-        publish("orders.properties", "shop.limit=" + cipher.apply("secret"));
+        publish("orders.properties", "shop.limit=" + cipher("secret"));
         awaitLog("property=shop.limit");
         app.awaitValue("shop.limit", "unset");
     }
@@ -266,13 +87,13 @@ class ImportIT {
     void theCloseWaitsForARunningChange() {
         publish("orders.yaml", "shop.limit: 1");
         App app = start("registry:orders.yaml");
-        Thread closer = new Thread(app.context::close);
+        Thread closer = new Thread(app.context()::close);
         CompletableFuture<Boolean> stillActive = new CompletableFuture<>();
-        app.context.addApplicationListener(event -> {
+        app.context().addApplicationListener(event -> {
             if (event instanceof EnvironmentChangeEvent) {
                 closer.start();
                 await("the close waits or has ended", () -> !closer.isAlive() || isWaitingForTheChange(closer));
-                stillActive.complete(app.context.isActive());
+                stillActive.complete(app.context().isActive());
             }
         });
 
@@ -309,7 +130,7 @@ class ImportIT {
         assertThat(app.shop().items).containsExactly("x");
         assertThat(app.size()).isEqualTo(2);
         assertThat(app.get("gone")).isEqualTo("unset");
-        assertThat(app.context.getBean(Application.class).changes)
+        assertThat(app.context().getBean(Application.class).changes)
                 .containsExactly(
                         Set.of("size", "gone", "shop.limit", "shop.items[0]", "spring.config.activate.on-profile"));
 
@@ -328,7 +149,7 @@ class ImportIT {
 
         edit(editor -> editor.removeConfig("orders.yaml", ""));
         awaitLog("it was deleted");
-        app.context.getBean(ContextRefresher.class).refresh();
+        app.context().getBean(ContextRefresher.class).refresh();
         assertThat(app.shop().limit).isEqualTo(3);
         assertThat(app.get("fixed")).isEqualTo("old");
     }
@@ -360,7 +181,7 @@ class ImportIT {
         awaitLog("line 2, column 13");
         publish("other.yaml", "other: 2");
         awaitLog("other.yaml has changed");
-        assertThat(app.context.getBean(ContextRefresher.class).refresh()).isEmpty();
+        assertThat(app.context().getBean(ContextRefresher.class).refresh()).isEmpty();
         assertThat(List.of(app.shop().limit, app.size())).containsExactly(1, 1);
         stop(app, "orders.yaml", good);
 
@@ -385,7 +206,7 @@ class ImportIT {
         publish("orders.yaml", "shop.limit: 2");
         SERVER.cut();
 
-        assertThatThrownBy(() -> start("optional:registry:new.yaml", "registry.import.timeout=0"))
+        assertThatThrownBy(() -> start("registry:new.yaml", "registry.import.timeout=0"))
                 .hasMessageContainingAll("cannot import registry:DEFAULT_GROUP/new.yaml", "no disk copy");
         App app = start(imports, "spring.profiles.active=prod");
         assertThat(app.shop().limit).isEqualTo(1);
@@ -402,32 +223,135 @@ class ImportIT {
                 .hasMessageContaining("registry:DEFAULT_GROUP/orders.yaml does not exist in namespace " + namespace);
 
         App app = start("registry:orders.yaml", "registry.client.enabled=false");
-        assertThat(app.context.getBeanNamesForType(ConfigService.class)).isEmpty();
+        assertThat(app.context().getBeanNamesForType(ConfigService.class)).isEmpty();
+    }
+
+    private App startWithProfile(String file, String... settings) throws IOException {
+        Files.writeString(directory.resolve("application.properties"), "spring.config.import=registry:orders.yaml");
+        Files.writeString(directory.resolve("application-prod.properties"), file);
+        List<String> all = new ArrayList<>(List.of(settings));
+        all.add("spring.profiles.active=prod");
+        all.add("spring.config.location=file:" + directory + "/");
+        return start("", all.toArray(String[]::new));
     }
 
     @Test
-    void aNamespaceThatAProfileSetsTooLateFailsTheStart() throws IOException {
-        Files.writeString(directory.resolve("application-prod.properties"), "registry.client.namespace=prod");
+    void theImportUsesTheNamespaceAndTheCacheOfAProfile() throws IOException {
+        publish("orders.yaml", "shop.limit: 1");
+        Path volume = directory.resolve("volume");
+
+        App app = startWithProfile(
+                "registry.client.namespace=" + namespace + "\nregistry.client.cache.directory=" + volume,
+                "registry.client.namespace=",
+                "registry.client.cache.directory=");
+
+        assertThat(app.shop().limit).isEqualTo(1);
+        await("a copy", () -> Files.exists(volume.resolve(namespace).resolve("config")));
+    }
+
+    @Test
+    void nothingIsReadAsPlainTextIfAProfileAsksForTls() {
+        publish("orders.yaml", "shop.limit: 1");
+
+        assertThatThrownBy(() -> startWithProfile(
+                        "registry.client.tls.enabled=true",
+                        "registry.import.timeout=0",
+                        "registry.client.request-timeout=2s"))
+                .hasMessageContaining("cannot import registry:DEFAULT_GROUP/orders.yaml");
+        assertThat(directory.resolve("cache").resolve(namespace).resolve("config"))
+                .doesNotExist();
+    }
+
+    @Test
+    void aProfileThatDisablesTheClientEmptiesTheImports() throws IOException {
+        publish("orders.yaml", "shop.limit: 1");
+
+        assertThat(startWithProfile("registry.client.enabled=false").get("shop.limit"))
+                .isEqualTo("unset");
+    }
+
+    @Test
+    void connectionSettingsInAnEntryFailTheStart() {
+        publish("tls.yaml", "registry.client.tls.enabled: true");
+        publish("off.yaml", "registry.client.enabled: false");
+        publish("namespace.yaml", "registry.client.properties.namespace: prod");
+        publish("tuned.yaml", "registry.client.redo-interval: 5s");
+
+        assertThatThrownBy(() -> start("registry:tls.yaml")).hasMessageContainingAll("[registry.tls]", "too late");
+        assertThatThrownBy(() -> start("registry:off.yaml")).hasMessageContaining("registry.client.enabled is false");
+        assertThatThrownBy(() -> start("registry:namespace.yaml"))
+                .hasMessageContainingAll("registry.client: namespace prod at", "has used namespace " + namespace);
+        start("registry:tuned.yaml");
+        assertThat(logs.with("WARN ignoring client settings"))
+                .singleElement()
+                .asString()
+                .contains("redo-interval");
+    }
+
+    @Test
+    void anOptionalEntryThatCannotBeReadArrivesLater() {
+        publish("orders.yaml", "shop.limit: 1");
+        SERVER.cut();
+
+        App app = start("optional:registry:orders.yaml", "registry.import.timeout=0");
+        assertThat(logs.with("WARN going on without the optional registry:DEFAULT_GROUP/orders.yaml"))
+                .hasSize(1);
+
+        SERVER.mend();
+        await("caught up", () -> app.shop().limit == 1);
+    }
+
+    @Test
+    void aRestartInAnOutageGoesWithoutAnEntryThatWasNeverGood() {
+        publish("orders.yaml", "shop.limit: 1");
+        App app = start("registry:orders.yaml", "spring.profiles.active=prod");
+        publish("orders-prod.yaml", "shop.limit: many");
+        app.awaitHeldBack("orders-prod.yaml=rejected");
+        stop(app, "orders.yaml", "shop.limit: 1");
+        SERVER.cut();
+
+        assertThat(start("registry:orders.yaml", "spring.profiles.active=prod").shop().limit)
+                .isEqualTo(1);
+    }
+
+    @Test
+    void encryptedValuesFollowChangesWithSpringCloudsBootstrap() {
+        publish("orders.properties", "a=" + cipher("1"));
+        publish("fixed.properties", "b=1");
+        App app = start(
+                "registry:orders.properties,registry:fixed.properties?refresh=false",
+                "encrypt.key=key",
+                "spring.cloud.bootstrap.enabled=true");
+        assertThat(app.get("a")).isEqualTo("1");
+
+        publish("fixed.properties", "b=2");
+        publish("orders.properties", "a=" + cipher("2"));
+
+        app.awaitValue("a", "2");
+        app.context().getBean(ContextRefresher.class).refresh();
+        assertThat(List.of("a", "b")).map(app::get).containsExactly("2", "1");
+    }
+
+    @Test
+    void anImportInTheBootstrapFileFailsWithAdvice() throws IOException {
+        Path file = Files.writeString(directory.resolve("bootstrap.yaml"), "spring.config.import: registry:a.yaml");
 
         assertThatThrownBy(() -> start(
-                        "optional:registry:orders.yaml",
-                        "registry.client.namespace=",
-                        "spring.profiles.active=prod",
-                        "spring.config.additional-location=file:" + directory + "/"))
-                .hasMessageContainingAll("registry.client: namespace prod at", "has used namespace public at");
+                        "", "spring.cloud.bootstrap.enabled=true", "spring.cloud.bootstrap.location=file:" + file))
+                .hasMessageContainingAll("bootstrap file", "expected: in application.properties");
     }
 
     @Test
     void withoutRefreshTheEnvironmentFollowsAndTheCloseEndsAll() {
         publish("orders.yaml", "shop.limit: 1");
         App app = start("registry:orders.yaml", "spring.cloud.refresh.enabled=false");
-        ConfigService config = app.context.getBean(ConfigService.class);
+        ConfigService config = app.context().getBean(ConfigService.class);
 
         config.publishConfig("orders.yaml", "", "shop.limit: 2", "yaml");
         app.awaitValue("shop.limit", "2");
         assertThat(app.shop().limit).isEqualTo(1);
 
-        app.context.close();
+        app.context().close();
         assertThatThrownBy(() -> config.getConfig("orders.yaml")).isInstanceOf(RegistryException.class);
         await(
                 "no thread is left",

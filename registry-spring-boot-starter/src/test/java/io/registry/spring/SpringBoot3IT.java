@@ -23,7 +23,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.encrypt.EncryptorFactory;
+import org.springframework.context.annotation.Bean;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
 /** An application of Spring Boot 3.5 is registered, reports its health, follows an entry and leaves in order, as those of 4 do. */
@@ -43,7 +50,47 @@ class SpringBoot3IT {
         private Main() {}
 
         public static void main(String[] arguments) {
-            SpringApplication.run(Applications.Application.class, arguments);
+            SpringApplication.run(new Class<?>[] {Applications.Application.class, Words.class}, arguments);
+        }
+    }
+
+    static class Word {
+        private volatile String text = "none";
+
+        public String getText() {
+            return text;
+        }
+
+        public void setText(String text) {
+            this.text = text;
+        }
+    }
+
+    @RestController
+    static class Words {
+        private final BeanFactory beans;
+
+        Words(BeanFactory beans) {
+            this.beans = beans;
+        }
+
+        @Bean
+        @ConfigurationProperties("plain")
+        static Word plain() {
+            return new Word();
+        }
+
+        @Bean
+        @RefreshScope
+        @ConfigurationProperties("scoped")
+        static Word scoped() {
+            return new Word();
+        }
+
+        @GetMapping("/words")
+        String words() {
+            return beans.getBean("plain", Word.class).getText() + " "
+                    + beans.getBean("scoped", Word.class).getText();
         }
     }
 
@@ -67,7 +114,7 @@ class SpringBoot3IT {
                 .serverAddr(SERVER.serverAddr())
                 .requestTimeout(Duration.ofSeconds(30))
                 .buildConfig();
-        editor.publishConfig("older.properties", "", "word=grüß", "properties");
+        editor.publishConfig("older.properties", "", "word=grüß\nplain.text=old", "properties");
         Process application = run(
                 output,
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -81,6 +128,7 @@ class SpringBoot3IT {
                 "--management.endpoints.web.exposure.include=health,serviceregistry,env",
                 "--management.endpoint.env.show-values=always",
                 "--spring.config.import=registry:older.properties",
+                "--encrypt.key=key",
                 "--registry.import.timeout=90s",
                 "--registry.client.cache.directory=" + directory,
                 "--server.address=127.0.0.1",
@@ -114,7 +162,17 @@ class SpringBoot3IT {
                             .equals("200 UP"));
 
             assertThat(Applications.get(actuator, "/actuator/env/word")).contains("grüß");
-            editor.publishConfig("older.properties", "", "word=changed", "properties");
+            String port = Integer.toString(found.port());
+            assertThat(Applications.get(port, "/words")).isEqualTo("200 old none");
+            String secret = new EncryptorFactory().create("key").encrypt("new");
+            editor.publishConfig("nested.properties", "", "scoped.text={cipher}" + secret, "properties");
+            editor.publishConfig(
+                    "older.properties",
+                    "",
+                    "word=changed\nspring.config.import=registry:nested.properties",
+                    "properties");
+            Applications.await(
+                    "refreshed", () -> Applications.get(port, "/words").equals("200 none new"));
             Applications.await(
                     "changed",
                     () -> Applications.get(actuator, "/actuator/env/word").contains("changed"));

@@ -1,0 +1,114 @@
+package io.registry.spring;
+
+import io.registry.spring.PropertyValues.Changes;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.PropertySource;
+
+/**
+ * Gives an application the new texts of some entries, all or none.
+ *
+ * <p><b>Threading</b>: one change at a time.
+ */
+final class ImportChange {
+
+    private static final Logger log = LoggerFactory.getLogger(ImportChange.class);
+
+    private final Imports imports;
+    private final ImportSources sources;
+
+    /** Null without spring-cloud-context, and with {@code spring.cloud.refresh.enabled=false}. */
+    private volatile @Nullable BeanRefresh beans;
+    /** Null until the first change. */
+    private @Nullable PropertyValues atStart;
+
+    private List<String> restartNeeded = List.of();
+
+    /** Called before the context has any bean. */
+    ImportChange(Imports imports, ImportSources sources, ConfigurableApplicationContext context) {
+        this.imports = imports;
+        this.sources = sources;
+        if (SpringCloud.PRESENT) {
+            context.addBeanFactoryPostProcessor(factory -> beans = BeanRefresh.install(context));
+        }
+    }
+
+    /** Returns the monitor that keeps Spring Cloud's own refresh from running meanwhile. */
+    Object monitor() {
+        BeanRefresh refresh = beans;
+        return refresh == null ? this : refresh.monitor();
+    }
+
+    List<String> restartNeeded() {
+        return restartNeeded;
+    }
+
+    /** Returns why the application keeps its old texts; nothing if it has the new ones. */
+    Optional<Hold> attempt(Map<ImportedEntry, EntryText> texts) {
+        Map<ImportedEntry, ImportedEntry.State> old = new HashMap<>();
+        imports.entries().forEach(entry -> old.put(entry, entry.state()));
+        texts.forEach(ImportedEntry::take);
+        Optional<Hold> hold;
+        try {
+            hold = apply();
+        } catch (RuntimeException | LinkageError | StackOverflowError e) {
+            hold = Optional.of(Hold.rejected(e, true));
+        }
+        if (hold.isPresent()) {
+            old.forEach(ImportedEntry::restore);
+        }
+        return hold;
+    }
+
+    private Optional<Hold> apply() {
+        List<PropertySource<?>> before = sources.current();
+        List<PropertySource<?>> after = sources.compute(before);
+        PropertyValues oldValues = PropertyValues.of(before);
+        PropertyValues newValues = PropertyValues.of(after);
+        Changes changes = newValues.since(oldValues);
+        if (changes.keys().stream().anyMatch(key -> key.startsWith("spring.profiles."))) {
+            return Optional.of(new Hold(Hold.Reason.PROFILES, "spring.profiles.* changes only with a restart", false));
+        }
+        Runnable forth = () -> sources.install(before, after);
+        Runnable back = () -> sources.install(after, before);
+        BeanRefresh refresh = beans;
+        if (refresh == null || changes.names().isEmpty()) {
+            forth.run();
+            return Optional.empty();
+        }
+        refresh.run(changes, forth, back);
+        try {
+            refresh.announce(changes);
+        } catch (RuntimeException e) {
+            takeBack(refresh, changes, back);
+            // Each new attempt would show the values to callers again.
+            return Optional.of(Hold.rejected(e, false));
+        }
+        if (atStart == null) {
+            atStart = oldValues;
+        }
+        List<String> outdated = refresh.fixedBeans(newValues.since(atStart));
+        if (!restartNeeded.containsAll(outdated)) {
+            log.warn("these beans get their changed properties only with a restart: {}", outdated);
+        }
+        restartNeeded = outdated;
+        return Optional.empty();
+    }
+
+    private static void takeBack(BeanRefresh refresh, Changes changes, Runnable back) {
+        try {
+            refresh.run(changes, back, () -> {});
+            refresh.announce(changes);
+        } catch (RuntimeException e) {
+            log.error(
+                    "cannot refresh the beans with the old values: {}",
+                    Hold.rejected(e, false).detail());
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package io.registry.spring;
+
+import io.registry.spring.ImportedEntry.Source;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
+
+/**
+ * Computes the property sources that a start with the entries' texts would give, and puts them into the environment.
+ * All lists run from the highest precedence to the lowest.
+ *
+ * <p><b>Threading</b>: one change at a time.
+ */
+final class ImportSources {
+
+    private static final String IMPORT = "spring.config.import";
+
+    private final Imports imports;
+    private final ApplicationFiles files;
+    private final ConfigurableApplicationContext context;
+
+    ImportSources(Imports imports, ApplicationFiles files, ConfigurableApplicationContext context) {
+        this.imports = imports;
+        this.files = files;
+        this.context = context;
+    }
+
+    List<PropertySource<?>> current() {
+        return context.getEnvironment().getPropertySources().stream().toList();
+    }
+
+    boolean isImported(ImportedEntry entry) {
+        return context.getEnvironment()
+                .getPropertySources()
+                .contains(entry.location().name());
+    }
+
+    /** Leaves the environment as it is. Files are read again only if the imports differ. */
+    List<PropertySource<?>> compute(List<PropertySource<?>> current) {
+        ConfigurableEnvironment environment = context.getEnvironment();
+        List<PropertySource<?>> next = new ArrayList<>(current);
+        imports.entries().forEach(entry -> replaceDocuments(next, entry, environment));
+        if (!importsOf(next).equals(importsOf(current))) {
+            imports.entries().forEach(ImportedEntry::unnamed);
+            List<PropertySource<?>> loaded = files.reload(environment);
+            Predicate<PropertySource<?>> outdated = source -> loaded.contains(source)
+                    || source instanceof Source
+                    || source.getName().startsWith("Config resource '")
+                    || source.getName().startsWith("Config tree '");
+            int first = (int) next.stream().takeWhile(outdated.negate()).count();
+            next.removeIf(outdated);
+            next.addAll(first, loaded);
+        }
+        MutablePropertySources sources = new MutablePropertySources();
+        next.forEach(sources::addLast);
+        if (SpringCloud.PRESENT) {
+            Decryption.renew(sources, context);
+        }
+        return sources.stream().toList();
+    }
+
+    /** Property sources are equal by name. The first document has no condition, so it holds the entry's place. */
+    private static void replaceDocuments(
+            List<PropertySource<?>> sources, ImportedEntry entry, ConfigurableEnvironment environment) {
+        List<Source> documents = entry.state().sources();
+        if (!sources.contains(documents.get(0))) {
+            return;
+        }
+        List<Source> active = documents.stream()
+                .filter(document -> document.getSource().isActive(environment))
+                .toList();
+        sources.removeIf(source -> source instanceof Source old && old.isOf(entry) && !active.contains(old));
+        int at = -1;
+        for (Source document : active) {
+            int present = sources.indexOf(document);
+            if (present >= 0) {
+                at = present;
+                sources.set(at, document);
+            } else {
+                sources.add(at, document);
+            }
+        }
+    }
+
+    /** Lists the imports. If an entry has one, the documents count too: a new one may rank above what is imported. */
+    private static List<String> importsOf(List<PropertySource<?>> sources) {
+        PropertyValues values = PropertyValues.of(sources);
+        List<String> found = new ArrayList<>();
+        boolean nested = false;
+        for (PropertySource<?> source : sources) {
+            List<String> locations = Stream.concat(
+                            Stream.of(IMPORT),
+                            Stream.iterate(0, index -> index + 1)
+                                    .map(index -> IMPORT + "[" + index + "]")
+                                    .takeWhile(source::containsProperty))
+                    .filter(key -> source instanceof EnumerablePropertySource && source.containsProperty(key))
+                    .map(key -> source.getName() + "=" + values.resolve(String.valueOf(source.getProperty(key))))
+                    .toList();
+            found.addAll(locations);
+            nested |= source instanceof Source && !locations.isEmpty();
+        }
+        if (nested) {
+            sources.stream().filter(Source.class::isInstance).forEach(source -> found.add(source.getName()));
+        }
+        return found;
+    }
+
+    /** Turns one list into the other in the environment, and touches no source that stays. */
+    @SuppressWarnings("ReferenceEquality") // property sources are equal by name
+    void install(List<PropertySource<?>> from, List<PropertySource<?>> to) {
+        MutablePropertySources live = context.getEnvironment().getPropertySources();
+        PropertySource<?> below = null;
+        for (int index = to.size() - 1; index >= 0; index--) {
+            PropertySource<?> source = to.get(index);
+            int at = live.precedenceOf(source);
+            if (at >= 0 && (below == null || at < live.precedenceOf(below))) {
+                if (live.get(source.getName()) != source) {
+                    live.replace(source.getName(), source);
+                }
+            } else if (below == null) {
+                live.addLast(source);
+            } else {
+                live.addBefore(below.getName(), source);
+            }
+            below = source;
+        }
+        from.stream().filter(source -> !to.contains(source)).forEach(source -> live.remove(source.getName()));
+    }
+}

@@ -1,0 +1,147 @@
+package io.registry.spring;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.core.env.CompositePropertySource;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.util.ObjectUtils;
+import org.springframework.util.PropertyPlaceholderHelper;
+
+/**
+ * The values that some property sources give, for finding out what a change affects.
+ *
+ * <p><b>Threading</b>: immutable after construction.
+ */
+final class PropertyValues {
+
+    private static final PropertyPlaceholderHelper PLACEHOLDERS =
+            new PropertyPlaceholderHelper("${", "}", ":", '\\', true);
+
+    /**
+     * A value.
+     *
+     * @param source its source if it is the element of a list, since Spring takes a list from one source as a whole
+     */
+    private record Value(String text, String source) {}
+
+    /**
+     * What differs between two states.
+     *
+     * @param keys the properties with another value, as they are spelled
+     * @param names the same for comparing, and the maps whose keys have another order
+     */
+    record Changes(Set<String> keys, Set<ConfigurationPropertyName> names) {
+
+        /** Whether a property, or what is bound below it, may have another value. */
+        boolean affect(ConfigurationPropertyName name) {
+            return names.stream().anyMatch(changed -> name.equals(changed) || name.isAncestorOf(changed));
+        }
+    }
+
+    private final Map<String, Value> values = new LinkedHashMap<>();
+    private final Map<ConfigurationPropertyName, String> byName = new LinkedHashMap<>();
+
+    private PropertyValues() {}
+
+    /** Reads sources, from the highest precedence to the lowest. */
+    static PropertyValues of(Iterable<PropertySource<?>> sources) {
+        PropertyValues all = new PropertyValues();
+        sources.forEach(all::add);
+        return all;
+    }
+
+    static ConfigurationPropertyName name(String key) {
+        return ConfigurationPropertyName.adapt(key, '.');
+    }
+
+    private void add(PropertySource<?> source) {
+        if (source instanceof CompositePropertySource composite) {
+            composite.getPropertySources().forEach(this::add);
+        } else if (source instanceof EnumerablePropertySource<?> listed) {
+            for (String spelled : listed.getPropertyNames()) {
+                Object value = source.getProperty(spelled);
+                String text = value instanceof Object[] ? ObjectUtils.nullSafeToString(value) : String.valueOf(value);
+                String key = source instanceof SystemEnvironmentPropertySource
+                                && !spelled.contains(".")
+                                && spelled.equals(spelled.toUpperCase(Locale.ROOT))
+                        ? spelled.toLowerCase(Locale.ROOT).replace('_', '.')
+                        : spelled;
+                values.putIfAbsent(key, new Value(text, key.contains("[0]") ? source.getName() : ""));
+                byName.putIfAbsent(name(key), text);
+            }
+        }
+    }
+
+    boolean anyStartsWith(String prefix) {
+        return values.values().stream().anyMatch(value -> value.text.startsWith(prefix));
+    }
+
+    /** Replaces placeholders, except those such as <code>${random.int}</code>, which would differ each time. */
+    String resolve(String text) {
+        try {
+            return PLACEHOLDERS.replacePlaceholders(text, key -> {
+                Value exact = values.get(key);
+                return exact != null ? exact.text : byName.get(name(key));
+            });
+        } catch (IllegalArgumentException circular) {
+            // Spring reports it to whoever reads the value.
+            return text;
+        }
+    }
+
+    private @Nullable Value resolved(String key) {
+        Value value = values.get(key);
+        return value == null ? null : new Value(resolve(value.text), value.source);
+    }
+
+    Changes since(PropertyValues before) {
+        Set<String> keys = new TreeSet<>();
+        Stream.concat(before.values.keySet().stream(), values.keySet().stream())
+                .distinct()
+                .filter(key -> !Objects.equals(before.resolved(key), resolved(key)))
+                .forEach(keys::add);
+        Set<ConfigurationPropertyName> names = new HashSet<>();
+        keys.forEach(key -> names.add(name(key)));
+        Map<ConfigurationPropertyName, Set<ConfigurationPropertyName>> earlier = before.children();
+        children().forEach((parent, now) -> {
+            Set<ConfigurationPropertyName> then = earlier.getOrDefault(parent, Set.of());
+            if (!common(now, then).equals(common(then, now))) {
+                names.add(parent);
+            }
+        });
+        return new Changes(keys, names);
+    }
+
+    private static List<ConfigurationPropertyName> common(
+            Set<ConfigurationPropertyName> ordered, Set<ConfigurationPropertyName> other) {
+        List<ConfigurationPropertyName> common = new ArrayList<>(ordered);
+        common.retainAll(other);
+        return common;
+    }
+
+    /** Returns the children of each name in the order in which a map would get them. */
+    private Map<ConfigurationPropertyName, Set<ConfigurationPropertyName>> children() {
+        Map<ConfigurationPropertyName, Set<ConfigurationPropertyName>> children = new HashMap<>();
+        for (ConfigurationPropertyName name : byName.keySet()) {
+            for (int size = 1; size < name.getNumberOfElements(); size++) {
+                children.computeIfAbsent(name.chop(size), parent -> new LinkedHashSet<>())
+                        .add(name.chop(size + 1));
+            }
+        }
+        return children;
+    }
+}
