@@ -158,7 +158,7 @@ class RandomChangesIT extends WithImports {
                 edit(editor, random, step);
                 awaitCalls();
             }
-            // The application may never have seen an entry's last good text, so each gets it again.
+            // A start needs good texts.
             ENTRIES.forEach(entry -> write(editor, entry, good.getOrDefault(entry, "")));
 
             Map<String, Object> restarted = state(startApplication(false));
@@ -186,6 +186,8 @@ class RandomChangesIT extends WithImports {
                     application.setWebApplicationType(gateway ? WebApplicationType.REACTIVE : WebApplicationType.NONE);
                 },
                 IMPORTS,
+                // With equal settings, the two would share one client and what it knows.
+                "registry.client.cache.directory=" + directory.resolve(gateway ? "running" : "restarted"),
                 "server.port=0",
                 "server.address=127.0.0.1",
                 "registry.registration.enabled=false",
