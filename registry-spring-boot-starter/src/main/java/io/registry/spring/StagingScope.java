@@ -323,7 +323,7 @@ final class StagingScope extends RefreshScope {
     }
 
     /** An empty source above all others, which therefore hears each key that the creation of an instance asks for. */
-    private final class Reads extends EnumerablePropertySource<Object> {
+    private static final class Reads extends EnumerablePropertySource<Object> {
 
         Reads() {
             super("registryRefreshScope");
