@@ -153,11 +153,11 @@ class SdkConfigTest {
     }
 
     @Test
-    void aHandleEndsTheSubscriptionOfAMethodReference(TestServer server) throws InterruptedException {
+    void aHandleEndsTheSubscriptionOfAListenerThatNobodyKept(TestServer server) throws InterruptedException {
         Heard heard = new Heard();
         ListenerHandle handle;
         try (ConfigService config = client(server.address()).buildConfig()) {
-            handle = config.follow(dataId, GROUP, heard::onChange);
+            handle = config.follow(dataId, GROUP, now -> heard.onChange(now));
             heard.next(ABSENT);
 
             handle.close();
