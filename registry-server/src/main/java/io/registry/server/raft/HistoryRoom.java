@@ -87,7 +87,9 @@ final class HistoryRoom {
             bytesMax = Long.MAX_VALUE;
             return;
         }
-        trimming = others.get()
+        // Within the stage, because a rejection by busy threads would otherwise end the node.
+        trimming = CompletableFuture.completedFuture(others)
+                .thenCompose(Supplier::get)
                 .thenCompose(rooms -> limit(ofMajority(own, rooms)))
                 .whenComplete((result, failure) -> {
                     if (failure != null) {

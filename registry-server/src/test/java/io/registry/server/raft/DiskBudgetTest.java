@@ -22,6 +22,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -150,6 +152,31 @@ class DiskBudgetTest {
             assertThat(store.state().history().size()).isEqualTo(versions);
             assertThat(room.bytesMax())
                     .isGreaterThanOrEqualTo(store.state().history().bytes());
+        }
+    }
+
+    @Test
+    void aCheckThatFindsNoThreadIsRepeated() throws IOException {
+        try (SmallDisk disk = SmallDisk.of(directory.resolve("disk"), 4 * MB)) {
+            PersistentStore store = edited(3);
+            AtomicBoolean busy = new AtomicBoolean(true);
+            HistoryRoom room = new HistoryRoom(
+                    new DiskBudget(disk.path(), MB, () -> 0),
+                    store,
+                    new LateLog(store),
+                    () -> CompletableFuture.supplyAsync(List::of, task -> {
+                        if (busy.get()) {
+                            throw new RejectedExecutionException("all threads are busy");
+                        }
+                        task.run();
+                    }));
+
+            check(room, DiskBudget.MEASUREMENTS_OF_A_SHORTAGE);
+            assertThat(store.state().history().size()).isEqualTo(3);
+
+            busy.set(false);
+            check(room, 1);
+            assertThat(store.state().history().size()).isZero();
         }
     }
 
