@@ -10,6 +10,7 @@ import io.registry.server.core.event.Failures;
 import io.registry.server.core.event.LogSanitizer;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.http.HttpCall;
+import io.registry.server.http.NacosDialect;
 import io.registry.server.http.Param;
 import io.registry.server.http.Subject;
 import java.util.ArrayList;
@@ -87,11 +88,11 @@ final class ConfigImport {
         String agreed = call.params().get(ConfigParams.NAMESPACE);
         // A field of the form also counts behind a blank parameter of the query.
         Upload upload = new Upload(call);
-        if (call.params().has(NAMESPACE)) {
+        if (call.params().has(NAMESPACE) && call.params().dialect() == NacosDialect.V1) {
             return ConfigNames.namespace(upload.text(NAMESPACE, ServiceKey.DEFAULT_NAMESPACE));
         }
         String other = ConfigParams.tenantWins(call.params()) ? agreed : upload.text(ConfigParams.NAMESPACE_ID, agreed);
-        return ConfigNames.namespace(upload.text(ConfigParams.TENANT, other));
+        return ConfigNames.namespace(upload.text(NAMESPACE, upload.text(ConfigParams.TENANT, other)));
     }
 
     private static Policy policy(String text) {

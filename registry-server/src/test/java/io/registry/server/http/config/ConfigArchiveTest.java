@@ -162,6 +162,16 @@ class ConfigArchiveTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"tenant=", "namespace="})
+    void aBlankNameOfV1DoesNotRedirectAnImportOfV3(String blank) throws Exception {
+        String path = "/v3/admin/cs/config/import?" + blank + "&namespaceId=" + namespace;
+
+        assertThat(post(path, "application/zip", zip("G/" + namespace, "own"))).contains("\"succCount\":1");
+
+        assertThat(texts()).containsExactly("own");
+    }
+
+    @ParameterizedTest
     @EnumSource(ArchiveMetadata.class)
     void anOwnExportIsReadWholeWhateverItsNames(ArchiveMetadata format) {
         List<ConfigKey> keys = Stream.of(
