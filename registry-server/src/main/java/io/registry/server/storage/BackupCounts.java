@@ -3,6 +3,7 @@ package io.registry.server.storage;
 /**
  * The number of items of each kind in a backup.
  *
+ * @param versionBytes about how much of the file the versions take
  * @param heapBytes the size of the state without its history, as the limit of persistent state counts it
  * @param changes the number of commands that a restore proposes
  */
@@ -16,5 +17,6 @@ public record BackupCounts(
         long configuration,
         long drains,
         long versions,
+        long versionBytes,
         long heapBytes,
         long changes) {}

@@ -6,12 +6,14 @@ import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.Sha256;
 import io.registry.server.core.persistent.Account;
 import io.registry.server.core.persistent.ClusterSwitches;
+import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.Drain;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.Permission;
+import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.SigningKey;
 import io.registry.server.core.persistent.StateBytes;
@@ -174,6 +176,7 @@ public record BackupFile(
         private long configuration;
         private long drains;
         private long versions;
+        private long versionBytes;
         private long heapBytes;
         private long count;
         private final StateCommands changes = new StateCommands(change -> count++);
@@ -226,6 +229,7 @@ public record BackupFile(
         @Override
         public void version(ConfigVersion version) {
             versions++;
+            versionBytes += CommandCodec.encode(new PersistentCommand.RestoreVersion(version)).length;
             changes.version(version);
         }
 
@@ -252,6 +256,7 @@ public record BackupFile(
                     configuration,
                     drains,
                     versions,
+                    versionBytes,
                     heapBytes,
                     count);
         }

@@ -140,19 +140,36 @@ class BackupFileTest {
     @CsvSource({"x, 40", "配, 25", "ü, 25", "ü, 75"})
     void aFullStateWithAFullHistoryIsWithinTheLimitOfItsOwnServer(String character, int percent) throws IOException {
         long heap = 4 << 20;
+        RestoreLimit limit = RestoreLimit.of(heap, heap * percent / 100);
+
+        BackupFile file = filled(character.repeat(20_000), heap, percent);
+
+        assertThat(Files.size(file.path())).isBetween(heap / 4, limit.fileBytes());
+        assertThat(limit.admits(Files.size(file.path()), file.counts())).isTrue();
+        assertThat(limit.stateBytes()).isLessThan(heap);
+    }
+
+    /** One Chinese character doubles a text in memory, but not in the file. */
+    @ParameterizedTest
+    @CsvSource({"x, 20, true", "x, 45, false", "配, 45, true"})
+    void aStateBeyondTheServersLimitMustBeSmallInTheFile(String first, int percent, boolean admitted)
+            throws IOException {
+        long heap = 4 << 20;
+
+        BackupFile file = filled(first + "x".repeat(20_000), heap, percent);
+
+        assertThat(RestoreLimit.of(heap, heap / 10).admits(Files.size(file.path()), file.counts()))
+                .isEqualTo(admitted);
+    }
+
+    private BackupFile filled(String text, long heap, int percent) throws IOException {
         PersistentStore store = new PersistentStore();
         for (int i = 0; store.bytes() < heap * percent / 100; i++) {
-            ConfigEdit edit = new ConfigEdit(character.repeat(20_000), "md5", null, "", null, "", null, null);
+            ConfigEdit edit = new ConfigEdit(text, "md5", null, "", null, "", null, null);
             store.apply(new PersistentCommand.PublishConfig(
                     new ConfigKey("", "G", "e" + i), edit, null, new Stamp("", "", i, i, 30, heap / 8)));
         }
-        RestoreLimit limit = RestoreLimit.of(heap, heap * percent / 100);
-
-        BackupFile file = saved(store.state());
-
-        assertThat(Files.size(file.path())).isBetween(heap / 4, limit.fileBytes());
-        assertThat(file.counts().heapBytes()).isLessThanOrEqualTo(limit.heapBytes());
-        assertThat(limit.heapBytes()).isLessThan(heap);
+        return saved(store.state());
     }
 
     @Test
@@ -167,7 +184,7 @@ class BackupFileTest {
     @Test
     void nothingCanBeSavedToo() throws IOException {
         assertThat(check(bytes(PersistentState.EMPTY)).counts())
-                .isEqualTo(new BackupCounts(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0));
+                .isEqualTo(new BackupCounts(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0));
     }
 
     @Test

@@ -227,10 +227,10 @@ final class BackupRoutes {
         try {
             receive(request.getInputStream(), length, file);
             BackupFile backup = BackupFile.check(file, "backup");
-            if (backup.counts().heapBytes() > place.limit().heapBytes()) {
+            if (!place.limit().admits(length, backup.counts())) {
                 return tooLarge(
                         "a state of " + backup.counts().heapBytes() + " bytes in memory",
-                        place.limit().heapBytes());
+                        place.limit().stateBytes());
             }
             LOG.info("restore begins: changes={} from={}", backup.counts().changes(), backup.source());
             restore.run(backup);
