@@ -18,7 +18,8 @@ import java.io.IOException;
  * comparison, or if it comes from another log and lacks some of the backup's data.
  *
  * <p>Write ids are random and password hashes are salted. So one of them in common shows that the state descends from the
- * backup, by its log or by a restore.
+ * backup, by its log or by a restore. A backup without configuration has only the administrator's hash, which a new
+ * password changes too; so the state must lack most of such a backup.
  */
 final class BackupCoverage implements StateCodec.Records {
 
@@ -44,7 +45,7 @@ final class BackupCoverage implements StateCodec.Records {
         }
         MissingRecords missing = new MissingRecords(state);
         file.read(missing);
-        return missing.isEmpty();
+        return file.counts().configuration() > 0 ? missing.isEmpty() : missing.count() <= (coverage.items + 1) / 2;
     }
 
     /** Counts neither the administrator, whom every server has, nor overrides and drains, which end by themselves. */

@@ -38,6 +38,10 @@ final class MissingRecords implements StateCodec.Records {
         return count == 0;
     }
 
+    long count() {
+        return count;
+    }
+
     /** Returns their number and the first few. */
     String describe() {
         return count + " items differ from the file, such as " + String.join(", ", named);

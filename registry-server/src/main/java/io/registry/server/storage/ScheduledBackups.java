@@ -129,13 +129,15 @@ public final class ScheduledBackups {
     }
 
     private void attempt() {
+        Duration delay = schedule.interval().compareTo(RETRY_MAX) < 0 ? schedule.interval() : RETRY_MAX;
         try {
             log.catchUp().toCompletableFuture().join();
             PersistentState state = store.state();
             write(state);
+            // Also if the rotation fails: a file each minute would soon take the place of all that are kept.
+            delay = schedule.interval();
             rotate(state);
             failure = null;
-            later(schedule.interval());
         } catch (IOException | RuntimeException e) {
             Throwable cause = Failures.cause(e);
             String text = cause instanceof RegistryException ? String.valueOf(cause.getMessage()) : cause.toString();
@@ -143,8 +145,8 @@ public final class ScheduledBackups {
                 LOG.error("scheduled backup failed, retrying: directory={} cause={}", schedule.directory(), text);
             }
             failure = text;
-            later(schedule.interval().compareTo(RETRY_MAX) < 0 ? schedule.interval() : RETRY_MAX);
         }
+        later(delay);
     }
 
     private void write(PersistentState state) throws IOException {

@@ -2,6 +2,8 @@ package io.registry.server.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.api.model.Instance;
+import io.registry.api.model.ServiceKey;
 import io.registry.server.core.LateLog;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
@@ -129,6 +131,38 @@ class ScheduledBackupsTest {
         assertThat(files(directory)).hasSize(3);
     }
 
+    /** Without configuration entries, nothing shows that the log is the same once the password has changed. */
+    @ParameterizedTest
+    @CsvSource({"19, 0", "5, 3"})
+    void afterANewPasswordOnlyTheLossOfMostInstancesHoldsBackups(int instances, int held) {
+        run(withInstances("old", 20), 3);
+
+        assertThat(run(withInstances("changed", instances), 4).held()).isEqualTo(held);
+        assertThat(files(directory)).hasSize(3 + held);
+    }
+
+    @Test
+    void aFileThatCannotBeReadDoesNotHurryTheRotation() throws IOException {
+        PersistentStore store = holding("old", 1, 100);
+        run(store, 1);
+        Path unreadable = files(directory).get(0);
+        Files.delete(unreadable);
+        Files.createSymbolicLink(unreadable, unreadable);
+        List<Duration> delays = new ArrayList<>();
+
+        assertThat(run(store, 1, delays).problem()).contains(unreadable.toString());
+        assertThat(delays).last().isEqualTo(Duration.ofHours(1));
+    }
+
+    private static PersistentStore withInstances(String administratorHash, int instances) {
+        PersistentStore store = holding(administratorHash, 0, 0);
+        for (int port = 1; port <= instances; port++) {
+            store.apply(new PersistentCommand.PutInstance(
+                    new ServiceKey("public", "G", "db"), Instance.of("127.0.0.9", port)));
+        }
+        return store;
+    }
+
     private static PersistentStore holding(String administratorHash, int entries, long firstWriteId) {
         PersistentStore store = new PersistentStore();
         store.apply(new PersistentCommand.FoundAccess("nacos", administratorHash, new SigningKey("k", "b25l", 1, 0)));
@@ -143,6 +177,12 @@ class ScheduledBackupsTest {
 
     /** Starts a node that always has the same id, and lets it write so many backups. */
     private ScheduledBackups run(PersistentStore store, int backups) {
+        ScheduledBackups node = run(store, backups, new ArrayList<>());
+        assertThat(node.problem()).isNull();
+        return node;
+    }
+
+    private ScheduledBackups run(PersistentStore store, int backups, List<Duration> delays) {
         List<Runnable> due = new ArrayList<>();
         ScheduledBackups node = new ScheduledBackups(
                 new BackupSchedule(directory, Duration.ofHours(1), 3, 0),
@@ -150,6 +190,7 @@ class ScheduledBackupsTest {
                 store,
                 () -> new BackupSource(Duration.ofHours(hours).toMillis(), "cluster", "node"),
                 (delay, task) -> {
+                    delays.add(delay);
                     due.add(task);
                     return () -> {};
                 },
@@ -159,7 +200,6 @@ class ScheduledBackupsTest {
             hours++;
             due.get(i).run();
         }
-        assertThat(node.problem()).isNull();
         return node;
     }
 
