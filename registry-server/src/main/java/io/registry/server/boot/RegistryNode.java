@@ -8,6 +8,7 @@ import io.registry.server.auth.AccessConfig;
 import io.registry.server.auth.AdminBootstrap;
 import io.registry.server.cli.AboutCommand;
 import io.registry.server.cluster.Evacuation;
+import io.registry.server.cluster.MajorityClock;
 import io.registry.server.cluster.MemberLoads;
 import io.registry.server.cluster.Members;
 import io.registry.server.cluster.Rebalancer;
@@ -367,7 +368,8 @@ final class RegistryNode {
         Executor disk = threads.disk();
         whileLoading.addAll(List.of(sweep::start, overrideExpiry::start, problems::start, () -> tls.watch(loop, disk)));
         whenServing.add(rebalancer::start);
-        whenServing.add(new HistoryExpiry(loop, configuration.history())::start);
+        MajorityClock majority = new MajorityClock(members, clock::wallMillis);
+        whenServing.add(new HistoryExpiry(loop, configuration.history(), majority::wallMillis)::start);
         if (!alone) {
             whenServing.add(evacuation::start);
         }

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -197,15 +198,34 @@ public final class HistoryOperator {
                 plan.steps().stream().filter(step -> step.action() == action).count();
     }
 
-    /** On the leader, drops versions until none is too old and all fit. Proposes nothing if that holds already. */
-    CompletionStage<@Nullable Void> trim() {
-        long before = wallMillis.getAsLong() - limits.history().age().toMillis();
-        long bytes = limits.history().bytes();
-        if (!log.leads() || !store.state().history().exceeds(before, bytes)) {
+    /**
+     * On the leader, drops versions until none is too old and all fit. Proposes nothing if that holds already. The leader's
+     * clock may be wrong, so it only decides whether to ask for the time of a majority.
+     */
+    CompletionStage<@Nullable Void> trim(Supplier<CompletionStage<Long>> majorityMillis) {
+        return mustTrim(expiredBefore(wallMillis.getAsLong()))
+                ? majorityMillis.get().thenCompose(now -> trimBefore(expiredBefore(now)))
+                : CompletableFuture.<@Nullable Void>completedFuture(null);
+    }
+
+    private CompletionStage<@Nullable Void> trimBefore(long millis) {
+        if (!mustTrim(millis)) {
             return CompletableFuture.<@Nullable Void>completedFuture(null);
         }
-        return log.propose(new PersistentCommand.TrimHistory(before, bytes, HistoryRules.of(log)))
-                .thenCompose(result -> trim());
+        return log.propose(new PersistentCommand.TrimHistory(
+                        millis, limits.history().bytes(), HistoryRules.of(log)))
+                .thenCompose(result -> trimBefore(millis));
+    }
+
+    private long expiredBefore(long nowMillis) {
+        return Math.max(0, nowMillis - limits.history().age().toMillis());
+    }
+
+    private boolean mustTrim(long beforeMillis) {
+        return log.leads()
+                && store.state()
+                        .history()
+                        .exceeds(beforeMillis, limits.history().bytes());
     }
 
     Stamp stamp(Origin origin) {

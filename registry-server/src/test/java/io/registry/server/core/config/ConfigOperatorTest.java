@@ -116,7 +116,7 @@ class ConfigOperatorTest {
             publish(text("text " + i), "");
         }
         applied.clear();
-        new HistoryExpiry(loop, history).start();
+        new HistoryExpiry(loop, history, () -> CompletableFuture.completedFuture(time.wallMillis())).start();
 
         time.advance(Duration.ofMinutes(59));
         assertThat(applied).isEmpty();
@@ -124,6 +124,20 @@ class ConfigOperatorTest {
 
         assertThat(applied).hasSize(1);
         assertThat(history.versions(KEY)).extracting(ConfigVersion::id).containsExactly(6L, 5L, 4L);
+    }
+
+    @Test
+    void aLeaderWhoseClockIsAheadLetsNoVersionExpireEarly() {
+        for (int i = 0; i < 6; i++) {
+            publish(text("text " + i), "");
+        }
+        long ahead = Duration.ofHours(2).toMillis();
+        new HistoryExpiry(loop, history, () -> CompletableFuture.completedFuture(time.wallMillis() - ahead)).start();
+
+        time.advance(Duration.ofMinutes(179));
+        assertThat(history.versions(KEY)).hasSize(6);
+        time.advance(Duration.ofMinutes(3));
+        assertThat(history.versions(KEY)).hasSize(3);
     }
 
     @Test
