@@ -22,6 +22,7 @@ import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.env.PropertySourceLoader;
+import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.core.io.Resource;
@@ -102,7 +103,15 @@ final class EntryParser {
                     "an extension or a type of " + loaders.keySet() + "; YAML and JSON need snakeyaml");
         }
         try {
-            return loader.load(location.name(), resource(location, format, config.text()));
+            Resource resource = resource(location, format, config.text());
+            if (loader instanceof YamlPropertySourceLoader
+                    && YamlAliases.expandTooFar(resource.getContentAsString(StandardCharsets.UTF_8))) {
+                throw new MalformedEntryException(
+                        location, "aliases that expand too far", "at most " + YamlAliases.NODES_MAX + " nodes");
+            }
+            return loader.load(location.name(), resource);
+        } catch (MalformedEntryException e) {
+            throw e;
         } catch (IOException | RuntimeException | StackOverflowError e) { // a YAML alias may refer to itself
             String position = YAML_POSITION
                     .matcher(String.valueOf(e.getMessage()))
