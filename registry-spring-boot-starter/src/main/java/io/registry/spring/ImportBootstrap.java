@@ -7,12 +7,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataLoaderContext;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
+import org.springframework.boot.context.config.ConfigDataResource;
+import org.springframework.boot.context.config.StandardConfigDataResource;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.event.ApplicationFailedEvent;
 import org.springframework.boot.context.event.ApplicationStartingEvent;
 import org.springframework.boot.context.event.SpringApplicationEvent;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
@@ -56,7 +59,8 @@ final class ImportBootstrap implements ApplicationListener<SpringApplicationEven
         ApplicationEnvironmentPreparedEvent prepared = PREPARING.get();
         PREPARING.remove();
         Binder settings = context.getBinder();
-        boolean skipped = Boolean.getBoolean(AOT_PROCESSING) || (prepared != null && isCloudBootstrap(prepared));
+        boolean skipped = Boolean.getBoolean(AOT_PROCESSING)
+                || (prepared != null && isCloudBootstrap(prepared, context.getParent()));
         if (prepared != null && !skipped) {
             ApplicationFiles files = new ApplicationFiles(
                     prepared.getEnvironment(), resources, bootstrap(ConfigDataLocationResolverContext.class, context));
@@ -79,15 +83,24 @@ final class ImportBootstrap implements ApplicationListener<SpringApplicationEven
     }
 
     /** Spring Cloud runs that application anew for each refresh, so nothing could be held back or kept there. */
-    private static boolean isCloudBootstrap(ApplicationEnvironmentPreparedEvent prepared) {
+    private static boolean isCloudBootstrap(
+            ApplicationEnvironmentPreparedEvent prepared, @Nullable ConfigDataResource importer) {
         if (!prepared.getEnvironment().getPropertySources().contains(CLOUD_BOOTSTRAP)) {
             return false;
         }
-        // No file is loaded yet. What is set now, the main application imports too.
-        String[] shared = Binder.get(prepared.getEnvironment())
-                .bind("spring.config.import", String[].class)
-                .orElse(new String[0]);
-        if (Stream.of(shared).noneMatch(location -> location.contains(ImportLocation.PREFIX))) {
+        // No file is loaded yet. What the application's own sources name, the main application loads too.
+        Binder own =
+                new Binder(ConfigurationPropertySources.from(prepared.getEnvironment().getPropertySources().stream()
+                        .filter(source -> !source.getName().equals(CLOUD_BOOTSTRAP))
+                        .toList()));
+        boolean shared = Stream.of("import", "location", "additional-location")
+                .flatMap(key -> Stream.of(
+                        own.bind("spring.config." + key, String[].class).orElse(new String[0])))
+                .anyMatch(location -> !location.endsWith("/"));
+        String name = prepared.getEnvironment().getProperty("spring.config.name", CLOUD_BOOTSTRAP);
+        if (!shared
+                || (importer instanceof StandardConfigDataResource file
+                        && String.valueOf(file.getResource().getFilename()).startsWith(name))) {
             throw new IllegalStateException("spring.config.import: a registry: location in Spring Cloud's bootstrap"
                     + " file (expected: in application.properties or application.yaml)");
         }
