@@ -83,6 +83,10 @@ final class ImportRefresh implements ApplicationListener<ApplicationEvent> {
     @Override
     public void onApplicationEvent(ApplicationEvent event) {
         if (event.getSource() != context) {
+            if (event instanceof ContextRefreshedEvent
+                    && event.getSource() instanceof ConfigurableApplicationContext child) {
+                sources.adopt(child.getEnvironment());
+            }
             return;
         }
         if (event instanceof ContextRefreshedEvent) {

@@ -24,6 +24,7 @@ final class ImportSources {
     private final Imports imports;
     private final ApplicationFiles files;
     private final ConfigurableApplicationContext context;
+    private final ChildEnvironments children = new ChildEnvironments();
 
     ImportSources(Imports imports, ApplicationFiles files, ConfigurableApplicationContext context) {
         this.imports = imports;
@@ -33,6 +34,11 @@ final class ImportSources {
 
     List<PropertySource<?>> current() {
         return context.getEnvironment().getPropertySources().stream().toList();
+    }
+
+    /** From now on, the environment of a child context gets each change too. */
+    void adopt(ConfigurableEnvironment child) {
+        children.add(child);
     }
 
     boolean isImported(ImportedEntry entry) {
@@ -131,5 +137,6 @@ final class ImportSources {
             below = source;
         }
         from.stream().filter(source -> !to.contains(source)).forEach(source -> live.remove(source.getName()));
+        children.install(from, to);
     }
 }
