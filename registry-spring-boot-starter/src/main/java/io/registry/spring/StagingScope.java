@@ -1,7 +1,9 @@
 package io.registry.spring;
 
 import io.registry.spring.PropertyValues.Changes;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -21,6 +23,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectFactory;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -28,6 +31,7 @@ import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertyResolver;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -47,7 +51,7 @@ final class StagingScope extends RefreshScope {
     /** Bounded, since a caller that waits for a change may hold a lock that the change needs. */
     private static final Duration CHANGE_AWAITED = Duration.ofSeconds(10);
 
-    /** The innermost instance that this thread is CREATING. */
+    /** The innermost instance that this thread is creating. */
     private static final ThreadLocal<Instance> CREATING = new ThreadLocal<>();
 
     /** An instance, and what its creation has used. */
@@ -231,9 +235,10 @@ final class StagingScope extends RefreshScope {
 
         private boolean readsChangedKey(String name) {
             return parts(name).values().stream()
-                    .flatMap(part -> part.keys.stream())
-                    .map(PropertyValues::name)
-                    .anyMatch(key -> !key.isEmpty() && changes.affect(key));
+                    .anyMatch(part -> keepsEnvironment(part)
+                            || part.keys.stream()
+                                    .map(PropertyValues::name)
+                                    .anyMatch(key -> !key.isEmpty() && changes.affect(key)));
         }
 
         private boolean usesUpdatedBean(String name) {
@@ -242,7 +247,13 @@ final class StagingScope extends RefreshScope {
             }
             Set<String> dependencies = new HashSet<>();
             Map<String, Instance> parts = parts(name);
-            parts.keySet().forEach(part -> addDependencies(part, dependencies));
+            for (String part : parts.keySet()) {
+                addDependencies(part, dependencies);
+                if (ScopedProxyUtils.isScopedTarget(part)) {
+                    // Spring records a call of another @Bean method under the name of the proxy.
+                    addDependencies(ScopedProxyUtils.getOriginalBeanName(part), dependencies);
+                }
+            }
             return !Collections.disjoint(dependencies, updatedBeans)
                     || parts.entrySet().stream().anyMatch(part -> looksUpBeans(part.getKey(), part.getValue()));
         }
@@ -307,19 +318,44 @@ final class StagingScope extends RefreshScope {
         }
     }
 
-    /** Spring records no dependency for a lookup, so such a bean may be made of any other. */
+    /** Spring records no dependency for a lookup or an expression, so such a bean may be made of any other. */
     private boolean looksUpBeans(String name, Instance instance) {
         Class<?> type = ClassUtils.getUserClass(instance.bean);
+        List<Field> fields = fields(type);
+        List<Executable> creators = new ArrayList<>(List.of(type.getDeclaredConstructors()));
+        if (beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition) {
+            Executable factory = definition.getResolvedFactoryMethod();
+            if (factory != null) {
+                creators.add(factory);
+                fields.addAll(fields(factory.getDeclaringClass()));
+            }
+        }
+        List<AnnotatedElement> injected = new ArrayList<>(fields);
+        ReflectionUtils.doWithMethods(type, injected::add, method -> method.isAnnotationPresent(Value.class));
         List<Class<?>> used = new ArrayList<>();
-        ReflectionUtils.doWithFields(type, field -> used.add(field.getType()));
-        Executable factory = beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition
-                ? definition.getResolvedFactoryMethod()
-                : null;
-        Stream.<Executable>concat(Stream.ofNullable(factory), Stream.of(type.getDeclaredConstructors()))
-                .forEach(creator -> used.addAll(List.of(creator.getParameterTypes())));
+        fields.forEach(field -> used.add(field.getType()));
+        for (Executable creator : creators) {
+            injected.addAll(List.of(creator.getParameters()));
+            used.addAll(List.of(creator.getParameterTypes()));
+        }
         return used.stream()
-                .anyMatch(
-                        each -> BeanFactory.class.isAssignableFrom(each) || ObjectFactory.class.isAssignableFrom(each));
+                        .anyMatch(each ->
+                                BeanFactory.class.isAssignableFrom(each) || ObjectFactory.class.isAssignableFrom(each))
+                || injected.stream()
+                        .flatMap(each -> Stream.ofNullable(each.getAnnotation(Value.class)))
+                        .anyMatch(value -> value.value().contains("#{"));
+    }
+
+    /** Such a bean may have read any key since its creation. */
+    private static boolean keepsEnvironment(Instance instance) {
+        return fields(ClassUtils.getUserClass(instance.bean)).stream()
+                .anyMatch(field -> PropertyResolver.class.isAssignableFrom(field.getType()));
+    }
+
+    private static List<Field> fields(Class<?> type) {
+        List<Field> fields = new ArrayList<>();
+        ReflectionUtils.doWithFields(type, fields::add);
+        return fields;
     }
 
     /** An empty source above all others, which therefore hears each key that the creation of an instance asks for. */
