@@ -84,6 +84,7 @@ final class BeanRefresh {
         } catch (RuntimeException | Error e) {
             stage.discard();
             back.run();
+            properties.restoreShared(changes);
             applied.forEach(BeanRefresh::undo);
             throw e;
         } finally {

@@ -7,8 +7,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.beans.TypeConverter;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
@@ -30,6 +34,8 @@ import org.springframework.util.ClassUtils;
  */
 final class PropertiesBeans {
 
+    private static final Logger log = LoggerFactory.getLogger(PropertiesBeans.class);
+
     private record Bean(String name, Object instance, ConfigurationPropertyName prefix, boolean fixed) {}
 
     private final ConfigurableApplicationContext context;
@@ -45,6 +51,22 @@ final class PropertiesBeans {
                 .map(bean -> new Update(bean, changes))
                 .filter(update -> !update.copy.isEmpty())
                 .toList();
+    }
+
+    /** Binds twins again after a failed change, since setters may write to static fields or shared objects. */
+    void restoreShared(Changes changes) {
+        for (Bean bean : affected(changes)) {
+            try {
+                if (!bean.fixed) {
+                    var unused = new Update(bean, changes);
+                }
+            } catch (RuntimeException e) {
+                log.error(
+                        "cannot bind {} to its old values: {}",
+                        bean.name,
+                        Hold.rejected(e, false).detail());
+            }
+        }
     }
 
     /** Returns the affected beans that are immutable or listed as never refreshable. */
@@ -73,7 +95,8 @@ final class PropertiesBeans {
             }
             ConfigurationPropertyName prefix =
                     PropertyValues.name(bound.getAnnotation().prefix());
-            if (changes.affect(prefix)) {
+            if (changes.affect(prefix)
+                    || !PropertyCopy.injectedFields(instance, changes).isEmpty()) {
                 boolean fixed = bound.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT
                         || never.contains(name)
                         || never.contains(ClassUtils.getUserClass(instance).getName());
@@ -102,8 +125,16 @@ final class PropertiesBeans {
             this.bean = bean;
             this.changes = changes;
             Object twin = twins.instantiate(bean.name);
-            bind(twin, bean.name);
-            this.copy = new PropertyCopy(changes, twin, bean.instance, bean.prefix);
+            try {
+                twins.inject(twin, bean.name);
+                bind(twin, bean.name);
+                this.copy = new PropertyCopy(changes, twin, bean.instance, bean.prefix);
+            } finally {
+                // A factory method may return the same object each time.
+                if (twin != bean.instance) {
+                    twins.close(twin, bean.name);
+                }
+            }
         }
 
         String name() {
@@ -130,11 +161,16 @@ final class PropertiesBeans {
     private static final class Twins extends DefaultListableBeanFactory {
 
         private final ConfigurableListableBeanFactory original;
+        /** They call the methods of interfaces such as {@code EnvironmentAware}. */
+        private final List<BeanPostProcessor> beforeBinding;
 
         Twins(ConfigurableListableBeanFactory original) {
             super(original);
             this.original = original;
             copyConfigurationFrom(original);
+            beforeBinding = getBeanPostProcessors().stream()
+                    .takeWhile(each -> !(each instanceof ConfigurationPropertiesBindingPostProcessor))
+                    .toList();
             getBeanPostProcessors().removeIf(ConfigurationPropertiesBindingPostProcessor.class::isInstance);
         }
 
@@ -144,6 +180,27 @@ final class PropertiesBeans {
                     name, ((RootBeanDefinition) original.getMergedBeanDefinition(name)).cloneBeanDefinition());
             return createBeanInstance(name, getMergedLocalBeanDefinition(name), null)
                     .getWrappedInstance();
+        }
+
+        /** Gives a twin what a bean has when it is bound, since its setters and constraints may need that. */
+        void inject(Object twin, String name) {
+            populateBean(name, getMergedLocalBeanDefinition(name), new BeanWrapperImpl(twin));
+            beforeBinding.forEach(each -> each.postProcessBeforeInitialization(twin, name));
+        }
+
+        /** Releases what the constructor or factory method has opened, unless the bean has no destroy method. */
+        void close(Object twin, String name) {
+            if (twin instanceof AutoCloseable closeable
+                    && !"".equals(getMergedLocalBeanDefinition(name).getDestroyMethodName())) {
+                try {
+                    closeable.close();
+                } catch (Exception e) {
+                    log.warn(
+                            "cannot close the copy of {}: {}",
+                            name,
+                            Hold.rejected(e, false).detail());
+                }
+            }
         }
 
         @Override

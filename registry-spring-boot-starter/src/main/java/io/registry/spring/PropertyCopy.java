@@ -9,8 +9,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
 import org.springframework.util.ClassUtils;
@@ -22,6 +24,8 @@ import org.springframework.util.ReflectionUtils;
  */
 final class PropertyCopy {
 
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^:}$]+)");
+
     private final Changes changes;
     private final List<Runnable> steps = new ArrayList<>();
     private boolean complete = true;
@@ -29,7 +33,26 @@ final class PropertyCopy {
     /** Plans the copy, and changes nothing. */
     PropertyCopy(Changes changes, Object from, Object to, ConfigurationPropertyName name) {
         this.changes = changes;
+        for (Field field : injectedFields(to, changes)) {
+            Object value = ReflectionUtils.getField(field, from);
+            steps.add(() -> ReflectionUtils.setField(field, to, value));
+        }
         plan(from, to, name);
+    }
+
+    /** Returns the fields whose {@code @Value} names a changed key. Spring Cloud's rebinding injects them again too. */
+    static List<Field> injectedFields(Object bean, Changes changes) {
+        List<Field> fields = new ArrayList<>();
+        ReflectionUtils.doWithFields(bean.getClass(), fields::add, field -> {
+            Value value = field.getAnnotation(Value.class);
+            return value != null
+                    && PLACEHOLDER
+                            .matcher(value.value())
+                            .results()
+                            .anyMatch(key -> changes.affect(PropertyValues.name(key.group(1))))
+                    && field.trySetAccessible();
+        });
+        return fields;
     }
 
     /** Whether no changed key belongs to a property. */
