@@ -1,10 +1,12 @@
 package io.registry.spring;
 
 import io.registry.spring.PropertyValues.Changes;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +58,7 @@ final class ImportChange {
         texts.forEach(ImportedEntry::take);
         Optional<Hold> hold;
         try {
-            hold = apply();
+            hold = apply(texts.keySet(), old.values());
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
             hold = Optional.of(Hold.rejected(e, true));
         }
@@ -66,9 +68,15 @@ final class ImportChange {
         return hold;
     }
 
-    private Optional<Hold> apply() {
+    private Optional<Hold> apply(Set<ImportedEntry> changed, Collection<ImportedEntry.State> old) {
         List<PropertySource<?>> before = sources.current();
-        List<PropertySource<?>> after = sources.compute(before);
+        List<PropertySource<?>> after = sources.compute(before, changed);
+        if (old.stream()
+                .flatMap(state -> state.sources().stream())
+                .anyMatch(document -> ImportSources.unwraps(document, before, after))) {
+            return Optional.of(new Hold(
+                    Hold.Reason.REJECTED, "another library rewrites imported values, which needs a restart", false));
+        }
         PropertyValues oldValues = PropertyValues.of(before);
         PropertyValues newValues = PropertyValues.of(after);
         Changes changes = newValues.since(oldValues);

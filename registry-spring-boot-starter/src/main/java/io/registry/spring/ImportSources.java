@@ -3,8 +3,11 @@ package io.registry.spring;
 import io.registry.spring.ImportedEntry.Source;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
@@ -48,10 +51,10 @@ final class ImportSources {
     }
 
     /** Leaves the environment as it is. Files are read again only if the imports differ. */
-    List<PropertySource<?>> compute(List<PropertySource<?>> current) {
+    List<PropertySource<?>> compute(List<PropertySource<?>> current, Set<ImportedEntry> changed) {
         ConfigurableEnvironment environment = context.getEnvironment();
         List<PropertySource<?>> next = new ArrayList<>(current);
-        imports.entries().forEach(entry -> replaceDocuments(next, entry, environment));
+        changed.forEach(entry -> replaceDocuments(next, entry, environment));
         if (!importsOf(next).equals(importsOf(current))) {
             imports.entries().forEach(ImportedEntry::unnamed);
             List<PropertySource<?>> loaded = files.reload(environment);
@@ -92,6 +95,24 @@ final class ImportSources {
                 sources.add(at, document);
             }
         }
+    }
+
+    /** Whether a change would drop another library's wrapper that alters a document's values, as one that decrypts. */
+    @SuppressWarnings("ReferenceEquality") // property sources are equal by name
+    static boolean unwraps(Source document, List<PropertySource<?>> from, List<PropertySource<?>> to) {
+        PropertySource<?> live = named(document, from);
+        PropertySource<?> next = named(document, to);
+        return live != null
+                && live != document
+                && next != null
+                && next != live
+                && Stream.of(document.getPropertyNames())
+                        .anyMatch(key -> !Objects.equals(live.getProperty(key), document.getProperty(key)));
+    }
+
+    private static @Nullable PropertySource<?> named(Source document, List<PropertySource<?>> sources) {
+        int at = sources.indexOf(document);
+        return at < 0 ? null : sources.get(at);
     }
 
     /** Lists the imports. If an entry has one, the documents count too: a new one may rank above what is imported. */
