@@ -49,7 +49,10 @@ final class HealthCheck {
             details.put("refused", refused);
         }
         imports.ifAvailable(entries -> details.putAll(entries.details()));
-        boolean healthy = status.healthy() && listing == null && !details.containsKey(ImportStatus.HELD_BACK);
-        return new Result(healthy ? "UP" : settings.failureStatus(), details);
+        if (!status.healthy() || listing != null) {
+            return new Result(settings.failureStatus(), details);
+        }
+        // Never the failure status: one bad edit would take all instances of the application out of service.
+        return new Result(details.containsKey(ImportStatus.HELD_BACK) ? "DEGRADED" : "UP", details);
     }
 }

@@ -261,7 +261,7 @@ class RefreshIT extends WithImports {
 
     @Test
     void aRejectedChangeReachesNoCallerAndShowsInHealthAndMetrics() {
-        App app = startWith("fees.base-rate=1\npoolSize=1");
+        App app = startWith("fees.base-rate=1\npoolSize=1", "registry.health.failure-status=DOWN");
         MeterRegistry meters = new SimpleMeterRegistry();
         app.context().getBean(ImportMetrics.class).bindTo(meters);
         await("up", () -> app.health().getStatus().getCode().equals("UP"));
