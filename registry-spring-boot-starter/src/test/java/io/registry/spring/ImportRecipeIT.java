@@ -18,7 +18,7 @@ import org.springframework.test.annotation.DirtiesContext;
         classes = WithImports.Application.class,
         webEnvironment = SpringBootTest.WebEnvironment.NONE,
         properties = {"spring.config.import=registry:orders.yaml", "registry.import.timeout=90s"})
-class TestRecipeIT {
+class ImportRecipeIT {
 
     static final Registry registry = Registry.started();
 
