@@ -89,7 +89,7 @@ class BoundsIT {
         rows.put("Admin list of a cluster's instances", shownBy("ListsOfEverythingTest"));
         rows.put("Prometheus target list", shownBy("ListsOfEverythingTest"));
         rows.put("Eureka list", shownBy("ListsTest"));
-        rows.put("Changes in a Eureka delta", shownBy("DeltasTest"));
+        rows.put("Changes in Eureka's deltas", shownBy("DeltasTest"));
         rows.put("Concurrent full scans", shownBy("ConcurrencyLimitTest"));
         rows.put("Cluster filter", holds(20, 8, "clusters: \\d+ characters .*4096", i -> list("clusters", i)));
         rows.put("Cached filtered lists per service", holds(100, 15, "", BoundsIT::filtered));
