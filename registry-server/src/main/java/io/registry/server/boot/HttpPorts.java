@@ -5,6 +5,7 @@ import io.registry.server.http.servlet.ExtraConnector;
 import io.registry.server.http.servlet.ExtraPort;
 import io.registry.server.http.servlet.HttpCapacity;
 import io.registry.server.http.servlet.PrefixAlias;
+import io.registry.server.settings.StartupException;
 import java.net.SocketException;
 import java.util.List;
 import org.apache.catalina.LifecycleException;

@@ -17,6 +17,8 @@ import io.registry.server.core.command.Readiness;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.settings.AccessSettings;
+import io.registry.server.settings.RegistryProperties;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -1,6 +1,5 @@
 package io.registry.server.boot;
 
-import io.registry.server.cluster.peer.http.DatumServlet;
 import io.registry.server.diagnostics.Shortages.Resource;
 import io.registry.server.grpc.GrpcConfig;
 import io.registry.server.grpc.GrpcCounters;
@@ -12,6 +11,9 @@ import io.registry.server.http.servlet.HttpCounters;
 import io.registry.server.http.servlet.HttpLimits;
 import io.registry.server.http.servlet.ReservedPaths;
 import io.registry.server.metrics.Meters;
+import io.registry.server.peer.http.DatumServlet;
+import io.registry.server.settings.HeapShares;
+import io.registry.server.settings.RegistryProperties;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Objects;

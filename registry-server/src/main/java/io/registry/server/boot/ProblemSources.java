@@ -1,14 +1,15 @@
 package io.registry.server.boot;
 
 import io.registry.distro.port.DistroClock;
+import io.registry.server.api.admin.NodeInfo;
 import io.registry.server.audit.AuditLog;
-import io.registry.server.cluster.Membership;
-import io.registry.server.cluster.Problem;
-import io.registry.server.cluster.Problem.Kind;
-import io.registry.server.cluster.Problem.Severity;
 import io.registry.server.core.Core;
 import io.registry.server.core.LocalState;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.member.Membership;
+import io.registry.server.core.member.Problem;
+import io.registry.server.core.member.Problem.Kind;
+import io.registry.server.core.member.Problem.Severity;
 import io.registry.server.diagnostics.DeniedCalls;
 import io.registry.server.diagnostics.HealthWatch;
 import io.registry.server.diagnostics.ListProblems;
@@ -22,7 +23,6 @@ import io.registry.server.diagnostics.Shortages;
 import io.registry.server.diagnostics.StorageProblems;
 import io.registry.server.diagnostics.StrangerProblems;
 import io.registry.server.diagnostics.SubscriberProblems;
-import io.registry.server.http.admin.NodeInfo;
 import io.registry.server.raft.RaftLog;
 import io.registry.server.storage.ScheduledBackups;
 import java.time.Duration;

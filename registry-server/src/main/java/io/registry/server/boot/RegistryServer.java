@@ -5,6 +5,8 @@ import io.registry.server.cli.BackupCommand;
 import io.registry.server.cli.ForceNewClusterCommand;
 import io.registry.server.cli.StatusCommand;
 import io.registry.server.cli.TransferCommand;
+import io.registry.server.settings.RegistryProperties;
+import io.registry.server.settings.SpringSettings;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

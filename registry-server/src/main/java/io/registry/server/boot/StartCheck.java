@@ -1,5 +1,10 @@
 package io.registry.server.boot;
 
+import io.registry.server.settings.Machine;
+import io.registry.server.settings.RegistryProperties;
+import io.registry.server.settings.Settings;
+import io.registry.server.settings.SpringSettings;
+import io.registry.server.settings.StartupException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

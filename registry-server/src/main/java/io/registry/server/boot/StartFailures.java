@@ -1,6 +1,7 @@
 package io.registry.server.boot;
 
 import io.registry.server.net.UnavailablePortException;
+import io.registry.server.settings.StartupException;
 import java.net.UnknownHostException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

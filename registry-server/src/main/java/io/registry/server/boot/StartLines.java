@@ -1,7 +1,10 @@
 package io.registry.server.boot;
 
 import io.registry.server.cli.AboutCommand;
-import io.registry.server.cluster.HostPort;
+import io.registry.server.core.member.HostPort;
+import io.registry.server.settings.AccessSettings;
+import io.registry.server.settings.ClusterSettings;
+import io.registry.server.settings.RegistryProperties;
 import java.net.InetAddress;
 import java.util.Locale;
 import org.slf4j.Logger;

@@ -1,11 +1,12 @@
 package io.registry.server.boot;
 
-import io.registry.server.cluster.ClusterMember;
-import io.registry.server.cluster.Membership;
-import io.registry.server.cluster.Problem;
+import io.registry.server.api.admin.NodeInfo;
 import io.registry.server.core.command.Readiness;
-import io.registry.server.http.admin.NodeInfo;
+import io.registry.server.core.member.ClusterMember;
+import io.registry.server.core.member.Membership;
+import io.registry.server.core.member.Problem;
 import io.registry.server.raft.RaftLog;
+import io.registry.server.settings.ClusterSettings;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

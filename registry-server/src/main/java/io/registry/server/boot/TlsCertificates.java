@@ -6,6 +6,8 @@ import io.registry.server.metrics.Meters;
 import io.registry.server.net.MemberTls;
 import io.registry.server.net.PortTls;
 import io.registry.server.net.SocketTls;
+import io.registry.server.settings.StartupException;
+import io.registry.server.settings.TlsSettings;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;

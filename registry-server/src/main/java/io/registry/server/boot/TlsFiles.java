@@ -1,6 +1,7 @@
 package io.registry.server.boot;
 
 import io.registry.api.text.SavedText;
+import io.registry.server.settings.TlsSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,6 @@
 package io.registry.server.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.registry.server.cluster.peer.http.DatumServlet;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.http.Routes;
 import io.registry.server.http.servlet.ActuatorGuard;
@@ -14,6 +13,11 @@ import io.registry.server.http.servlet.RootRedirect;
 import io.registry.server.http.servlet.TomcatProtocol;
 import io.registry.server.http.servlet.UnreadBodies;
 import io.registry.server.net.IpNetworks;
+import io.registry.server.peer.http.DatumServlet;
+import io.registry.server.settings.RegistryProperties;
+import io.registry.server.settings.Settings;
+import io.registry.server.settings.StartupException;
+import io.registry.server.settings.TlsSettings;
 import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.registry.server.cli;
 
 import io.registry.api.text.SavedText;
-import io.registry.server.nacos.Reasons;
+import io.registry.server.remote.Reasons;
 import java.io.Console;
 import java.io.IOException;
 import java.net.URI;

@@ -1,7 +1,7 @@
 package io.registry.server.cli;
 
 import io.registry.distro.model.NodeId;
-import io.registry.server.cluster.ClusterMember;
+import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.raft.ForcedCluster;
 import io.registry.server.storage.NodeIdentity;

@@ -1,6 +1,6 @@
 package io.registry.server.cli;
 
-import io.registry.server.nacos.Reasons;
+import io.registry.server.remote.Reasons;
 
 /** The server answered with an error. The message has its reason, without the JSON and the codes around it. */
 final class Refusal extends CommandFailure {

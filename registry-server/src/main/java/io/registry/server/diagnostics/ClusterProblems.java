@@ -1,12 +1,12 @@
 package io.registry.server.diagnostics;
 
 import io.registry.distro.port.DistroClock;
-import io.registry.server.cluster.ClusterMember;
-import io.registry.server.cluster.MemberResult;
-import io.registry.server.cluster.Members;
-import io.registry.server.cluster.PeerCall;
-import io.registry.server.cluster.PeerCommand;
-import io.registry.server.cluster.Problem;
+import io.registry.server.core.member.ClusterMember;
+import io.registry.server.core.member.MemberResult;
+import io.registry.server.core.member.Members;
+import io.registry.server.core.member.PeerCall;
+import io.registry.server.core.member.PeerCommand;
+import io.registry.server.core.member.Problem;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -1,11 +1,11 @@
 package io.registry.server.diagnostics;
 
 import io.registry.distro.port.DistroClock;
-import io.registry.server.cluster.Problem;
-import io.registry.server.cluster.Problem.Kind;
-import io.registry.server.cluster.Problem.Severity;
 import io.registry.server.core.event.LogSanitizer;
 import io.registry.server.core.event.RegistryEvent;
+import io.registry.server.core.member.Problem;
+import io.registry.server.core.member.Problem.Kind;
+import io.registry.server.core.member.Problem.Severity;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,10 +1,10 @@
 package io.registry.server.diagnostics;
 
 import io.registry.api.model.ServiceKey;
-import io.registry.server.cluster.Problem;
-import io.registry.server.cluster.Problem.Kind;
-import io.registry.server.cluster.Problem.Severity;
 import io.registry.server.core.client.ClientManager;
+import io.registry.server.core.member.Problem;
+import io.registry.server.core.member.Problem.Kind;
+import io.registry.server.core.member.Problem.Severity;
 import io.registry.server.core.push.PushService;
 import io.registry.server.core.push.WithheldList;
 import java.util.Collections;

@@ -1,8 +1,8 @@
 package io.registry.server.diagnostics;
 
-import io.registry.server.cluster.Problem;
-import io.registry.server.cluster.Problem.Kind;
-import io.registry.server.cluster.Problem.Severity;
+import io.registry.server.core.member.Problem;
+import io.registry.server.core.member.Problem.Kind;
+import io.registry.server.core.member.Problem.Severity;
 import io.registry.server.core.service.MassLossProtection;
 import io.registry.server.core.service.RetainedLoss;
 import java.util.function.Consumer;

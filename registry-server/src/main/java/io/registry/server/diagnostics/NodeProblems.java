@@ -1,9 +1,9 @@
 package io.registry.server.diagnostics;
 
-import io.registry.server.cluster.Problem;
-import io.registry.server.cluster.Problem.Kind;
-import io.registry.server.cluster.Problem.Severity;
 import io.registry.server.core.command.Readiness;
+import io.registry.server.core.member.Problem;
+import io.registry.server.core.member.Problem.Kind;
+import io.registry.server.core.member.Problem.Severity;
 import io.registry.server.core.persistent.Switches;
 import java.util.function.Consumer;
 

@@ -1,6 +1,6 @@
 package io.registry.server.diagnostics;
 
-import io.registry.server.cluster.Problem;
+import io.registry.server.core.member.Problem;
 import java.util.function.Consumer;
 
 /** Detects some kinds of problems. */

@@ -1,8 +1,8 @@
 package io.registry.server.diagnostics;
 
 import io.registry.distro.port.DistroClock;
-import io.registry.server.cluster.Problem;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.member.Problem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

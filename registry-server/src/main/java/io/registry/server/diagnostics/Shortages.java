@@ -1,7 +1,7 @@
 package io.registry.server.diagnostics;
 
 import io.registry.distro.port.DistroClock;
-import io.registry.server.cluster.Problem;
+import io.registry.server.core.member.Problem;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

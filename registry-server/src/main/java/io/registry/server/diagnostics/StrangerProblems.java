@@ -1,8 +1,8 @@
 package io.registry.server.diagnostics;
 
-import io.registry.server.cluster.Problem;
-import io.registry.server.cluster.Problem.Kind;
-import io.registry.server.cluster.Problem.Severity;
+import io.registry.server.core.member.Problem;
+import io.registry.server.core.member.Problem.Kind;
+import io.registry.server.core.member.Problem.Severity;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

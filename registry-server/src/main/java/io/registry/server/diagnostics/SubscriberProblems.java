@@ -2,12 +2,12 @@ package io.registry.server.diagnostics;
 
 import io.registry.distro.model.ClientId;
 import io.registry.distro.port.DistroClock;
-import io.registry.server.cluster.Problem;
-import io.registry.server.cluster.Problem.Kind;
-import io.registry.server.cluster.Problem.Severity;
 import io.registry.server.core.client.ClientManager;
 import io.registry.server.core.client.ConnectionDetails;
 import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.core.member.Problem;
+import io.registry.server.core.member.Problem.Kind;
+import io.registry.server.core.member.Problem.Severity;
 import io.registry.server.core.push.LaggingSubscription;
 import io.registry.server.core.push.PushService;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.registry.server.dns;
 
 import io.registry.api.model.ServiceKey;
-import io.registry.server.cluster.Problem;
 import io.registry.server.core.event.RegistryEvent;
+import io.registry.server.core.member.Problem;
 import io.registry.server.feature.Feature;
 import io.registry.server.feature.NodeContext;
 import io.registry.server.feature.Threads;

@@ -1,8 +1,8 @@
 package io.registry.server.dns;
 
 import io.registry.api.model.ServiceKey;
-import io.registry.server.cluster.Problem;
 import io.registry.server.core.event.RegistryEvent;
+import io.registry.server.core.member.Problem;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.metrics.Meters;
 import io.registry.server.net.RateLimitedLog;

@@ -1,7 +1,7 @@
 package io.registry.server.feature;
 
-import io.registry.server.cluster.Problem;
 import io.registry.server.core.event.RegistryEvent;
+import io.registry.server.core.member.Problem;
 import io.registry.server.http.Routes;
 import io.registry.server.metrics.Meters;
 import java.io.IOException;

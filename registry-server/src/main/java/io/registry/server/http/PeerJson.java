@@ -1,7 +1,7 @@
 package io.registry.server.http;
 
-import io.registry.server.cluster.PeerCall;
 import io.registry.server.codec.DecodeException;
+import io.registry.server.core.member.PeerCall;
 import tools.jackson.core.JacksonException;
 
 /** Maps the records of calls between members as {@link RecordJson} does. Thread-safe. */

@@ -6,7 +6,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.mirror.Difference.State;
-import io.registry.server.nacos.Catalog;
+import io.registry.server.remote.Catalog;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

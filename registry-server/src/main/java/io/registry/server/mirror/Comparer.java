@@ -4,7 +4,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.mirror.ComparedService.Basis;
-import io.registry.server.nacos.RemoteException;
+import io.registry.server.remote.RemoteException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

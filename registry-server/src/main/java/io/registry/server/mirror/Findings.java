@@ -7,7 +7,7 @@ import io.registry.server.core.query.Paging;
 import io.registry.server.http.SearchTerms;
 import io.registry.server.mirror.Difference.Reason;
 import io.registry.server.mirror.Difference.State;
-import io.registry.server.nacos.Catalog;
+import io.registry.server.remote.Catalog;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.registry.server.mirror;
 
-import io.registry.server.cluster.Problem;
 import io.registry.server.core.event.RegistryEvent;
+import io.registry.server.core.member.Problem;
 import io.registry.server.core.service.MassLossConfig;
 import io.registry.server.feature.Feature;
 import io.registry.server.feature.NodeContext;

@@ -1,8 +1,8 @@
 package io.registry.server.mirror;
 
-import io.registry.server.cluster.Problem;
-import io.registry.server.cluster.Problem.Kind;
-import io.registry.server.cluster.Problem.Severity;
+import io.registry.server.core.member.Problem;
+import io.registry.server.core.member.Problem.Kind;
+import io.registry.server.core.member.Problem.Severity;
 import io.registry.server.mirror.Difference.State;
 import java.time.Duration;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.registry.server.mirror;
 
 import io.registry.client.server.ServerAddress;
-import io.registry.server.cluster.MemberResult;
-import io.registry.server.cluster.Members;
-import io.registry.server.cluster.Membership;
-import io.registry.server.cluster.PeerCall;
-import io.registry.server.cluster.Problem;
+import io.registry.server.core.member.MemberResult;
+import io.registry.server.core.member.Members;
+import io.registry.server.core.member.Membership;
+import io.registry.server.core.member.PeerCall;
+import io.registry.server.core.member.Problem;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.feature.Threads;
 import io.registry.server.metrics.Meters;

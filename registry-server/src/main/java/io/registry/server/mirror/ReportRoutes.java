@@ -1,8 +1,8 @@
 package io.registry.server.mirror;
 
-import io.registry.server.cluster.MemberResult;
-import io.registry.server.cluster.Members;
-import io.registry.server.cluster.PeerCall;
+import io.registry.server.core.member.MemberResult;
+import io.registry.server.core.member.Members;
+import io.registry.server.core.member.PeerCall;
 import io.registry.server.core.query.Paging;
 import io.registry.server.http.Access;
 import io.registry.server.http.HttpCall;

@@ -2,7 +2,7 @@ package io.registry.server.mirror;
 
 import io.registry.client.server.ServerAddress;
 import io.registry.distro.model.NodeId;
-import io.registry.server.cluster.PeerCall;
+import io.registry.server.core.member.PeerCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

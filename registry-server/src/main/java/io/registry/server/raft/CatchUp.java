@@ -1,8 +1,8 @@
 package io.registry.server.raft;
 
 import io.registry.distro.port.Cancellable;
-import io.registry.server.cluster.ClusterMember;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.persistent.Staleness;
 import java.io.IOException;
 import java.time.Duration;

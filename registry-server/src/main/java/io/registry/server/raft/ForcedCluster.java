@@ -1,8 +1,8 @@
 package io.registry.server.raft;
 
 import io.registry.distro.model.NodeId;
-import io.registry.server.cluster.ClusterMember;
 import io.registry.server.codec.DecodeException;
+import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;

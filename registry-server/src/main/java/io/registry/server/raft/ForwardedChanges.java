@@ -2,9 +2,9 @@ package io.registry.server.raft;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.server.cluster.ClusterChanges;
-import io.registry.server.cluster.MemberAddress;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.member.ClusterChanges;
+import io.registry.server.core.member.MemberAddress;
 import io.registry.server.raft.PeerMessages.Outcome;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

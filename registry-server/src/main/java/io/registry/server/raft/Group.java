@@ -1,6 +1,6 @@
 package io.registry.server.raft;
 
-import io.registry.server.cluster.ClusterMember;
+import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.raft.GroupMembership.Known;
 import io.registry.server.raft.PeerMessages.Hello;

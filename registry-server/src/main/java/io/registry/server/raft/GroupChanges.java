@@ -3,7 +3,7 @@ package io.registry.server.raft;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.distro.model.NodeId;
-import io.registry.server.cluster.ClusterMember;
+import io.registry.server.core.member.ClusterMember;
 import io.registry.server.raft.PeerMessages.Hello;
 import io.registry.server.raft.PeerMessages.Outcome;
 import java.io.IOException;

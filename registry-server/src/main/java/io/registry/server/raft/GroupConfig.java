@@ -1,7 +1,7 @@
 package io.registry.server.raft;
 
-import io.registry.server.cluster.HostPort;
-import io.registry.server.cluster.MemberLookup;
+import io.registry.server.core.member.HostPort;
+import io.registry.server.core.member.MemberLookup;
 import io.registry.server.net.PeerSecret;
 import io.registry.server.net.SocketTls;
 import java.net.InetSocketAddress;

@@ -1,9 +1,9 @@
 package io.registry.server.raft;
 
 import io.registry.distro.model.NodeId;
-import io.registry.server.cluster.ClusterMember;
-import io.registry.server.cluster.Membership;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.member.ClusterMember;
+import io.registry.server.core.member.Membership;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.registry.server.raft;
 
-import io.registry.server.cluster.ClusterChanges;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.member.ClusterChanges;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,7 +1,7 @@
 package io.registry.server.raft;
 
 import io.registry.distro.model.NodeId;
-import io.registry.server.cluster.ClusterMember;
+import io.registry.server.core.member.ClusterMember;
 import io.registry.server.raft.GroupMembership.Known;
 import java.util.Collections;
 import java.util.List;

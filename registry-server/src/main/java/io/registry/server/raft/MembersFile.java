@@ -2,7 +2,7 @@ package io.registry.server.raft;
 
 import io.registry.api.text.SavedText;
 import io.registry.distro.model.NodeId;
-import io.registry.server.cluster.ClusterMember;
+import io.registry.server.core.member.ClusterMember;
 import io.registry.server.raft.GroupMembership.Known;
 import io.registry.server.storage.AtomicFile;
 import java.io.IOException;

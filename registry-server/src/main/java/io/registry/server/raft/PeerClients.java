@@ -1,6 +1,6 @@
 package io.registry.server.raft;
 
-import io.registry.server.cluster.HostPort;
+import io.registry.server.core.member.HostPort;
 import io.registry.server.net.PeerSecret;
 import io.registry.server.net.SocketTls;
 import java.io.Closeable;

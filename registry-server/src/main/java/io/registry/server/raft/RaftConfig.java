@@ -1,6 +1,6 @@
 package io.registry.server.raft;
 
-import io.registry.server.cluster.ClusterMember;
+import io.registry.server.core.member.ClusterMember;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.registry.server.raft;
 
 import io.registry.distro.model.NodeId;
-import io.registry.server.cluster.ClusterMember;
 import io.registry.server.codec.Sha256;
+import io.registry.server.core.member.ClusterMember;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.registry.server.raft;
 
 import io.registry.distro.model.NodeId;
-import io.registry.server.cluster.ClusterMember;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.PersistentChange;

@@ -1,6 +1,6 @@
 package io.registry.server.raft;
 
-import io.registry.server.cluster.ClusterMember;
+import io.registry.server.core.member.ClusterMember;
 import io.registry.server.raft.GroupMembership.Known;
 import java.time.Duration;
 import java.util.List;

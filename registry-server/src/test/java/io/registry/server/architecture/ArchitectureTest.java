@@ -72,7 +72,7 @@ class ArchitectureTest {
      */
     private static final Set<String> ROLL_DICE = Set.of(
             SERVER + "storage.NodeIdentity",
-            SERVER + "http.admin.NamespaceRoutes",
+            SERVER + "api.admin.NamespaceRoutes",
             SERVER + "raft.RaftMember",
             SERVER + "net.PeerSecret",
             SERVER + "auth.Secrets");
@@ -90,9 +90,9 @@ class ArchitectureTest {
     private static final Set<String> CODECS = Set.of(
             SERVER + "codec.Messages",
             SERVER + "audit.AuditEntryCodec",
-            SERVER + "cluster.PeerCommandCodec",
-            SERVER + "cluster.peer.DistroCodec",
-            SERVER + "cluster.peer.StreamCodecs",
+            SERVER + "core.member.PeerCommandCodec",
+            SERVER + "peer.DistroCodec",
+            SERVER + "peer.StreamCodecs",
             SERVER + "core.persistent.CommandCodec",
             SERVER + "core.persistent.StateCodec",
             SERVER + "core.persistent.ValueCodecs",
@@ -116,7 +116,7 @@ class ArchitectureTest {
                     SERVER + "http.offence",
                     SERVER + "grpc.offence",
                     SERVER + "raft.offence",
-                    SERVER + "cluster.peer.offence",
+                    SERVER + "peer.offence",
                     SERVER + "boot.offence");
 
     static Stream<ArchRule> rules() {
@@ -127,13 +127,11 @@ class ArchitectureTest {
         return Stream.of(
                 classes()
                         .that()
-                        .resideInAnyPackage(
-                                SERVER + "core..", SERVER + "cluster", SERVER + "codec", SERVER + "diagnostics")
+                        .resideInAnyPackage(SERVER + "core..", SERVER + "codec", SERVER + "diagnostics")
                         .should()
                         .onlyDependOnClassesThat()
                         .resideInAnyPackage(
                                 SERVER + "core..",
-                                SERVER + "cluster",
                                 SERVER + "codec",
                                 SERVER + "diagnostics",
                                 // These two only in the codecs, by the next rule.
@@ -149,15 +147,15 @@ class ArchitectureTest {
                                 "org.jspecify..")
                         .as("the core is plain Java"),
                 protobuf(CODECS),
-                onlyIn("org.springframework..", "boot..", "auth.."),
-                onlyIn("io.grpc..", "grpc..", "health..", "cluster.peer..", "net.."),
-                onlyIn("jakarta.servlet..", "http..", "cluster.peer.http..", "boot.."),
-                onlyIn("tools.jackson..", "http..", "cli..", "nacos", "syntax"),
+                onlyIn("org.springframework..", "boot..", "settings", "auth.."),
+                onlyIn("io.grpc..", "grpc..", "health..", "peer..", "net.."),
+                onlyIn("jakarta.servlet..", "http..", "peer.http..", "boot.."),
+                onlyIn("tools.jackson..", "http..", "api..", "console", "cli..", "remote", "syntax"),
                 onlyIn("io.micrometer..", "metrics..", "boot.."),
                 onlyIn("org.apache.ratis..", "raft.."),
                 onlyIn(SERVER + "raft..", "raft..", "boot..", "cli.."),
                 onlyIn(SERVER + "boot..", "boot.."),
-                onlyIn(SERVER + "cluster.peer..", "cluster.peer..", "boot.."),
+                onlyIn(SERVER + "peer..", "peer..", "boot.."),
                 onlyIn(SERVER + "http..", with(FEATURES, "http..", "feature", "boot..")),
                 slices().matching("io.registry.server.(**)").should().beFreeOfCycles());
     }
@@ -182,11 +180,10 @@ class ArchitectureTest {
                         .that()
                         .resideOutsideOfPackages(
                                 SERVER + "core..",
-                                SERVER + "cluster",
                                 SERVER + "diagnostics",
                                 SERVER + "metrics",
-                                SERVER + "http.admin",
-                                SERVER + "http.console",
+                                SERVER + "api.admin",
+                                SERVER + "console",
                                 SERVER + "boot..")
                         .should()
                         .dependOnClassesThat()

@@ -14,11 +14,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
 
-/** The server with the example of the architecture page: its class, and its lines in {@code boot}. */
+/** The server with the example of the architecture page: its class, and its lines in the assembly. */
 final class ExampleServer extends ClassLoader {
 
     private static final Path PAGE = Path.of("../docs/architecture.md");
-    private static final Path BOOT = Path.of("src/main/java/io/registry/server/boot");
+    private static final Path SOURCES = Path.of("src/main/java/io/registry/server");
 
     private final Path classes;
 
@@ -50,7 +50,7 @@ final class ExampleServer extends ClassLoader {
 
     /** The first line names the file. Each added line goes after the line before it. */
     private static Path patch(List<String> diff, Path directory) throws IOException {
-        List<String> source = new ArrayList<>(Files.readAllLines(BOOT.resolve(diff.get(0))));
+        List<String> source = new ArrayList<>(Files.readAllLines(SOURCES.resolve(diff.get(0))));
         int at = 0;
         for (String line : diff.subList(1, diff.size())) {
             if (line.startsWith("+")) {
@@ -62,15 +62,17 @@ final class ExampleServer extends ClassLoader {
                         .isPositive();
             }
         }
-        return Files.write(directory.resolve(diff.get(0)), source);
+        return Files.write(directory.resolve(Path.of(diff.get(0)).getFileName()), source);
     }
 
-    /** Defines all of {@code boot} anew, because its classes share what is private to the package. */
+    /** Defines the whole assembly anew, because its classes share what is private to their package. */
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
         String file = name.replace('.', '/') + ".class";
         Path compiled = classes.resolve(file);
-        if (!name.startsWith("io.registry.server.boot.") && !Files.exists(compiled)) {
+        if (!name.startsWith("io.registry.server.boot.")
+                && !name.startsWith("io.registry.server.settings.")
+                && !Files.exists(compiled)) {
             return super.loadClass(name, resolve);
         }
         synchronized (getClassLoadingLock(name)) {

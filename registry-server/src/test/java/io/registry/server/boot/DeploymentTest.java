@@ -2,6 +2,10 @@ package io.registry.server.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.settings.Machine;
+import io.registry.server.settings.NacosVariables;
+import io.registry.server.settings.RegistryProperties;
+import io.registry.server.settings.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

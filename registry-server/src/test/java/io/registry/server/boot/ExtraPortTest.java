@@ -3,6 +3,8 @@ package io.registry.server.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.registry.server.settings.RegistryProperties;
+import io.registry.server.settings.Settings;
 import io.registry.server.testkit.AnyCertificate;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.TestCertificates;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.client.tls.TlsContexts;
+import io.registry.server.settings.TlsSettings;
 import io.registry.server.testkit.TestCertificates;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,11 +2,11 @@ package io.registry.server.cli;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
-import io.registry.server.nacos.Call;
-import io.registry.server.nacos.Catalog;
-import io.registry.server.nacos.Json;
-import io.registry.server.nacos.RemoteException;
-import io.registry.server.nacos.RemoteServer;
+import io.registry.server.remote.Call;
+import io.registry.server.remote.Catalog;
+import io.registry.server.remote.Json;
+import io.registry.server.remote.RemoteException;
+import io.registry.server.remote.RemoteServer;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;

@@ -2,7 +2,7 @@ package io.registry.server.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.cluster.Problem;
+import io.registry.server.core.member.Problem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +70,7 @@ class ConsoleTextsTest {
         Map<String, Set<String>> reasons = new TreeMap<>();
         for (String source : sources(SERVER)) {
             // The package cluster only copies and decodes problems.
-            if (source.contains("new Problem(") && !source.startsWith("package io.registry.server.cluster;")) {
+            if (source.contains("new Problem(") && !source.startsWith("package io.registry.server.core.member;")) {
                 assertThat(source.split("\\.because\\(", -1))
                         .as("a reason for each problem")
                         .hasSameSizeAs(source.split("new Problem\\(", -1));

@@ -2,11 +2,11 @@ package io.registry.server.diagnostics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.cluster.Problem;
-import io.registry.server.cluster.Problem.Kind;
-import io.registry.server.cluster.Problem.Severity;
 import io.registry.server.core.ManualTime;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.member.Problem;
+import io.registry.server.core.member.Problem.Kind;
+import io.registry.server.core.member.Problem.Severity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.mirror.ComparedService.Basis;
 import io.registry.server.mirror.Difference.State;
-import io.registry.server.nacos.Catalog;
+import io.registry.server.remote.Catalog;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

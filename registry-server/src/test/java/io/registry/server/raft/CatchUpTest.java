@@ -2,8 +2,8 @@ package io.registry.server.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.cluster.ClusterMember;
-import io.registry.server.cluster.ListedMembers;
+import io.registry.server.core.member.ClusterMember;
+import io.registry.server.core.member.ListedMembers;
 import io.registry.server.net.PeerSecret;
 import io.registry.server.testkit.Await;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import static io.registry.server.raft.GroupFixture.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.registry.server.cluster.ClusterMember;
+import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.persistent.Staleness;
 import io.registry.server.raft.GroupFixture.Node;
 import io.registry.server.storage.NodeIdentity;

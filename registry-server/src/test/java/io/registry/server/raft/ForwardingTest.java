@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.api.error.RegistryException;
 import io.registry.distro.model.NodeId;
-import io.registry.server.cluster.ClusterMember;
-import io.registry.server.cluster.ListedMembers;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.member.ClusterMember;
+import io.registry.server.core.member.ListedMembers;
 import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.PersistentStore;

@@ -4,7 +4,7 @@ import static io.registry.server.raft.GroupFixture.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.distro.model.NodeId;
-import io.registry.server.cluster.ClusterMember;
+import io.registry.server.core.member.ClusterMember;
 import io.registry.server.raft.GroupFixture.Node;
 import io.registry.server.testkit.Await;
 import java.io.IOException;

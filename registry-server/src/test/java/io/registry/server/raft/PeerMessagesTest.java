@@ -3,8 +3,8 @@ package io.registry.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.distro.model.NodeId;
-import io.registry.server.cluster.ClusterMember;
 import io.registry.server.codec.Golden;
+import io.registry.server.core.member.ClusterMember;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

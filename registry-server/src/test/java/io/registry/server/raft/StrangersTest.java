@@ -4,7 +4,7 @@ import static io.registry.server.raft.GroupFixture.SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.registry.server.cluster.ClusterMember;
+import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.raft.GroupMembership.Known;
 import io.registry.server.testkit.Await;

@@ -3,9 +3,9 @@ package io.registry.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.distro.model.NodeId;
-import io.registry.server.cluster.ClusterMember;
-import io.registry.server.cluster.ListedMembers;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.member.ClusterMember;
+import io.registry.server.core.member.ListedMembers;
 import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.PersistentStore;

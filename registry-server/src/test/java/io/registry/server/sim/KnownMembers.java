@@ -1,8 +1,8 @@
 package io.registry.server.sim;
 
 import io.registry.distro.model.NodeId;
-import io.registry.server.cluster.ClusterMember;
-import io.registry.server.cluster.Membership;
+import io.registry.server.core.member.ClusterMember;
+import io.registry.server.core.member.Membership;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.registry.server.cli.transfer;
 
 import io.registry.server.cli.transfer.EntryApi.Entry;
 import io.registry.server.cli.transfer.EntryApi.Listed;
-import io.registry.server.nacos.Call;
-import io.registry.server.nacos.Json;
-import io.registry.server.nacos.RemoteException;
+import io.registry.server.remote.Call;
+import io.registry.server.remote.Json;
+import io.registry.server.remote.RemoteException;
 import java.nio.charset.StandardCharsets;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;

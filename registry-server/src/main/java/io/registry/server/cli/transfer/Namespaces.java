@@ -1,13 +1,13 @@
 package io.registry.server.cli.transfer;
 
 import io.registry.api.model.ServiceKey;
-import io.registry.server.nacos.Call;
-import io.registry.server.nacos.Catalog;
-import io.registry.server.nacos.Catalog.Namespace;
-import io.registry.server.nacos.Json;
-import io.registry.server.nacos.RemoteException;
-import io.registry.server.nacos.RemoteServer;
-import io.registry.server.nacos.RemoteServer.Product;
+import io.registry.server.remote.Call;
+import io.registry.server.remote.Catalog;
+import io.registry.server.remote.Catalog.Namespace;
+import io.registry.server.remote.Json;
+import io.registry.server.remote.RemoteException;
+import io.registry.server.remote.RemoteServer;
+import io.registry.server.remote.RemoteServer.Product;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

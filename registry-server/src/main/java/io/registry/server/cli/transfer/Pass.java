@@ -1,7 +1,7 @@
 package io.registry.server.cli.transfer;
 
-import io.registry.server.nacos.RemoteException;
-import io.registry.server.nacos.RemoteServer;
+import io.registry.server.remote.RemoteException;
+import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;

@@ -1,11 +1,11 @@
 package io.registry.server.cli.transfer;
 
 import io.registry.server.core.persistent.Account;
-import io.registry.server.nacos.Call;
-import io.registry.server.nacos.Json;
-import io.registry.server.nacos.RemoteException;
-import io.registry.server.nacos.RemoteServer;
-import io.registry.server.nacos.RemoteServer.Product;
+import io.registry.server.remote.Call;
+import io.registry.server.remote.Json;
+import io.registry.server.remote.RemoteException;
+import io.registry.server.remote.RemoteServer;
+import io.registry.server.remote.RemoteServer.Product;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.registry.server.core.command;
 
 import io.registry.distro.model.NodeId;
 import io.registry.distro.port.DistroClock;
-import io.registry.server.cluster.Members;
-import io.registry.server.cluster.PeerCall;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.member.Members;
+import io.registry.server.core.member.PeerCall;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package io.registry.server.core.command;
 
 import io.registry.distro.port.DistroClock;
-import io.registry.server.cluster.ClusterMember;
-import io.registry.server.cluster.Members;
-import io.registry.server.cluster.PeerCall;
-import io.registry.server.cluster.PeerCommand;
-import io.registry.server.cluster.Subscription;
-import io.registry.server.cluster.SubscriptionFilter;
-import io.registry.server.cluster.Subscriptions;
 import io.registry.server.core.client.ClientManager;
+import io.registry.server.core.member.ClusterMember;
+import io.registry.server.core.member.Members;
+import io.registry.server.core.member.PeerCall;
+import io.registry.server.core.member.PeerCommand;
+import io.registry.server.core.member.Subscription;
+import io.registry.server.core.member.SubscriptionFilter;
+import io.registry.server.core.member.Subscriptions;
 import io.registry.server.core.push.HttpSubscriptions;
 import io.registry.server.core.push.PushService;
 import java.time.Duration;

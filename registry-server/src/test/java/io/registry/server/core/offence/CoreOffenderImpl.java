@@ -2,7 +2,7 @@ package io.registry.server.core.offence;
 
 import io.grpc.Status;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.registry.server.cluster.peer.offence.PeerOffender;
+import io.registry.server.peer.offence.PeerOffender;
 import io.registry.server.raft.offence.RaftOffender;
 import io.registry.server.schema.PersistentProto;
 import jakarta.servlet.http.HttpServletRequest;

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
-import io.registry.server.cluster.Problem;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.CoreFixture.Receiver;
 import io.registry.server.core.command.ConnectionOperator;
+import io.registry.server.core.member.Problem;
 import io.registry.server.core.service.Selection;
 import io.registry.server.diagnostics.ListProblems;
 import java.time.Duration;

@@ -1,0 +1,394 @@
+package io.registry.server.api.admin;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.AccountOperator;
+import io.registry.server.auth.Glob;
+import io.registry.server.auth.Secrets;
+import io.registry.server.auth.Tokens;
+import io.registry.server.core.persistent.Account;
+import io.registry.server.core.persistent.Permission;
+import io.registry.server.core.persistent.SigningKey;
+import io.registry.server.core.query.Page;
+import io.registry.server.core.query.Paging;
+import io.registry.server.http.Access;
+import io.registry.server.http.Audit;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Operation;
+import io.registry.server.http.PageBody;
+import io.registry.server.http.PageParams;
+import io.registry.server.http.Param;
+import io.registry.server.http.ParamGroup;
+import io.registry.server.http.Params;
+import io.registry.server.http.RecordJson;
+import io.registry.server.http.RejectedRequest;
+import io.registry.server.http.Response;
+import io.registry.server.http.RouteGroup;
+import io.registry.server.http.Routes;
+import io.registry.server.http.SortOrder;
+import io.registry.server.http.V1Result;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Users, roles, permissions and keys, for the administrator; in two versions that differ in their paths and envelopes. */
+final class AccountRoutes {
+
+    private static final Param.Given<String> USER = RequiredParams.of(Param.text("username", "The user."));
+    private static final Param.Given<String> ROLE = RequiredParams.of(Param.text("role", "The role."));
+    private static final Param.Given<String> PASSWORD =
+            RequiredParams.credential("password", "The password, at most 72 bytes.");
+    private static final Param.Given<String> NEW_PASSWORD =
+            RequiredParams.credential("newPassword", "The new password, at most 72 bytes.");
+    private static final Param.Given<String> HASH =
+            RequiredParams.credential("passwordHash", "A bcrypt hash with a cost from 4 to 12, as Nacos lists it.");
+    private static final Param.Given<Boolean> OVERWRITE = Param.bool(
+                    "overwrite", "Whether an existing user gets the password. The administrator never does.")
+            .orElse(false);
+    private static final Param<String> RESOURCE = Param.text(
+            "resource", "namespace:group:naming/service or namespace:group:config/dataId, with * as wildcard.");
+    private static final Param<String> ACTION = Param.text("action", "r, w, rw, or verbs separated by commas.");
+    private static final ParamGroup<Permission> PERMISSION =
+            permission(RequiredParams.of(RESOURCE), RequiredParams.of(ACTION));
+    private static final Param.Given<Boolean> KEEP = Param.bool(
+                    "keep", "Whether the previous keys stay valid for one token lifetime.")
+            .orElse(true);
+
+    private static final Param.Given<String> USER_PART =
+            Param.text("username", "Only names that contain this.").orElse("");
+    private static final Param.Given<String> ROLE_PART =
+            Param.text("role", "Only names that contain this.").orElse("");
+    private static final Param<String> OF_USER = Param.text("username", "Only this user.");
+    private static final Param<String> OF_ROLE = Param.text("role", "Only this role.");
+    private static final Param<String> SEARCH =
+            Param.text("search", "With blur, * is a wildcard in the filters; with accurate, they match exactly.");
+    private static final ParamGroup<Paging> PAGING = PageParams.positive(100);
+
+    private static final Map<String, Comparator<UserRow>> USER_COLUMNS =
+            Map.of("user", Comparator.comparing(UserRow::username));
+    private static final Map<String, Comparator<RoleRow>> ROLE_COLUMNS =
+            Map.of("user", Comparator.comparing(RoleRow::username), "role", Comparator.comparing(RoleRow::role));
+    private static final Map<String, Comparator<PermissionRow>> PERMISSION_COLUMNS = Map.of(
+            "role", Comparator.comparing(PermissionRow::role),
+            "resource", Comparator.comparing(PermissionRow::resource));
+    private static final Param.Given<String> USER_SORT = SortOrder.param(USER_COLUMNS);
+    private static final Param.Given<String> ROLE_SORT = SortOrder.param(ROLE_COLUMNS);
+    private static final Param.Given<String> PERMISSION_SORT = SortOrder.param(PERMISSION_COLUMNS);
+
+    /** The password is always null. */
+    @JsonInclude(JsonInclude.Include.ALWAYS)
+    record UserRow(String username, @Nullable String password) {}
+
+    record HashRow(String username, String passwordHash) {}
+
+    record RoleRow(String role, String username) {}
+
+    record PermissionRow(String role, String resource, String action) {}
+
+    record KeyRow(String id, long createdAt, long validUntil) {}
+
+    private enum Version {
+        V1,
+        V3;
+
+        Operation read(String summary, Function<Params, Object> reader, Class<?> type, Class<?>... arguments) {
+            return this == V1
+                    ? Operation.of(summary, call -> RecordJson.bare(reader.apply(call.params())))
+                            .returnsBare(type, arguments)
+                    : Operation.of(summary, call -> RecordJson.success(reader.apply(call.params())))
+                            .returns(type, arguments);
+        }
+
+        /** The writer returns the text that confirms the change. */
+        Operation write(String summary, Function<HttpCall, String> writer) {
+            return this == V1
+                    ? Operation.of(summary, call -> V1Result.success(writer.apply(call)))
+                            .returnsBare(V1Result.class, String.class)
+                    : Operation.of(summary, call -> RecordJson.success(writer.apply(call)))
+                            .returns(String.class);
+        }
+    }
+
+    private final AccountOperator accounts;
+    private final AccessPolicy policy;
+    private final Secrets secrets;
+    private final Tokens tokens;
+    private final LongSupplier wallMillis;
+
+    AccountRoutes(
+            AccountOperator accounts, AccessPolicy policy, Secrets secrets, Tokens tokens, LongSupplier wallMillis) {
+        this.accounts = accounts;
+        this.policy = policy;
+        this.secrets = secrets;
+        this.tokens = tokens;
+        this.wallMillis = wallMillis;
+    }
+
+    void addTo(Routes routes) {
+        addUsers(routes.under("/v1/auth/users", Access.ADMINISTER), Version.V1, "");
+        addUsers(routes.under("/v3/auth/user", Access.ADMINISTER), Version.V3, "/list");
+        addRoles(routes.under("/v1/auth/roles", Access.ADMINISTER), Version.V1, "");
+        addRoles(routes.under("/v3/auth/role", Access.ADMINISTER), Version.V3, "/list");
+        addPermissionWrites(routes.under("/v1/auth/permissions", Access.ADMINISTER), Version.V1)
+                .get(
+                        "",
+                        Operation.of(
+                                        "Lists the permissions if search is given; otherwise tells whether a role has one.",
+                                        call -> call.params().has(SEARCH)
+                                                ? RecordJson.bare(permissions(call.params()))
+                                                : isGranted(call))
+                                .params(SEARCH, OF_ROLE, RESOURCE, ACTION, PAGING, PERMISSION_SORT)
+                                .returnsBare(Page.class, PermissionRow.class)
+                                .returns(Boolean.class));
+        addPermissionWrites(routes.under("/v3/auth/permission", Access.ADMINISTER), Version.V3)
+                .get(
+                        "/list",
+                        Version.V3
+                                .read("Lists the permissions.", this::permissions, Page.class, PermissionRow.class)
+                                .params(OF_ROLE, SEARCH, PAGING, PERMISSION_SORT))
+                .get(
+                        "",
+                        Operation.of("Tells whether a role has a permission.", this::isGranted)
+                                .params(PERMISSION)
+                                .returns(Boolean.class));
+        routes.under("/v3/auth/user/hash", Access.ADMINISTER.audited(Audit.ALWAYS))
+                .post(
+                        "",
+                        Version.V3
+                                .write("Creates a user from the hash of a password.", this::importUser)
+                                .params(USER, HASH, OVERWRITE))
+                .get(
+                        "/list",
+                        Version.V3
+                                .read(
+                                        "Lists the users other than the administrator, with the hashes of their passwords.",
+                                        this::hashes,
+                                        Page.class,
+                                        HashRow.class)
+                                .params(PAGING));
+        routes.under("/v3/auth/key", Access.ADMINISTER)
+                .get(
+                        "",
+                        Operation.of("Lists the keys that sign tokens, without their secrets.", call -> keys())
+                                .returns(KeyRow[].class))
+                .post(
+                        "",
+                        Operation.of("Creates a key that signs new tokens, and returns its id.", this::rotate)
+                                .params(KEEP)
+                                .returns(String.class));
+    }
+
+    private void addUsers(RouteGroup group, Version version, String listPath) {
+        Operation administrator = Operation.of(
+                        "Answers code 409: the administrator always exists.", call -> administratorExists(version))
+                .returnsBare(V1Result.class, String.class);
+        group.with(Access.OPEN).post("/admin", administrator);
+        group.post(
+                "",
+                version.write("Creates a user.", call -> create(call, version)).params(USER, PASSWORD));
+        group.with(Access.OWN_ACCOUNT)
+                .put(
+                        "",
+                        version.write("Changes a password.", this::changePassword)
+                                .params(USER, NEW_PASSWORD));
+        group.delete("", version.write("Deletes a user.", this::delete).params(USER))
+                .get(
+                        "/search",
+                        version.read("Lists the names of users.", this::userNames, String[].class)
+                                .params(USER_PART))
+                .get(
+                        listPath,
+                        version.read("Lists the users.", this::users, Page.class, UserRow.class)
+                                .params(OF_USER, SEARCH, PAGING, USER_SORT));
+    }
+
+    private void addRoles(RouteGroup group, Version version, String listPath) {
+        group.post("", version.write("Gives a role to a user.", this::bind).params(ROLE, USER))
+                .delete(
+                        "",
+                        version.write("Takes a role from a user.", this::unbind).params(ROLE, USER))
+                .get(
+                        "/search",
+                        version.read("Lists the names of roles.", this::roleNames, String[].class)
+                                .params(ROLE_PART))
+                .get(
+                        listPath,
+                        version.read("Lists the roles of users.", this::roles, Page.class, RoleRow.class)
+                                .params(OF_USER, OF_ROLE, SEARCH, PAGING, ROLE_SORT));
+    }
+
+    private RouteGroup addPermissionWrites(RouteGroup group, Version version) {
+        return group.post(
+                        "",
+                        version.write("Grants a permission to a role.", this::grant)
+                                .params(PERMISSION))
+                .delete(
+                        "",
+                        version.write("Revokes a permission of a role.", this::revoke)
+                                .params(PERMISSION));
+    }
+
+    private static ParamGroup<Permission> permission(Param.Given<String> resource, Param.Given<String> action) {
+        return ParamGroup.of(
+                params -> new Permission(params.get(ROLE), params.get(resource), params.get(action)),
+                ROLE,
+                resource,
+                action);
+    }
+
+    private static Response administratorExists(Version version) {
+        String text = "have admin user cannot use it";
+        return version == Version.V1 ? conflict(text) : RecordJson.bare(new V1Result<String>(409, text + ".", null));
+    }
+
+    private static Response conflict(String text) {
+        return RecordJson.bare(new V1Result<>(409, null, text));
+    }
+
+    private String create(HttpCall call, Version version) {
+        String name = call.params().get(USER);
+        if (version == Version.V1 && name.equals(Account.ADMINISTRATOR)) {
+            throw new RejectedRequest(conflict("User `" + name + "` is the administrator and is there already"));
+        }
+        call.await(accounts.create(name, call.params().get(PASSWORD)));
+        return "create user ok!";
+    }
+
+    private String importUser(HttpCall call) {
+        Params params = call.params();
+        call.await(accounts.importUser(params.get(USER), params.get(HASH), params.get(OVERWRITE)));
+        return "import user ok!";
+    }
+
+    private String changePassword(HttpCall call) {
+        String name = call.params().get(USER);
+        boolean own = call.caller().name().equals(name);
+        if (!own && !policy.isAdministrator(call.caller())) {
+            throw new RegistryException(ErrorCode.FORBIDDEN, AccessPolicy.NOT_ALLOWED);
+        }
+        String password = call.params().get(NEW_PASSWORD);
+        call.await(own ? accounts.changePassword(name, password) : accounts.resetPassword(name, password));
+        return "update user ok!";
+    }
+
+    private String delete(HttpCall call) {
+        call.await(accounts.delete(call.params().get(USER)));
+        return "delete user ok!";
+    }
+
+    private String bind(HttpCall call) {
+        call.await(accounts.bind(call.params().get(ROLE), call.params().get(USER)));
+        return "add role ok!";
+    }
+
+    private String unbind(HttpCall call) {
+        String name = call.params().get(USER);
+        call.await(accounts.unbind(call.params().get(ROLE), name));
+        return "delete role of user " + name + " ok!";
+    }
+
+    private String grant(HttpCall call) {
+        call.await(accounts.grant(call.params().get(PERMISSION)));
+        return "add permission ok!";
+    }
+
+    private String revoke(HttpCall call) {
+        call.await(accounts.revoke(call.params().get(PERMISSION)));
+        return "delete permission ok!";
+    }
+
+    private Response isGranted(HttpCall call) {
+        return RecordJson.success(accounts.isGranted(call.params().get(PERMISSION)));
+    }
+
+    private Response rotate(HttpCall call) {
+        boolean keep = call.params().get(KEEP);
+        if (tokens.hasConfiguredKeys()) {
+            throw new RegistryException(
+                    ErrorCode.ILLEGAL_STATE,
+                    "registry.access.token-keys: set (expected: another key at its beginning, on each member, in the place"
+                            + " of this call)");
+        }
+        long now = wallMillis.getAsLong();
+        SigningKey key = secrets.signingKey(now);
+        call.await(accounts.rotate(key, keep ? now + tokens.acceptedFor().toMillis() : now));
+        return RecordJson.success(key.id());
+    }
+
+    private Response keys() {
+        return RecordJson.success(accounts.accounts().keys().values().stream()
+                .map(key -> new KeyRow(key.id(), key.createdAtMillis(), key.validUntilMillis()))
+                .toList());
+    }
+
+    /** The administrator comes first, as the oldest account. */
+    private Page<UserRow> users(Params params) {
+        List<UserRow> rows = accounts.accounts().users().values().stream()
+                .filter(matching(params, OF_USER, Account::name))
+                .sorted(Comparator.comparing(user -> !user.isAdministrator()))
+                .map(user -> new UserRow(user.name(), null))
+                .toList();
+        return PageBody.rows(
+                params.get(PAGING).of(SortOrder.apply(params.get(USER_SORT), rows, USER_COLUMNS)), row -> row);
+    }
+
+    private Page<HashRow> hashes(Params params) {
+        List<Account> users = accounts.accounts().users().values().stream()
+                .filter(user -> !user.isAdministrator())
+                .toList();
+        return PageBody.rows(params.get(PAGING).of(users), user -> new HashRow(user.name(), user.passwordHash()));
+    }
+
+    private Page<RoleRow> roles(Params params) {
+        List<RoleRow> rows = accounts.accounts().users().values().stream()
+                .filter(matching(params, OF_USER, Account::name))
+                .flatMap(user -> user.roles().stream().map(role -> new RoleRow(role, user.name())))
+                .filter(matching(params, OF_ROLE, RoleRow::role))
+                .toList();
+        return PageBody.rows(
+                params.get(PAGING).of(SortOrder.apply(params.get(ROLE_SORT), rows, ROLE_COLUMNS)), row -> row);
+    }
+
+    private Page<PermissionRow> permissions(Params params) {
+        List<PermissionRow> rows = accounts.accounts().permissions().stream()
+                .filter(matching(params, OF_ROLE, Permission::role))
+                .map(each -> new PermissionRow(each.role(), each.resource(), each.action()))
+                .toList();
+        return PageBody.rows(
+                params.get(PAGING).of(SortOrder.apply(params.get(PERMISSION_SORT), rows, PERMISSION_COLUMNS)),
+                row -> row);
+    }
+
+    private List<String> userNames(Params params) {
+        String part = params.get(USER_PART);
+        return accounts.accounts().users().keySet().stream()
+                .filter(name -> name.contains(part))
+                .toList();
+    }
+
+    private List<String> roleNames(Params params) {
+        String part = params.get(ROLE_PART);
+        return accounts.accounts().users().values().stream()
+                .flatMap(user -> user.roles().stream())
+                .filter(name -> name.contains(part))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** Filters by exact name, or by wildcard pattern if {@code search=blur}. */
+    private static <T> Predicate<T> matching(Params params, Param<String> filter, Function<T, String> name) {
+        String wanted = params.get(filter);
+        if (wanted == null) {
+            return row -> true;
+        }
+        boolean blur = "blur".equals(params.get(SEARCH));
+        return row -> blur ? Glob.fits(wanted, name.apply(row)) : wanted.equals(name.apply(row));
+    }
+}

@@ -1,0 +1,56 @@
+package io.registry.server.api.admin;
+
+import io.registry.server.core.balance.MemberLoads;
+import io.registry.server.core.balance.Rebalancer;
+import io.registry.server.core.member.ClusterChanges;
+import io.registry.server.core.member.Membership;
+import io.registry.server.core.replication.DistroSampler;
+import io.registry.server.core.replication.ServiceRepair;
+import io.registry.server.feature.Feature;
+import io.registry.server.feature.NodeContext;
+import io.registry.server.http.Routes;
+import io.registry.server.metrics.Meters;
+
+/** The HTTP calls that list and change the members, compare their replicas, and move their clients. */
+public final class ClusterFeature implements Feature {
+
+    private final NodeContext node;
+    private final NodeInfo self;
+    private final ClusterChanges changes;
+    private final DistroSampler sampler;
+    private final MemberLoads loads;
+    private final Rebalancer rebalancer;
+    private final ServiceRepair repair;
+
+    public ClusterFeature(
+            NodeContext node,
+            NodeInfo self,
+            ClusterChanges changes,
+            DistroSampler sampler,
+            MemberLoads loads,
+            Rebalancer rebalancer) {
+        this.node = node;
+        this.self = self;
+        this.changes = changes;
+        this.sampler = sampler;
+        this.loads = loads;
+        this.rebalancer = rebalancer;
+        this.repair = new ServiceRepair(
+                node.loop(), node.core().distro(), node.core().local().services(), node.members());
+    }
+
+    @Override
+    public void routes(Routes routes) {
+        Membership membership = node.members().membership();
+        new MemberRoutes(self, membership, sampler).addTo(routes);
+        new MembershipRoutes(membership, changes).addTo(routes);
+        new DistroRoutes(sampler, repair, node.operators().router(), membership, self).addTo(routes);
+        new VerifyRoutes(repair, node.core().local().services()).addTo(routes);
+        new LoaderRoutes(node.core().clients(), loads, rebalancer).addTo(routes);
+    }
+
+    @Override
+    public void meters(Meters meters) {
+        meters.counter("registry.rebalance.asked", rebalancer::asked);
+    }
+}

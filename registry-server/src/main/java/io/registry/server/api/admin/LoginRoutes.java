@@ -1,0 +1,64 @@
+package io.registry.server.api.admin;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.server.auth.Logins;
+import io.registry.server.auth.Tokens;
+import io.registry.server.core.command.Readiness;
+import io.registry.server.core.persistent.Account;
+import io.registry.server.http.Access;
+import io.registry.server.http.Audit;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.NacosDialect;
+import io.registry.server.http.Operation;
+import io.registry.server.http.Param;
+import io.registry.server.http.RecordJson;
+import io.registry.server.http.Response;
+import io.registry.server.http.Routes;
+import java.util.List;
+
+/** Exchanges a name and password for a token. An unknown user and a wrong password get the same response. */
+final class LoginRoutes {
+
+    private static final List<String> PATHS = List.of("/v1/auth/login", "/v1/auth/users/login", "/v3/auth/user/login");
+    private static final Param.Given<String> USER = RequiredParams.credential("username", "The user.");
+    private static final Param.Given<String> PASSWORD = RequiredParams.credential("password", "The password.");
+
+    /** {@code tokenTtl} is in seconds. */
+    record Login(String accessToken, long tokenTtl, boolean globalAdmin, String username) {}
+
+    private final Logins logins;
+    private final Tokens tokens;
+    private final Readiness readiness;
+
+    LoginRoutes(Logins logins, Tokens tokens, Readiness readiness) {
+        this.logins = logins;
+        this.tokens = tokens;
+        this.readiness = readiness;
+    }
+
+    void addTo(Routes routes) {
+        routes.under(PATHS, Access.OPEN.audited(Audit.LOGIN))
+                .speaking(NacosDialect.V1)
+                .post(
+                        "",
+                        Operation.of("Exchanges a name and password for a token.", this::login)
+                                .params(USER, PASSWORD)
+                                .returnsBare(Login.class));
+    }
+
+    private Response login(HttpCall call) {
+        String user = call.params().get(USER);
+        String password = call.params().get(PASSWORD);
+        if (readiness.phase() == Readiness.Phase.STARTING) {
+            throw new RegistryException(ErrorCode.NOT_READY, "server is starting, please try again later!");
+        }
+        Account account = logins.account(user, password, call.remoteAddress());
+        if (account == null) {
+            return Response.text(403, Logins.WRONG_LOGIN);
+        }
+        String token = tokens.issue(account);
+        return RecordJson.bare(new Login(token, tokens.life().toSeconds(), account.isAdministrator(), account.name()))
+                .withBearer(token);
+    }
+}

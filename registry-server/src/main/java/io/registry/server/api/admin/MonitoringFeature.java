@@ -1,0 +1,86 @@
+package io.registry.server.api.admin;
+
+import io.registry.server.audit.AuditLog;
+import io.registry.server.core.Core;
+import io.registry.server.core.command.SubscriberSearch;
+import io.registry.server.core.member.Problem;
+import io.registry.server.core.service.ServiceManager;
+import io.registry.server.diagnostics.ClusterProblems;
+import io.registry.server.diagnostics.ProblemWatch;
+import io.registry.server.feature.Feature;
+import io.registry.server.feature.NodeContext;
+import io.registry.server.http.PageBody;
+import io.registry.server.http.Routes;
+import io.registry.server.metrics.Meters;
+import io.registry.server.metrics.PushMetrics;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The HTTP calls that show this node to probes, operators and Prometheus. They change nothing. */
+public final class MonitoringFeature implements Feature {
+
+    /** The settings that these calls show or obey. */
+    public record Config(NodeInfo self, boolean standalone, boolean loginRequired, boolean prometheusDiscovery) {}
+
+    private final NodeContext node;
+    private final Config config;
+    private final ProblemWatch problems;
+    private final ClusterProblems everywhere;
+    private final Supplier<@Nullable Problem> starting;
+    private final SubscriberSearch subscribers;
+    private final PushMetrics pushes;
+
+    /** {@code starting} says what this node is waiting for, and gives null once it has started. */
+    public MonitoringFeature(
+            NodeContext node,
+            Config config,
+            ProblemWatch problems,
+            Supplier<@Nullable Problem> starting,
+            SubscriberSearch subscribers,
+            PushMetrics pushes) {
+        this.node = node;
+        this.config = config;
+        this.problems = problems;
+        this.everywhere = new ClusterProblems(
+                node.members(),
+                problems,
+                config.self().address(),
+                node.core().local().clock());
+        this.starting = starting;
+        this.subscribers = subscribers;
+        this.pushes = pushes;
+    }
+
+    @Override
+    public void routes(Routes routes) {
+        Core core = node.core();
+        ServiceManager services = core.local().services();
+        new ProbeRoutes(
+                        node.readiness(),
+                        problems::isLoopStuck,
+                        services,
+                        config.self().port())
+                .addTo(routes);
+        new MetricsRoutes(node.readiness(), services, core.clients(), core.clientCatalog(), core.pushes(), pushes)
+                .addTo(routes);
+        new ClientRoutes(core.clientCatalog(), subscribers, core.time()).addTo(routes);
+        new AuditRoutes(node.audit()).addTo(routes);
+        new ProblemRoutes(everywhere, starting).addTo(routes);
+        new ServerStateRoutes(config.self(), config.loginRequired(), config.standalone()).addTo(routes);
+        if (config.prometheusDiscovery()) {
+            new PrometheusRoutes(node.discovery(), PageBody.ALL_INSTANCES_BYTES_MAX).addTo(routes);
+        }
+    }
+
+    @Override
+    public void meters(Meters meters) {
+        for (Problem.Kind kind : Problem.Kind.values()) {
+            meters.gauge("registry.problems", () -> problems.count(kind), "kind", kind.externalName());
+        }
+        AuditLog audit = node.audit();
+        meters.counter("registry.flight.recorder.entries", audit::recorded);
+        meters.counters("registry.flight.recorder.dropped", "reason", audit.dropped());
+        meters.gauge("registry.flight.recorder.waiting", audit::queued);
+        meters.gauge("registry.flight.recorder.bytes", audit::bytes);
+    }
+}

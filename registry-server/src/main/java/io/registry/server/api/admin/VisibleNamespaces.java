@@ -1,0 +1,85 @@
+package io.registry.server.api.admin;
+
+import io.registry.api.model.ServiceKey;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Principal;
+import io.registry.server.auth.Resource;
+import io.registry.server.core.command.NamespaceOperator;
+import io.registry.server.core.persistent.Namespace;
+import io.registry.server.http.Access;
+import io.registry.server.http.Handler;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Operation;
+import io.registry.server.http.Param;
+import io.registry.server.http.RecordJson;
+import io.registry.server.http.Response;
+import io.registry.server.http.Routes;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Lists the namespaces as one user knows them. The lists of Nacos show all of them to every user. */
+final class VisibleNamespaces {
+
+    private static final Param.Given<Boolean> COUNTS = Param.bool(
+                    "counts", "Adds the numbers of the services, instances and entries that you may list.")
+            .orElse(false);
+
+    /** A namespace that was never created has its id as its name. */
+    record Row(
+            String namespaceId,
+            String name,
+            String description,
+            boolean created,
+            @Nullable Integer services,
+            @Nullable Integer instances,
+            @Nullable Integer entries) {}
+
+    private final NamespaceOperator namespaces;
+    private final AccessPolicy policy;
+
+    VisibleNamespaces(NamespaceOperator namespaces, AccessPolicy policy) {
+        this.namespaces = namespaces;
+        this.policy = policy;
+    }
+
+    void addTo(Routes routes) {
+        Handler counting = routes.limited(this::list);
+        routes.under("/v3/admin/core/namespace", Access.ANY_USER)
+                .get(
+                        "/visible",
+                        Operation.of(
+                                        "Lists the namespaces in which you hold a permission, also those that were never created.",
+                                        call -> call.params().get(COUNTS) ? counting.handle(call) : list(call))
+                                .params(COUNTS)
+                                .returns(Row[].class));
+    }
+
+    private Response list(HttpCall call) {
+        Principal caller = call.caller();
+        boolean counts = call.params().get(COUNTS);
+        Set<String> others = new TreeSet<>(namespaces.unnamed());
+        namespaces.all().forEach(namespace -> others.add(namespace.id()));
+        others.addAll(policy.namespacesGranted(caller));
+        return RecordJson.success(Stream.concat(Stream.of(ServiceKey.DEFAULT_NAMESPACE), others.stream())
+                .distinct()
+                .filter(id -> policy.maySee(caller, id))
+                .map(id -> row(caller, id, counts))
+                .toList());
+    }
+
+    private Row row(Principal caller, String id, boolean counts) {
+        Namespace named = namespaces.find(id);
+        boolean services = counts && policy.mayInspect(caller, Resource.namespace(id));
+        boolean entries = counts && policy.mayListEntries(caller, id);
+        return new Row(
+                id,
+                named == null ? id : named.name(),
+                named == null ? "" : named.description(),
+                namespaces.exists(id),
+                services ? namespaces.services(id) : null,
+                services ? namespaces.instances(id) : null,
+                entries ? namespaces.entries(id) : null);
+    }
+}

@@ -1,0 +1,104 @@
+package io.registry.server.api.config;
+
+import io.registry.server.core.event.LogSanitizer;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Tells an export from what file managers, systems and repositories add when it is unpacked and packed again. */
+final class ArchiveLayout {
+    /** What its owner does not see, and would not want to have reported. */
+    private static final Pattern CLUTTER = Pattern.compile(
+            "(?:^|/)(?:(?:__MACOSX|\\.git|\\.svn|\\.hg|\\.idea|\\.vscode|@eaDir|\\$RECYCLE\\.BIN)/"
+                    + "|(?:\\.DS_Store|Thumbs\\.db|desktop\\.ini)$)",
+            Pattern.CASE_INSENSITIVE);
+
+    /** Files of repositories and editors, and all in a hidden directory. */
+    private static final Pattern COMPANION =
+            Pattern.compile("(?:^|/)(?:\\.git|\\.keep$|\\.editorconfig$|\\.[^/]*+/|\\._|\\.directory$|[~#]|\\.[~#]"
+                    + "|(?:README|LICEN[CS]E|CHANGELOG|NOTICE)(?:[._-][a-z_-]{2,5})?(?:\\.(?:md|txt|adoc|rst))?$)"
+                    + "|(?:~|\\.(?:sw[op]|bak|orig)|:Zone\\.Identifier)$");
+
+    private static final Pattern CONFIGURATION = Pattern.compile("(?i)\\.(?:ya?ml|json|properties|xml|toml)$");
+
+    /** Directories around an export; bounds the search for it. */
+    private static final int WRAPPERS_MAX = 16;
+
+    private ArchiveLayout() {}
+
+    static boolean isClutter(String path) {
+        return CLUTTER.matcher(path).find();
+    }
+
+    /** Returns whether a file is no entry unless the metadata lists it. */
+    static boolean isCompanion(String path) {
+        return COMPANION.matcher(path).find();
+    }
+
+    /** Returns whether an entry with this path would be taken for something else. */
+    static boolean isAmbiguous(String path) {
+        return isClutter(path) || isCompanion(path) || isMetadata(path);
+    }
+
+    private static boolean isMetadata(String path) {
+        return Arrays.stream(ArchiveMetadata.values()).anyMatch(format -> path.equals(directory(path) + format.file));
+    }
+
+    /** Returns the directory that holds the groups, with its slash; empty for the top of the archive. */
+    static String root(Collection<String> paths) {
+        List<String> described = paths.stream()
+                .filter(ArchiveLayout::isMetadata)
+                .map(ArchiveLayout::directory)
+                .distinct()
+                .sorted(Comparator.comparingInt(String::length))
+                .toList();
+        if (described.isEmpty()) {
+            return aroundGroups(paths.stream()
+                    .filter(path -> path.contains("/") && !isCompanion(path))
+                    .toList());
+        }
+        String root = described.get(0);
+        for (String other : described) {
+            if (!other.startsWith(root)) {
+                throw ConfigArchive.invalid(
+                        "file",
+                        "exports in " + LogSanitizer.sanitize(root) + " and " + LogSanitizer.sanitize(other),
+                        "one export for each import");
+            }
+        }
+        return root;
+    }
+
+    /** Descends while there is only one directory and it holds others, which a group does not. */
+    private static String aroundGroups(List<String> paths) {
+        String root = "";
+        List<String> below = paths;
+        for (int depth = 0; depth < WRAPPERS_MAX && !below.isEmpty(); depth++) {
+            String first = below.get(0);
+            String inner = first.substring(0, first.indexOf('/', root.length()) + 1);
+            List<String> deeper = below.stream()
+                    .filter(path -> path.indexOf('/', inner.length()) >= 0)
+                    .toList();
+            if (deeper.isEmpty() || !below.stream().allMatch(path -> path.startsWith(inner))) {
+                break;
+            }
+            for (String path : below) {
+                if (directory(path).equals(inner) && CONFIGURATION.matcher(path).find()) {
+                    throw ConfigArchive.invalid(
+                            inner,
+                            "has both " + LogSanitizer.sanitize(path) + " and " + LogSanitizer.sanitize(deeper.get(0)),
+                            "a group with its entries, or a directory of groups");
+                }
+            }
+            root = inner;
+            below = deeper;
+        }
+        return root;
+    }
+
+    private static String directory(String path) {
+        return path.substring(0, path.lastIndexOf('/') + 1);
+    }
+}

@@ -1,0 +1,158 @@
+package io.registry.server.api.config;
+
+import io.registry.api.error.RegistryException;
+import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.core.persistent.ConfigEntry;
+import io.registry.server.core.persistent.ConfigKey;
+import java.io.StringReader;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.CollectionEndEvent;
+import org.yaml.snakeyaml.events.CollectionStartEvent;
+import org.yaml.snakeyaml.events.Event;
+import org.yaml.snakeyaml.events.ScalarEvent;
+
+/** The two files in which Nacos describes the entries of an archive. */
+enum ArchiveMetadata {
+    /** A YAML list of all entries with their types, descriptions and tags. Nacos skips unknown fields if they are scalars. */
+    V2(".metadata.yml"),
+    /** Despite its name not YAML: a line {@code group.dataId.app=name} for each entry that has an application. */
+    V1(".meta.yml");
+
+    /** The YAML scanner takes quadratic time in the length of a word. All tags of an entry fit, also if escaped. */
+    private static final int LINE_MAX = 48 * 1024;
+
+    /** The document, its list, an item. */
+    private static final int ITEM_DEPTH = 3;
+
+    private static final Set<String> FIELDS =
+            Set.of("group", "dataId", "type", "appName", "desc", "configTags", "encryptedDataKey");
+
+    final String file;
+
+    ArchiveMetadata(String file) {
+        this.file = file;
+    }
+
+    String write(List<Map.Entry<ConfigKey, ConfigEntry>> entries) {
+        StringBuilder text = new StringBuilder(this == V1 ? "" : entries.isEmpty() ? "metadata: []\n" : "metadata:\n");
+        for (Map.Entry<ConfigKey, ConfigEntry> each : entries) {
+            ConfigKey key = each.getKey();
+            ConfigEntry entry = each.getValue();
+            if (this == V2) {
+                text.append(field("- dataId", key.dataId()))
+                        .append(field("  group", key.group()))
+                        .append(field("  type", entry.type()))
+                        .append(field("  appName", entry.application()))
+                        .append(field("  desc", entry.description()))
+                        .append(field("  configTags", String.join(",", entry.tags())))
+                        .append(field("  encryptedDataKey", entry.encryptedDataKey()));
+            } else if (!entry.encryptedDataKey().isEmpty()) {
+                throw ConfigArchive.invalid(key.toString(), "encrypted", "exportV2=true, which keeps the data key");
+            } else if (!entry.application().isEmpty()) {
+                text.append(applicationKey(key))
+                        .append('=')
+                        .append(entry.application())
+                        .append("\r\n");
+            }
+        }
+        return text.toString();
+    }
+
+    private static String field(String name, String value) {
+        StringBuilder quoted = new StringBuilder();
+        for (int c : value.codePoints().toArray()) {
+            boolean plain = c >= ' ' && c <= '~' && c != '"' && c != '\\' || Character.isLetter(c);
+            quoted.append(plain ? Character.toString(c) : "\\U" + HexFormat.of().toHexDigits(c));
+        }
+        return value.isEmpty() ? "" : name + ": \"" + quoted + "\"\n";
+    }
+
+    static String applicationKey(ConfigKey key) {
+        return key.group() + "." + key.dataId().replaceFirst("\\.([^.]*)$", "~$1") + ".app";
+    }
+
+    /** Reads {@link #V1}: application names by {@link #applicationKey}. */
+    static Map<String, String> applications(String text) {
+        Map<String, String> applications = new HashMap<>();
+        text.lines().filter(line -> !line.isBlank()).forEach(line -> {
+            String[] sides = line.split("=", 2);
+            if (sides.length < 2) {
+                throw ConfigArchive.invalid(V1.file, LogSanitizer.sanitize(line), "group.dataId.app=name");
+            }
+            applications.put(sides[0].strip(), sides[1].strip());
+            ConfigArchive.checkEntries(applications.size());
+        });
+        return applications;
+    }
+
+    /** Reads {@link #V2}: the fields of each item by {@code group/dataId}. Builds no tree, whose size the sender would choose. */
+    static Map<String, Map<String, String>> items(String text) {
+        if (text.lines().anyMatch(line -> line.length() > LINE_MAX)) {
+            throw ConfigArchive.invalid(V2.file, "a line is too long", "at most " + LINE_MAX + " characters");
+        }
+        Map<String, Map<String, String>> items = new LinkedHashMap<>();
+        try {
+            int depth = 0;
+            for (Iterator<Event> events = parser().parse(new StringReader(text)).iterator(); events.hasNext(); ) {
+                Event event = events.next();
+                depth += event instanceof CollectionStartEvent ? 1 : event instanceof CollectionEndEvent ? -1 : 0;
+                if (depth == ITEM_DEPTH) {
+                    Map<String, String> item = item(events);
+                    if (!item.containsKey("group")
+                            || !item.containsKey("dataId")
+                            || items.put(item.get("group") + "/" + item.get("dataId"), item) != null) {
+                        throw unexpected(event);
+                    }
+                    ConfigArchive.checkEntries(items.size());
+                    depth--;
+                }
+            }
+        } catch (MarkedYAMLException e) {
+            throw ConfigArchive.invalid(
+                    V2.file,
+                    "line " + (e.getProblemMark().getLine() + 1) + ": " + LogSanitizer.sanitize(e.getProblem()),
+                    "YAML");
+        } catch (YAMLException | IllegalArgumentException e) {
+            throw ConfigArchive.invalid(V2.file, LogSanitizer.sanitize(String.valueOf(e.getMessage())), "YAML");
+        }
+        return items;
+    }
+
+    private static Map<String, String> item(Iterator<Event> events) {
+        Map<String, String> item = new HashMap<>();
+        for (Event event = events.next(); !event.is(Event.ID.MappingEnd); event = events.next()) {
+            if (!(event instanceof ScalarEvent name) || !(events.next() instanceof ScalarEvent value)) {
+                throw unexpected(event);
+            }
+            boolean absent = value.isPlain() && Set.of("", "~", "null").contains(value.getValue());
+            if (!absent && FIELDS.contains(name.getValue())) {
+                item.put(name.getValue(), value.getValue());
+            }
+        }
+        return item;
+    }
+
+    private static RegistryException unexpected(Event event) {
+        return ConfigArchive.invalid(
+                V2.file,
+                "line " + (event.getStartMark().getLine() + 1),
+                "one item of plain fields for each entry, with group and dataId");
+    }
+
+    /** The library's default limit is below the size of our own largest export. */
+    private static Yaml parser() {
+        LoaderOptions options = new LoaderOptions();
+        options.setCodePointLimit(ConfigArchive.BYTES_MAX);
+        return new Yaml(options);
+    }
+}

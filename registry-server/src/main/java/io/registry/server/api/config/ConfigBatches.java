@@ -1,0 +1,205 @@
+package io.registry.server.api.config;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Resource;
+import io.registry.server.auth.Rule;
+import io.registry.server.core.config.ConfigNames;
+import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.core.persistent.ConfigEntry;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.http.AccessGuard;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Param;
+import io.registry.server.http.ParamGroup;
+import io.registry.server.http.Params;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.annotation.JsonDeserialize;
+
+/**
+ * Clones and removes entries by their ids. Ids cross namespaces, so the routes admit any client, and each entry is
+ * authorized here. Every check comes before the first write, but each entry is a write of its own.
+ *
+ * <p><b>Threading</b>: blocks a Tomcat thread until the Raft log commits.
+ */
+final class ConfigBatches {
+    private static final Param<String> TARGET = Param.text(
+                    "targetNamespaceId", "The namespace to clone into; overrides tenant and namespaceId.")
+            .orBlank();
+
+    /** Unlike other calls, a clone has no default namespace: one of the names must be there, even if blank. */
+    static final ParamGroup<String> TARGET_NAMESPACE = ParamGroup.of(
+            params -> {
+                String target = params.get(TARGET);
+                if (target == null && !params.has(ConfigParams.TENANT) && !params.has(ConfigParams.NAMESPACE_ID)) {
+                    throw new RegistryException(
+                            ErrorCode.MISSING_PARAMETER,
+                            "namespaceId: missing (expected: the namespace to clone into)");
+                }
+                return target == null ? params.get(ConfigParams.NAMESPACE) : target;
+            },
+            TARGET,
+            ConfigParams.NAMESPACE);
+
+    /** Concurrent removals share a flush of the log. */
+    private static final int PENDING_MAX = 64;
+
+    /** An entry to clone, in v1 and the console API. Without a name, the copy has that of the original. */
+    record Copy(
+            @JsonDeserialize(using = IdReader.class) long cfgId,
+            @Nullable String dataId,
+            @Nullable String group) {}
+
+    /** The same in the admin API. */
+    record AdminCopy(
+            @JsonDeserialize(using = IdReader.class) long configId,
+            @Nullable String targetDataId,
+            @Nullable String targetGroupName) {
+        Copy asCopy() {
+            return new Copy(configId, targetDataId, targetGroupName);
+        }
+    }
+
+    /** Lists show an id as a string, which consoles send back; typed clients send a number. */
+    static final class IdReader extends ValueDeserializer<Long> {
+        @Override
+        public Long deserialize(JsonParser parser, DeserializationContext context) {
+            return ConfigParams.id("id", parser.getString());
+        }
+    }
+
+    private final ConfigCalls calls;
+    private final ConfigOperator configuration;
+    private final AccessPolicy policy;
+
+    ConfigBatches(ConfigCalls calls, AccessPolicy policy) {
+        this.calls = calls;
+        this.configuration = calls.configuration();
+        this.policy = policy;
+    }
+
+    /** Reads the body as a list of {@code type}. */
+    <T> ConfigImport.Report copy(HttpCall call, Class<T[]> type, Function<T, Copy> asCopy) {
+        return new ConfigImport(calls, call).copy(drafts(call, type, asCopy));
+    }
+
+    /** Refuses what the clone would refuse. It also tells of the entries in the way, so they must be readable. */
+    ImportPreview previewCopy(HttpCall call) {
+        Map<ConfigKey, ConfigOperator.Draft> drafts = drafts(call, AdminCopy[].class, AdminCopy::asCopy);
+        authorize(policy, call, Rule.DISCOVER, drafts.keySet());
+        return ImportPreview.of(ConfigArchive.of(drafts), configuration, call.origin());
+    }
+
+    private <T> Map<ConfigKey, ConfigOperator.Draft> drafts(HttpCall call, Class<T[]> type, Function<T, Copy> asCopy) {
+        String namespace = call.params().get(TARGET_NAMESPACE);
+        List<T> items = Arrays.asList(call.json(type));
+        if (items.isEmpty() || items.size() > ConfigParams.IDS_MAX || items.contains(null)) {
+            throw Params.refusal(
+                    "body", items.size() + " items", "1 to " + ConfigParams.IDS_MAX + " entries, and no null");
+        }
+        List<Copy> copies = items.stream().map(asCopy).toList();
+        call.await(configuration.catchUp());
+        Map<Long, ConfigKey> sources =
+                configuration.keysOf(copies.stream().map(Copy::cfgId).collect(Collectors.toSet()));
+        authorize(policy, call, Rule.DISCOVER, sources.values());
+        Map<ConfigKey, ConfigOperator.Draft> drafts = new LinkedHashMap<>();
+        long chars = 0;
+        for (Copy copy : copies) {
+            ConfigKey source = sources.get(copy.cfgId());
+            ConfigEntry entry = source == null ? null : configuration.get(source);
+            if (source == null || entry == null) {
+                throw new RegistryException(
+                        ErrorCode.NOT_FOUND,
+                        "id: " + copy.cfgId() + " (expected: that of an entry, from a current list)");
+            }
+            chars += entry.text().length();
+            ConfigKey target = ConfigNames.key(
+                    namespace, orElse(copy.group(), source.group()), orElse(copy.dataId(), source.dataId()));
+            if (drafts.put(target, draft(entry)) != null) {
+                throw Params.refusal("body", target + " twice", "a name of its own for each copy");
+            }
+        }
+        authorize(policy, call, Rule.CONFIGURE, drafts.keySet());
+        if (chars > ConfigArchive.BYTES_MAX) {
+            throw Params.refusal(
+                    "body",
+                    "texts of " + chars + " characters",
+                    "at most " + ConfigArchive.BYTES_MAX + "; clone fewer");
+        }
+        drafts.forEach(configuration::check);
+        return drafts;
+    }
+
+    private static String orElse(@Nullable String name, String original) {
+        return name == null || name.isBlank() ? original : name.strip();
+    }
+
+    private static ConfigOperator.Draft draft(ConfigEntry entry) {
+        return new ConfigOperator.Draft(
+                entry.text(),
+                entry.type(),
+                entry.encryptedDataKey(),
+                entry.application(),
+                entry.description(),
+                entry.tags());
+    }
+
+    /** An id that no entry has counts as removed, so that the call can be repeated. */
+    void remove(HttpCall call) {
+        Params params = call.params();
+        Set<Long> ids = params.get(ConfigParams.IDS);
+        if (ids.isEmpty()) {
+            throw new RegistryException(
+                    ErrorCode.MISSING_PARAMETER, "ids: missing (expected: ids of entries, separated by commas)");
+        }
+        ConfigCalls.checkRemoval(call);
+        call.await(configuration.catchUp());
+        List<ConfigKey> keys = List.copyOf(configuration.keysOf(ids).values());
+        authorize(policy, call, Rule.CONFIGURE, keys);
+        String namespace = params.get(ConfigParams.NAMESPACE);
+        boolean named = params.has(ConfigParams.TENANT) || params.has(ConfigParams.NAMESPACE_ID);
+        for (ConfigKey key : keys) {
+            if (named && !key.namespace().equals(namespace)) {
+                throw Params.refusal(
+                        "ids", key.toString(), "entries of the namespace " + LogSanitizer.sanitize(namespace));
+            }
+        }
+        for (int done = 0; done < keys.size(); done += PENDING_MAX) {
+            try {
+                keys.subList(done, Math.min(keys.size(), done + PENDING_MAX)).stream()
+                        .map(key -> calls.audited(call, key, configuration.remove(call.origin(), key)))
+                        .toList()
+                        .forEach(call::await);
+            } catch (RegistryException e) {
+                throw new RegistryException(
+                        e.code(),
+                        "removal stopped with at least " + done + " of " + keys.size() + " entries removed; repeat it: "
+                                + e.getMessage());
+            }
+        }
+    }
+
+    /** Throws {@code FORBIDDEN} unless the caller has a permission for each key. */
+    static void authorize(AccessPolicy policy, HttpCall call, Rule rule, Collection<ConfigKey> keys) {
+        Function<Resource, AccessPolicy.Decision> access = policy.decideEach(AccessGuard.attempt(rule, call), rule);
+        for (ConfigKey key : keys) {
+            String refusal = access.apply(Resource.of(key)).refusal();
+            if (refusal != null) {
+                throw new RegistryException(ErrorCode.FORBIDDEN, refusal);
+            }
+        }
+    }
+}

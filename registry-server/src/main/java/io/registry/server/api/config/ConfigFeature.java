@@ -1,0 +1,49 @@
+package io.registry.server.api.config;
+
+import io.registry.server.core.event.RegistryEvent;
+import io.registry.server.core.push.ConfigListeners;
+import io.registry.server.feature.Feature;
+import io.registry.server.feature.NodeContext;
+import io.registry.server.http.Routes;
+
+/** The HTTP API of configuration entries, with its long polls. */
+public final class ConfigFeature implements Feature {
+
+    private final NodeContext node;
+    private final ConfigPolls polls;
+    private final ListenerQueries listeners;
+
+    /** The limits are those of {@link ConfigPolls}. */
+    public ConfigFeature(NodeContext node, long heldMax, long requestBytesMax) {
+        this.node = node;
+        polls = new ConfigPolls(node.configuration(), node.policy(), node.loop(), heldMax, requestBytesMax);
+        listeners = new ListenerQueries(
+                node.configuration(), node.core().configuration(), polls, node.members(), node.policy());
+    }
+
+    public ConfigListeners.Polls polls() {
+        return polls;
+    }
+
+    @Override
+    public void routes(Routes routes) {
+        LongTexts longTexts = new LongTexts(Runtime.getRuntime().maxMemory());
+        new ConfigRoutes(node.configuration(), polls, longTexts, node.policy(), node.audit()).addTo(routes);
+        listeners.addTo(routes);
+        new SyntaxRoutes(node.nanos(), node.configuration().textBytesMax()).addTo(routes);
+        new VersionRoutes(node.configuration(), longTexts).addTo(routes);
+        new HistoryImportRoutes(new ConfigCalls(node.configuration(), node.audit())).addTo(routes);
+        new RollbackRoutes(node.configuration().history(), node.audit()).addTo(routes);
+    }
+
+    @Override
+    public void onEvent(RegistryEvent event) {
+        polls.accept(event);
+    }
+
+    /** Answers the open polls. Their clients poll again at once, so the HTTP port must close next. */
+    @Override
+    public void stop() {
+        polls.release();
+    }
+}

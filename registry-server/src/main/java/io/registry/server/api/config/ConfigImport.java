@@ -1,0 +1,203 @@
+package io.registry.server.api.config;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.api.model.ServiceKey;
+import io.registry.server.auth.Resource;
+import io.registry.server.core.config.ConfigNames;
+import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.event.Failures;
+import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.NacosDialect;
+import io.registry.server.http.Param;
+import io.registry.server.http.Subject;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Imports a {@link ConfigArchive}. All of it is validated before the first write, but each entry is a write of its own.
+ *
+ * <p><b>Threading</b>: belongs to one call, and blocks its thread.
+ */
+final class ConfigImport {
+    static final Param<String> NAMESPACE =
+            Param.text("namespace", "The namespace to import into; overrides tenant and namespaceId.");
+    static final Param<String> POLICY = Param.text(
+            "policy",
+            "If an imported entry exists: ABORT (the default) writes nothing, SKIP keeps it, and OVERWRITE replaces it.");
+
+    static final Param.Given<Boolean> SKIP_INVALID = Param.bool(
+                    "skipInvalid",
+                    "Reports entries that cannot be stored as unrecognized, and imports the others. Otherwise nothing is written.")
+            .orElse(false);
+
+    /** All entries of the namespace that an import names. */
+    static final Subject TARGET = call -> Resource.of(new ConfigKey(namespace(call), Resource.ALL, Resource.ALL));
+
+    // Concurrent writes share a flush of the log; these bounds leave room in it for other writers.
+    private static final int PENDING_MAX = 64;
+    private static final int PENDING_CHARS_MAX = 512 * 1024;
+
+    /** No text has this MD5, so a compare-and-set with it can only create. */
+    private static final String IF_ABSENT = "0";
+
+    /** What to do about an entry that exists. */
+    private enum Policy {
+        ABORT,
+        SKIP,
+        OVERWRITE
+    }
+
+    /** In the form of Nacos, which omits what is empty. */
+    record Report(
+            int succCount,
+            int skipCount,
+            @Nullable List<Name> failData,
+            @Nullable List<Name> skipData,
+            @Nullable Integer unrecognizedCount,
+            @Nullable List<Unrecognized> unrecognizedData) {}
+
+    private record Name(String dataId, String group) {}
+
+    private record Unrecognized(String itemName) {}
+
+    private final ConfigCalls calls;
+    private final HttpCall call;
+    private final Queue<ConfigKey> written = new ConcurrentLinkedQueue<>();
+    private final Queue<ConfigKey> existing = new ConcurrentLinkedQueue<>();
+
+    ConfigImport(ConfigCalls calls, HttpCall call) {
+        this.calls = calls;
+        this.call = call;
+    }
+
+    private static String namespace(HttpCall call) {
+        String agreed = call.params().get(ConfigParams.NAMESPACE);
+        // A field of the form also counts behind a blank parameter of the query.
+        Upload upload = new Upload(call);
+        if (call.params().has(NAMESPACE) && call.params().dialect() == NacosDialect.V1) {
+            return ConfigNames.namespace(upload.text(NAMESPACE, ServiceKey.DEFAULT_NAMESPACE));
+        }
+        String other = ConfigParams.tenantWins(call.params()) ? agreed : upload.text(ConfigParams.NAMESPACE_ID, agreed);
+        return ConfigNames.namespace(upload.text(NAMESPACE, upload.text(ConfigParams.TENANT, other)));
+    }
+
+    private static Policy policy(String text) {
+        return Arrays.stream(Policy.values())
+                .filter(policy -> policy.name().equalsIgnoreCase(text))
+                .findFirst()
+                .orElseThrow(() ->
+                        ConfigArchive.invalid(POLICY.name(), LogSanitizer.sanitize(text), "ABORT, SKIP or OVERWRITE"));
+    }
+
+    Report run() {
+        Upload upload = new Upload(call);
+        Policy policy = policy(upload.text(POLICY, Policy.ABORT.name()));
+        return store(policy, read(call.params().get(SKIP_INVALID)));
+    }
+
+    ImportPreview preview() {
+        ConfigOperator configuration = calls.configuration();
+        ConfigArchive archive = read(true);
+        call.await(configuration.catchUp());
+        return ImportPreview.of(archive, configuration, call.origin());
+    }
+
+    private ConfigArchive read(boolean lenient) {
+        Upload upload = new Upload(call);
+        return ConfigArchive.read(upload.file(), namespace(call), calls.configuration()::check, lenient);
+    }
+
+    /** Stores copies of entries as if they came from an archive. They must have been checked. */
+    Report copy(Map<ConfigKey, ConfigOperator.Draft> entries) {
+        return store(policy(new Upload(call).text(POLICY, Policy.ABORT.name())), ConfigArchive.of(entries));
+    }
+
+    private Report store(Policy policy, ConfigArchive archive) {
+        ConfigOperator configuration = calls.configuration();
+        Map<ConfigKey, ConfigOperator.Draft> wanted = new LinkedHashMap<>(archive.entries());
+        call.await(configuration.catchUp());
+        List<ConfigKey> present = wanted.keySet().stream()
+                .filter(key -> configuration.get(key) != null)
+                .toList();
+        configuration.checkRoom(wanted.size() - present.size());
+        if (policy != Policy.OVERWRITE) {
+            existing.addAll(present);
+            present.forEach(wanted::remove);
+        }
+        if (policy == Policy.ABORT && !present.isEmpty()) {
+            return report(archive, present, wanted.keySet());
+        }
+        try {
+            write(wanted, policy == Policy.OVERWRITE ? "" : IF_ABSENT);
+        } catch (RegistryException e) {
+            throw new RegistryException(
+                    e.code(),
+                    "import stopped with at least " + written.size() + " of " + wanted.size()
+                            + " entries written; repeat it with policy SKIP or OVERWRITE: " + e.getMessage());
+        }
+        return policy == Policy.ABORT ? report(archive, existing, List.of()) : report(archive, List.of(), existing);
+    }
+
+    private void write(Map<ConfigKey, ConfigOperator.Draft> entries, String replaces) {
+        List<CompletionStage<Boolean>> pending = new ArrayList<>();
+        int chars = 0;
+        for (Map.Entry<ConfigKey, ConfigOperator.Draft> each : entries.entrySet()) {
+            ConfigKey key = each.getKey();
+            pending.add(calls.audited(
+                            call, key, calls.configuration().publish(call.origin(), key, each.getValue(), replaces))
+                    .handle((done, failure) -> settle(key, failure)));
+            chars += Objects.requireNonNull(each.getValue().text()).length();
+            if (pending.size() == PENDING_MAX || chars > PENDING_CHARS_MAX) {
+                pending.forEach(call::await);
+                pending.clear();
+                chars = 0;
+            }
+        }
+        pending.forEach(call::await);
+    }
+
+    /** Runs on the thread that completes the write. */
+    private boolean settle(ConfigKey key, @Nullable Throwable failure) {
+        if (failure == null) {
+            return written.add(key);
+        }
+        Throwable cause = Failures.cause(failure);
+        if (cause instanceof RegistryException refusal && refusal.code() == ErrorCode.ILLEGAL_STATE) {
+            return existing.add(key);
+        }
+        throw new CompletionException(cause);
+    }
+
+    private Report report(ConfigArchive archive, Collection<ConfigKey> failed, Collection<ConfigKey> skipped) {
+        List<Unrecognized> files = Stream.concat(archive.unrecognized().stream(), archive.invalid().keySet().stream())
+                .map(name -> new Unrecognized(LogSanitizer.sanitize(name)))
+                .toList();
+        return new Report(
+                written.size(),
+                skipped.size(),
+                names(failed),
+                names(skipped),
+                files.isEmpty() ? null : files.size(),
+                files.isEmpty() ? null : files);
+    }
+
+    private static @Nullable List<Name> names(Collection<ConfigKey> keys) {
+        return keys.isEmpty()
+                ? null
+                : keys.stream().map(key -> new Name(key.dataId(), key.group())).toList();
+    }
+}

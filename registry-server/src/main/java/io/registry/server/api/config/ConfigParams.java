@@ -1,0 +1,112 @@
+package io.registry.server.api.config;
+
+import io.registry.api.model.ServiceKey;
+import io.registry.proto.json.TruthWords;
+import io.registry.server.auth.Resource;
+import io.registry.server.core.config.ConfigNames;
+import io.registry.server.core.persistent.ConfigEntry;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.http.NacosDialect;
+import io.registry.server.http.Param;
+import io.registry.server.http.ParamGroup;
+import io.registry.server.http.Params;
+import io.registry.server.http.Subject;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The parameters that name entries, and the resources that they stand for. Each API version accepts the others' names. */
+final class ConfigParams {
+    static final Param<String> DATA_ID = Param.text("dataId", "The name of the entry.");
+    static final Param<String> TENANT = Param.text("tenant", "The namespace; public by default.");
+    static final Param<String> NAMESPACE_ID =
+            Param.text("namespaceId", "Another name for tenant. In v1 it counts only without that.");
+    static final ParamGroup<String> NAMESPACE = ParamGroup.of(ConfigParams::namespace, TENANT, NAMESPACE_ID);
+
+    private static final Param<String> GROUP_V1 =
+            Param.text("group", "The group of the entry. This or groupName is required.");
+    private static final Param<String> GROUP_NAME = Param.text("groupName", "Another name for group.");
+    private static final ParamGroup<String> GROUP = ParamGroup.of(
+            params -> Objects.requireNonNullElse(params.either(GROUP_V1, GROUP_NAME), ""), GROUP_V1, GROUP_NAME);
+
+    /** {@link ConfigNames} reports a missing name, after any invalid one. */
+    static final ParamGroup<ConfigKey> KEY = ParamGroup.of(
+            params -> ConfigNames.key(params.get(NAMESPACE), params.get(GROUP), dataId(params)),
+            DATA_ID.required(),
+            GROUP,
+            NAMESPACE);
+
+    /** The named entry; a missing group or data id counts as all. */
+    static final Subject ENTRY = call -> {
+        Params params = call.params();
+        return Resource.of(new ConfigKey(params.get(NAMESPACE), orAll(params.get(GROUP)), orAll(dataId(params))));
+    };
+
+    /** All entries of the namespace that a call names. */
+    static final Subject ALL_ENTRIES =
+            call -> Resource.of(new ConfigKey(call.params().get(NAMESPACE), Resource.ALL, Resource.ALL));
+
+    static final int IDS_MAX = 10_000;
+
+    private static final Param<String> ID_LIST =
+            Param.text("ids", "The ids of up to 10,000 entries as lists show them, separated by commas.");
+
+    /** The parameter may also be repeated. Empty if it is absent. */
+    static final ParamGroup<Set<Long>> IDS = ParamGroup.of(
+            params -> {
+                String[] ids = String.join(",", params.all(ID_LIST.name())).split(",", IDS_MAX + 1);
+                if (ids.length > IDS_MAX) {
+                    throw ID_LIST.refusal("too many", "at most " + IDS_MAX);
+                }
+                return Arrays.stream(ids)
+                        .filter(id -> !id.isBlank())
+                        .map(id -> id(ID_LIST.name(), id))
+                        .collect(Collectors.toSet());
+            },
+            ID_LIST);
+
+    private ConfigParams() {}
+
+    /** Reads the id of an entry, also with the highest bit that lists of version 0.1 showed. */
+    static long id(String name, String text) {
+        try {
+            return ConfigEntry.idOf(Long.parseUnsignedLong(text.strip()));
+        } catch (NumberFormatException e) {
+            throw Params.refusal(name, text.strip(), "a whole number from 0");
+        }
+    }
+
+    private static String namespace(Params params) {
+        // Nacos's console adds the namespaceId of its service pages to the calls of v1, whatever their tenant.
+        String named = tenantWins(params) ? params.get(TENANT) : params.either(TENANT, NAMESPACE_ID);
+        if (named != null
+                && params.has(NAMESPACE_ID)
+                && params.get(NAMESPACE_ID) == null
+                && params.dialect() != NacosDialect.V1
+                && !named.equals(ServiceKey.DEFAULT_NAMESPACE)) {
+            throw NAMESPACE_ID.refusal("blank, which is public", "the same as tenant, or only one of them");
+        }
+        return Objects.requireNonNullElse(named, ServiceKey.DEFAULT_NAMESPACE);
+    }
+
+    /** A blank tenant names the default namespace, so it wins too. */
+    static boolean tenantWins(Params params) {
+        return params.dialect() == NacosDialect.V1 && params.has(TENANT);
+    }
+
+    /** Returns a parameter that selects an operation of v1. A value that is no boolean selects nothing. */
+    static Param.Given<Boolean> flag(String name, String description) {
+        return Param.text(name, description)
+                .map(text -> Boolean.TRUE.equals(TruthWords.read(text)))
+                .orElse(false);
+    }
+
+    private static String dataId(Params params) {
+        return Objects.requireNonNullElse(params.get(DATA_ID), "");
+    }
+
+    private static String orAll(String name) {
+        return name.isEmpty() ? Resource.ALL : name;
+    }
+}

@@ -1,0 +1,378 @@
+package io.registry.server.api.config;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.distro.port.Cancellable;
+import io.registry.distro.port.DistroTimer;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Resource;
+import io.registry.server.auth.Rule;
+import io.registry.server.core.config.ConfigNames;
+import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.core.event.Origin;
+import io.registry.server.core.event.RegistryEvent;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.push.ConfigListenerView;
+import io.registry.server.core.push.ConfigListeners;
+import io.registry.server.http.AccessGuard;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.LongPollHandler;
+import io.registry.server.http.Operation;
+import io.registry.server.http.Param;
+import io.registry.server.http.Response;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Long polls for configuration changes. A poll ends when one of its entries changes or its timeout expires. Clients
+ * poll again immediately, so errors are sent after a delay while there is memory to hold them.
+ *
+ * <p><b>Threading</b>: thread-safe. Change events arrive on the loop.
+ */
+final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consumer<RegistryEvent> {
+
+    private static final Param<String> LISTENED = Param.text(
+                    "Listening-Configs",
+                    "Up to 10,000 entries, each ended by U+0001: data id, group, MD5 and optionally namespace, separated by U+0002.")
+            .untrimmed();
+    private static final Param<String> TIMEOUT = Param.text(
+                    "Long-Pulling-Timeout",
+                    "The client's timeout in milliseconds. The poll ends 500 ms earlier, but waits between 10 s and 60 s.")
+            .inHeader();
+    private static final Param<String> NO_WAIT = Param.text(
+                    "Long-Pulling-Timeout-No-Hangup", "With any value, the poll does not wait.")
+            .inHeader();
+    private static final Param<String> APPLICATION = Param.text(
+                    "Client-AppName", "The application, for the list of listeners.")
+            .inHeader();
+
+    private static final char FIELD = '\u0002';
+    private static final char LINE = '\u0001';
+    private static final int ENTRIES_MAX = 10_000;
+    private static final Duration REFUSED_AFTER = Duration.ofSeconds(2);
+
+    /** Subtracted from the client's timeout to allow for network latency. */
+    private static final long LATENCY_MILLIS = 500;
+
+    private static final long HELD_MILLIS_MIN = 10_000;
+    private static final long HELD_MILLIS_MAX = 60_000;
+
+    /** The memory for one entry of a poll, excluding its names. */
+    private static final long ENTRY_BYTES = 600;
+
+    /** The buffers that Tomcat keeps for an open request, as measured. */
+    private static final long REQUEST_BYTES = 112 * 1024;
+
+    /** One in so many open requests is reserved for delayed errors. */
+    private static final int REFUSALS_PART = 8;
+
+    /** Limits the polls completed in one loop turn, so that registrations can run in between. */
+    private static final int POLLS_PER_TURN = 64;
+
+    /** The client's version of an entry. {@code tenant} is echoed as the client spelled it. */
+    private record WatchedEntry(ConfigKey key, String tenant, String md5) {
+
+        long bytes() {
+            return ENTRY_BYTES + 2L * (key.dataId().length() + key.group().length() + tenant.length() + md5.length());
+        }
+
+        String line() {
+            return key.dataId() + FIELD + key.group() + (tenant.isEmpty() ? "" : FIELD + tenant) + LINE;
+        }
+    }
+
+    private static final class Poll {
+        final CompletableFuture<Response> response = new CompletableFuture<>();
+        final Map<ConfigKey, WatchedEntry> entries = new ConcurrentHashMap<>();
+        volatile Cancellable end = () -> {};
+        long bytes;
+        int permits;
+        final String address;
+        final String application;
+
+        Poll(HttpCall call) {
+            address = call.remoteAddress();
+            application = LogSanitizer.sanitize(Objects.requireNonNullElse(call.header(APPLICATION), ""));
+        }
+
+        ConfigListenerView view(ConfigKey key) {
+            return new ConfigListenerView(
+                    address,
+                    application,
+                    Origin.Protocol.HTTP,
+                    Objects.requireNonNull(entries.get(key)).md5());
+        }
+    }
+
+    private final ConfigOperator configuration;
+    private final AccessPolicy policy;
+    private final DistroTimer timer;
+    private final Map<ConfigKey, Set<Poll>> byKey = new ConcurrentHashMap<>();
+    private final Set<Poll> all = ConcurrentHashMap.newKeySet();
+    private final AtomicLong held = new AtomicLong();
+    private final long heldMax;
+    private final int pollsMax;
+    private final Semaphore pollPermits;
+    private final Semaphore refusalPermits;
+    private volatile boolean stopping;
+
+    /**
+     * Creates the handler.
+     *
+     * @param heldMax the memory limit for the entries of all waiting polls, in bytes
+     * @param requestBytesMax the memory limit for their open requests
+     */
+    ConfigPolls(
+            ConfigOperator configuration, AccessPolicy policy, DistroTimer timer, long heldMax, long requestBytesMax) {
+        int requests = (int) (requestBytesMax / REQUEST_BYTES);
+        this.pollsMax = requests - requests / REFUSALS_PART;
+        this.pollPermits = new Semaphore(pollsMax);
+        this.refusalPermits = new Semaphore(requests - pollsMax);
+        this.policy = policy;
+        this.heldMax = heldMax;
+        this.configuration = configuration;
+        this.timer = timer;
+    }
+
+    Operation operation() {
+        return Operation.longPoll(
+                        "Waits until one of some entries changes, and returns their names as URL-encoded text, not JSON.",
+                        this)
+                .params(LISTENED.required(), TIMEOUT, NO_WAIT, APPLICATION)
+                .returnsFile("application/json");
+    }
+
+    private static List<WatchedEntry> watched(HttpCall call) {
+        String text = call.params().get(LISTENED);
+        if (text == null || text.isEmpty()) {
+            throw new RegistryException(
+                    ErrorCode.INVALID_PARAMETER,
+                    "invalid probeModify: " + LISTENED.name() + ": missing (expected: entries)");
+        }
+        List<WatchedEntry> watched = new ArrayList<>();
+        for (String line : decoded(text).split(String.valueOf(LINE), -1)) {
+            if (line.isEmpty()) {
+                continue;
+            }
+            String[] fields = line.split(String.valueOf(FIELD), -1);
+            if (fields.length < 3 || fields.length > 4 || watched.size() >= ENTRIES_MAX) {
+                throw new RegistryException(
+                        ErrorCode.INVALID_PARAMETER,
+                        "invalid probeModify: " + LISTENED.name() + ": " + fields.length + " fields in line "
+                                + (watched.size() + 1) + " (expected: 3 or 4, in at most " + ENTRIES_MAX + " lines)");
+            }
+            String tenant = fields.length == 4 ? fields[3] : "";
+            watched.add(new WatchedEntry(new ConfigKey(tenant, fields[1], fields[0]), tenant, fields[2]));
+        }
+        return watched;
+    }
+
+    /** Some clients encode it twice. */
+    private static String decoded(String text) {
+        try {
+            return text.indexOf(FIELD) < 0 ? URLDecoder.decode(text, StandardCharsets.UTF_8) : text;
+        } catch (IllegalArgumentException e) {
+            return text;
+        }
+    }
+
+    @Override
+    public CompletionStage<Response> begin(HttpCall call) {
+        Poll poll = new Poll(call);
+        List<WatchedEntry> watched = admitted(call);
+        watched.forEach(each -> poll.entries.put(each.key(), each));
+        // A stale client needs no room, so it learns of changes even at the limits.
+        boolean waits = call.header(NO_WAIT) == null
+                && !stopping
+                && watched.stream()
+                        .noneMatch(each -> configuration.compare(each.key(), each.md5()) == ConfigOperator.Copy.STALE);
+        if (waits) {
+            hold(poll, watched);
+            // Register before comparing the hashes, so that no change is missed.
+            all.add(poll);
+            poll.entries
+                    .keySet()
+                    .forEach(key -> byKey.compute(key, (same, polls) -> {
+                        Set<Poll> ofKey = polls == null ? ConcurrentHashMap.newKeySet() : polls;
+                        ofKey.add(poll);
+                        return ofKey;
+                    }));
+        }
+        StringBuilder changed = new StringBuilder();
+        Duration timeout = held(Objects.requireNonNullElse(call.header(TIMEOUT), ""));
+        for (WatchedEntry each : watched) {
+            ConfigOperator.Copy copy = configuration.compare(each.key(), each.md5());
+            if (copy == ConfigOperator.Copy.STALE) {
+                changed.append(each.line());
+            } else if (copy == ConfigOperator.Copy.UNDECIDED) {
+                // No change may follow when this member has caught up, so let the client ask again soon.
+                timeout = REFUSED_AFTER;
+            }
+        }
+        if (!waits || !changed.isEmpty() || stopping) {
+            end(poll, changed.toString());
+        } else {
+            poll.end = timer.after(timeout, () -> end(poll, ""));
+            if (poll.response.isDone()) {
+                // A change completed the poll while it was being registered.
+                poll.end.cancel();
+                forget(poll);
+            }
+        }
+        return poll.response;
+    }
+
+    /** Skips entries that are invalid or denied, and fails only if none remains. */
+    private List<WatchedEntry> admitted(HttpCall call) {
+        Function<Resource, AccessPolicy.Decision> access =
+                policy.decideEach(AccessGuard.attempt(Rule.DISCOVER, call), Rule.DISCOVER);
+        List<WatchedEntry> admitted = new ArrayList<>();
+        RegistryException invalid = null;
+        String denial = null;
+        for (WatchedEntry each : watched(call)) {
+            try {
+                ConfigKey key = ConfigNames.key(
+                        each.tenant(), each.key().group(), each.key().dataId());
+                AccessPolicy.Decision decision = access.apply(Resource.of(key));
+                if (decision.allowed()) {
+                    admitted.add(each);
+                } else {
+                    denial = decision.refusal();
+                }
+            } catch (RegistryException e) {
+                invalid = e;
+            }
+        }
+        if (admitted.isEmpty() && denial != null) {
+            throw new RegistryException(ErrorCode.FORBIDDEN, denial);
+        }
+        if (admitted.isEmpty() && invalid != null) {
+            throw invalid;
+        }
+        return admitted;
+    }
+
+    private void hold(Poll poll, List<WatchedEntry> watched) {
+        if (!pollPermits.tryAcquire()) {
+            throw new RegistryException(
+                    ErrorCode.OVER_LIMIT,
+                    "polls for configuration: " + pollsMax
+                            + " are open (expected: fewer, or a larger heap and registry.limits.http-connections)");
+        }
+        poll.permits = 1;
+        poll.bytes = watched.stream().mapToLong(WatchedEntry::bytes).sum();
+        long now = held.addAndGet(poll.bytes);
+        if (now > heldMax) {
+            held.addAndGet(-poll.bytes);
+            pollPermits.release(poll.permits);
+            throw new RegistryException(
+                    ErrorCode.OVER_LIMIT,
+                    "polls for configuration: " + now + " bytes (expected: at most " + heldMax + "; try again later)");
+        }
+    }
+
+    private static Duration held(String asked) {
+        long millis = HELD_MILLIS_MIN;
+        try {
+            millis = Long.parseLong(asked) - LATENCY_MILLIS;
+        } catch (NumberFormatException e) {
+            // A missing or malformed timeout means the minimum.
+        }
+        return Duration.ofMillis(Math.max(HELD_MILLIS_MIN, Math.min(HELD_MILLIS_MAX, millis)));
+    }
+
+    @Override
+    public CompletionStage<Response> refused(Response refusal) {
+        CompletableFuture<Response> later = new CompletableFuture<>();
+        if (stopping || !refusalPermits.tryAcquire()) {
+            later.complete(refusal);
+        } else {
+            var unused = timer.after(REFUSED_AFTER, () -> {
+                refusalPermits.release();
+                later.complete(refusal);
+            });
+        }
+        return later;
+    }
+
+    @Override
+    public void accept(RegistryEvent event) {
+        if (event instanceof RegistryEvent.ConfigChanged changed) {
+            ConfigKey key = changed.change().key();
+            notifyPolls(key, byKey.getOrDefault(key, Set.of()).toArray(new Poll[0]), 0);
+        }
+    }
+
+    @Override
+    public ConfigListeners.Listing list(ConfigKey key, int max) {
+        List<Poll> polls = List.copyOf(byKey.getOrDefault(key, Set.of()));
+        return new ConfigListeners.Listing(
+                polls.size(),
+                polls.stream().limit(max).map(poll -> poll.view(key)).toList());
+    }
+
+    /** Returns what the open polls from an address listen to. */
+    Stream<Map.Entry<ConfigKey, ConfigListenerView>> at(String address) {
+        return all.stream()
+                .filter(poll -> poll.address.equals(address))
+                .flatMap(poll -> poll.entries.keySet().stream().map(key -> Map.entry(key, poll.view(key))));
+    }
+
+    private void notifyPolls(ConfigKey key, Poll[] polls, int from) {
+        int to = Math.min(polls.length, from + POLLS_PER_TURN);
+        if (to < polls.length) {
+            var unused = timer.after(Duration.ZERO, () -> notifyPolls(key, polls, to));
+        }
+        for (int i = from; i < to; i++) {
+            WatchedEntry watched = polls[i].entries.get(key);
+            end(polls[i], watched == null ? "" : watched.line());
+        }
+    }
+
+    private void end(Poll poll, String changed) {
+        if (poll.response.complete(answer(changed))) {
+            poll.end.cancel();
+            held.addAndGet(-poll.bytes);
+            pollPermits.release(poll.permits);
+            forget(poll);
+        }
+    }
+
+    private void forget(Poll poll) {
+        all.remove(poll);
+        poll.entries.keySet().forEach(key -> byKey.computeIfPresent(key, (same, polls) -> left(polls, poll)));
+    }
+
+    private static @Nullable Set<Poll> left(Set<Poll> polls, Poll gone) {
+        polls.remove(gone);
+        return polls.isEmpty() ? null : polls;
+    }
+
+    private static Response answer(String changed) {
+        String text = changed.isEmpty() ? "" : URLEncoder.encode(changed, StandardCharsets.UTF_8) + "\n";
+        return Response.jsonUtf8(text.getBytes(StandardCharsets.US_ASCII)).uncached();
+    }
+
+    /** Completes all polls, so that shutdown does not wait for them. */
+    public void release() {
+        stopping = true;
+        Set.copyOf(all).forEach(poll -> end(poll, ""));
+    }
+}

@@ -1,0 +1,161 @@
+package io.registry.server.api.config;
+
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.core.config.ConfigNames;
+import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.persistent.ConfigEntry;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.query.Page;
+import io.registry.server.core.query.Paging;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.PageBody;
+import io.registry.server.http.PageParams;
+import io.registry.server.http.Param;
+import io.registry.server.http.ParamGroup;
+import io.registry.server.http.RecordJson;
+import io.registry.server.http.Response;
+import io.registry.server.http.SortOrder;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Finds entries, for a list, an export or batches. */
+final class ConfigSearch {
+    private static final Map<String, Comparator<Map.Entry<ConfigKey, ConfigEntry>>> COLUMNS = Map.of(
+            "dataId",
+            Comparator.comparing(each -> each.getKey().dataId()),
+            "group",
+            Comparator.comparing(each -> each.getKey().group()),
+            "time",
+            Comparator.comparingLong(each -> each.getValue().changedMillis()));
+
+    /** The archive of a batch fits the default limit of an upload. */
+    private static final int BATCH_BYTES_MAX = 6 << 20;
+
+    /** Their ids take about 4 MB. */
+    private static final int BATCHED_MAX = 200_000;
+
+    static final Param.Given<Boolean> OLD_FORMAT =
+            ConfigParams.flag("export", "If true, the archive has the older format of Nacos.");
+
+    private static final Param.Given<String> SORT = SortOrder.param(COLUMNS);
+    /** About the length of a row without its text. */
+    private static final long ROW_CHARS = 400;
+
+    private static final ParamGroup<Paging> PAGING = PageParams.positive(100);
+
+    static final ParamGroup<ListQuery> LIST = ParamGroup.of(
+            params -> new ListQuery(params.get(PAGING), params.get(EntryFilter.PARAMS), params.get(SORT)),
+            EntryFilter.PARAMS,
+            SORT,
+            PAGING);
+    static final ParamGroup<ExportQuery> EXPORT = ParamGroup.of(
+            params -> new ExportQuery(
+                    params.get(EntryFilter.PARAMS), params.get(OLD_FORMAT) ? ArchiveMetadata.V1 : ArchiveMetadata.V2),
+            EntryFilter.PARAMS,
+            OLD_FORMAT);
+
+    record ListQuery(Paging paging, EntryFilter filter, String sort) {}
+
+    record ExportQuery(EntryFilter filter, ArchiveMetadata format) {}
+
+    /**
+     * Consecutive entries. The ranges of the batches leave no gap, so their exports miss no entry that is added
+     * meanwhile.
+     *
+     * @param fromEntry as the filter of that name; null for no bound, like {@code beforeEntry}
+     */
+    record Batch(@Nullable String fromEntry, @Nullable String beforeEntry, List<String> ids) {}
+
+    private final ConfigOperator configuration;
+    private final AccessPolicy policy;
+    private final LongTexts longTexts;
+
+    ConfigSearch(ConfigOperator configuration, AccessPolicy policy, LongTexts longTexts) {
+        this.longTexts = longTexts;
+        this.configuration = configuration;
+        this.policy = policy;
+    }
+
+    /** Returns a page of {@link EntryRow}s, from the namespaces that the caller may read as a whole. */
+    Response list(HttpCall call, boolean withText) {
+        ListQuery query = call.params().get(LIST);
+        Map<String, Boolean> readable = new HashMap<>();
+        List<Map.Entry<ConfigKey, ConfigEntry>> found = configuration.all().entrySet().stream()
+                .filter(each -> readable.computeIfAbsent(
+                        each.getKey().namespace(), name -> policy.mayListEntries(call.caller(), name)))
+                .filter(query.filter().test())
+                .toList();
+        Page<Map.Entry<ConfigKey, ConfigEntry>> page = query.paging().of(SortOrder.apply(query.sort(), found, COLUMNS));
+        long chars = page.pageItems().stream()
+                .mapToLong(
+                        each -> ROW_CHARS + (withText ? each.getValue().text().length() : 0))
+                .sum();
+        return longTexts.encode(chars, () -> Response.jsonUtf8(write(page, withText)));
+    }
+
+    private static byte[] write(Page<Map.Entry<ConfigKey, ConfigEntry>> page, boolean withText) {
+        return PageBody.write(
+                        page,
+                        (each, body) ->
+                                body.rawValue(RecordJson.bytes(EntryRow.of(each.getKey(), each.getValue(), withText))))
+                .toBytes();
+    }
+
+    private List<Map.Entry<ConfigKey, ConfigEntry>> findAll(EntryFilter filter) {
+        // An archive has no place for the namespace, so a pattern is rejected.
+        ConfigNames.namespace(filter.namespace());
+        configuration.checkComplete("more to export");
+        return configuration.all().entrySet().stream().filter(filter.test()).toList();
+    }
+
+    List<Batch> batches(EntryFilter filter) {
+        List<Map.Entry<ConfigKey, ConfigEntry>> found = findAll(filter);
+        if (found.size() > BATCHED_MAX) {
+            throw ConfigArchive.invalid(
+                    "entries that match", Integer.toString(found.size()), "at most " + BATCHED_MAX + "; add a filter");
+        }
+        List<Batch> batches = new ArrayList<>();
+        List<String> ids = new ArrayList<>();
+        String from = filter.from();
+        int bytes = 0;
+        for (Map.Entry<ConfigKey, ConfigEntry> each : found) {
+            int more = ConfigArchive.bytes(each);
+            if (ids.size() == ConfigArchive.ENTRIES_MAX || (!ids.isEmpty() && bytes + more > BATCH_BYTES_MAX)) {
+                String next = each.getKey().group() + "/" + each.getKey().dataId();
+                batches.add(new Batch(from, next, ids));
+                from = next;
+                ids = new ArrayList<>();
+                bytes = 0;
+            }
+            ids.add(Long.toString(each.getValue().id()));
+            bytes += more;
+        }
+        if (!ids.isEmpty()) {
+            batches.add(new Batch(from, filter.before(), ids));
+        }
+        return batches;
+    }
+
+    Response export(ExportQuery query) {
+        Set<Long> ids = query.filter().ids();
+        List<Map.Entry<ConfigKey, ConfigEntry>> found = findAll(query.filter());
+        if (found.size() < ids.size()) {
+            throw ConfigArchive.invalid(
+                    "ids", found.size() + " of " + ids.size() + " found", "ids from a current list");
+        }
+        byte[] zip = ConfigArchive.write(found, query.format());
+        return new Response(
+                200,
+                "application/zip",
+                true,
+                Map.of("Content-Disposition", "attachment;filename=nacos_config_export.zip"),
+                zip,
+                new byte[0],
+                new byte[0]);
+    }
+}

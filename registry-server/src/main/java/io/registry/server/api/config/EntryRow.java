@@ -1,0 +1,50 @@
+package io.registry.server.api.config;
+
+import io.registry.api.model.ServiceKey;
+import io.registry.server.core.persistent.ConfigEntry;
+import io.registry.server.core.persistent.ConfigKey;
+import org.jspecify.annotations.Nullable;
+
+/** An entry in a response, with the field names of all API versions. An empty description or list of tags is left out. */
+record EntryRow(
+        String id,
+        String dataId,
+        String group,
+        String groupName,
+        @Nullable String content,
+        String md5,
+        String encryptedDataKey,
+        String tenant,
+        String namespaceId,
+        String appName,
+        String type,
+        String contentType,
+        long createTime,
+        long modifyTime,
+        long lastModified,
+        boolean beta,
+        @Nullable String desc,
+        @Nullable String configTags) {
+
+    static EntryRow of(ConfigKey key, ConfigEntry entry, boolean withText) {
+        return new EntryRow(
+                Long.toString(entry.id()),
+                key.dataId(),
+                key.group(),
+                key.group(),
+                withText ? entry.text() : null,
+                entry.md5(),
+                entry.encryptedDataKey(),
+                key.namespace().equals(ServiceKey.DEFAULT_NAMESPACE) ? "" : key.namespace(),
+                key.namespace(),
+                entry.application(),
+                entry.type(),
+                entry.type(),
+                entry.createdMillis(),
+                entry.changedMillis(),
+                entry.changedMillis(),
+                false,
+                entry.description().isEmpty() ? null : entry.description(),
+                entry.tags().isEmpty() ? null : String.join(",", entry.tags()));
+    }
+}

@@ -1,0 +1,80 @@
+package io.registry.server.api.config;
+
+import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.core.event.Origin;
+import io.registry.server.core.persistent.ConfigEntry;
+import io.registry.server.core.persistent.ConfigKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an import or a clone would find: its entries by how they relate to those that are stored, and the files that it cannot use.
+ * The limits of an archive bound it.
+ *
+ * @param invalid entries that cannot be stored
+ * @param unrecognized files that are no entries, and described entries that have no file
+ */
+record ImportPreview(
+        List<Name> added, List<Changed> changed, List<Name> equal, List<Invalid> invalid, List<String> unrecognized) {
+
+    /** For all changed entries together. Escaped, it stays below the limit of a page. */
+    private static final int SHOWN_CHARS_MAX = 2 << 20;
+
+    record Name(String groupName, String dataId) {}
+
+    /**
+     * An entry that the archive would change.
+     *
+     * @param imported the entry after the import; without its text if that is the same, or if there is no more room
+     */
+    record Changed(String groupName, String dataId, List<String> differences, Imported imported) {}
+
+    record Imported(@Nullable String content, String type, String desc, String configTags, String appName) {}
+
+    record Invalid(String file, String reason) {}
+
+    static ImportPreview of(ConfigArchive archive, ConfigOperator configuration, Origin origin) {
+        List<Name> added = new ArrayList<>();
+        List<Changed> changed = new ArrayList<>();
+        List<Name> equal = new ArrayList<>();
+        int room = SHOWN_CHARS_MAX;
+        for (Map.Entry<ConfigKey, ConfigOperator.Draft> each : archive.entries().entrySet()) {
+            ConfigKey key = each.getKey();
+            ConfigEntry before = configuration.get(key);
+            if (before == null) {
+                added.add(new Name(key.group(), key.dataId()));
+                continue;
+            }
+            ConfigEntry after = configuration.preview(origin, each.getValue(), before);
+            List<String> differences = EntryDifferences.between(before, after);
+            if (differences.isEmpty()) {
+                equal.add(new Name(key.group(), key.dataId()));
+                continue;
+            }
+            boolean shown = !after.text().equals(before.text()) && after.text().length() <= room;
+            room -= shown ? after.text().length() : 0;
+            changed.add(new Changed(key.group(), key.dataId(), differences, imported(after, shown)));
+        }
+        configuration.checkRoom(added.size());
+        return new ImportPreview(
+                added,
+                changed,
+                equal,
+                archive.invalid().entrySet().stream()
+                        .map(each -> new Invalid(LogSanitizer.sanitize(each.getKey()), each.getValue()))
+                        .toList(),
+                archive.unrecognized().stream().map(LogSanitizer::sanitize).toList());
+    }
+
+    private static Imported imported(ConfigEntry entry, boolean withText) {
+        return new Imported(
+                withText ? entry.text() : null,
+                entry.type(),
+                entry.description(),
+                String.join(",", entry.tags()),
+                entry.application());
+    }
+}

@@ -1,0 +1,222 @@
+package io.registry.server.api.config;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.api.model.ServiceKey;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Resource;
+import io.registry.server.core.config.ConfigNames;
+import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.member.MemberResult;
+import io.registry.server.core.member.Members;
+import io.registry.server.core.member.PeerCall;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.push.ConfigListenerView;
+import io.registry.server.core.push.ConfigListeners;
+import io.registry.server.http.Access;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Input;
+import io.registry.server.http.Operation;
+import io.registry.server.http.Param;
+import io.registry.server.http.RecordJson;
+import io.registry.server.http.Response;
+import io.registry.server.http.Routes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Nacos's listener queries: who listens to an entry, and what an address listens to, on all members. */
+final class ListenerQueries {
+    /** For each member. */
+    private static final int LISTENERS_MAX = 100_000;
+
+    private static final Param.Given<String> IP =
+            Param.text("ip", "The address of the listeners.").argument();
+    private static final Param.Given<Boolean> ALL =
+            Param.bool("all", "If true, entries of all namespaces are shown.").orElse(false);
+    private static final Param.Given<Boolean> AGGREGATION = Param.bool(
+                    "aggregation", "If false, only this member's listeners are shown.")
+            .orElse(true);
+
+    /** A listener, with the MD5 of the text that it last reported. */
+    record Listener(ConfigKey key, String address, String md5) {}
+
+    record Found(List<Listener> listeners) {}
+
+    record Address(String ip) {}
+
+    /** The misspelled name is that of Nacos. */
+    record V1Status(
+            int collectStatus,
+            Map<String, String> lisentersGroupkeyStatus,
+
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
+            List<String> unreachable) {}
+
+    record Status(String queryType, Map<String, String> listenersStatus) {}
+
+    /** The MD5s by address or by entry, and the members that did not answer. */
+    private record Answer(String type, Map<String, String> md5s, List<String> unreachable) {
+        Response v1() {
+            return RecordJson.bare(new V1Status(200, md5s, unreachable));
+        }
+
+        Response v3() {
+            return RecordJson.success(new Status(type, md5s), unreachable);
+        }
+    }
+
+    private static final PeerCall<ConfigKey, Found> OF_ENTRY =
+            PeerCall.json("config.listeners", ConfigKey.class, Found.class);
+    private static final PeerCall<Address, Found> OF_ADDRESS =
+            PeerCall.json("config.listened", Address.class, Found.class);
+
+    private final ConfigOperator configuration;
+    private final ConfigListeners connected;
+    private final ConfigPolls polls;
+    private final Members members;
+    private final AccessPolicy policy;
+
+    ListenerQueries(
+            ConfigOperator configuration,
+            ConfigListeners connected,
+            ConfigPolls polls,
+            Members members,
+            AccessPolicy policy) {
+        this.configuration = configuration;
+        this.connected = connected;
+        this.polls = polls;
+        this.members = members;
+        this.policy = policy;
+        members.handle(OF_ENTRY, this::local);
+        members.handle(OF_ADDRESS, this::local);
+    }
+
+    void addTo(Routes routes) {
+        String entrySummary = "Returns the addresses that listen to an entry, each with the MD5 of its copy.";
+        Access ofEntry = Access.inspect(ConfigParams.ENTRY);
+        routes.under("/v1/cs/configs", ofEntry)
+                .get(
+                        "/listener",
+                        Operation.of(
+                                        entrySummary,
+                                        routes.limitedAcrossMembers(
+                                                call -> ofEntry(call).v1()))
+                                .params(ConfigParams.KEY, AGGREGATION)
+                                .returnsBare(V1Status.class));
+        routes.under(ConfigRoutes.V3, ofEntry)
+                .get(
+                        "/listener",
+                        Operation.of(
+                                        entrySummary,
+                                        routes.limitedAcrossMembers(
+                                                call -> ofEntry(call).v3()))
+                                .params(ConfigParams.KEY, AGGREGATION)
+                                .returns(Status.class));
+
+        String addressSummary =
+                "Returns the entries that an address listens to and that you may read, each with the MD5 of its copy.";
+        Input[] address = {IP, ConfigParams.NAMESPACE, ALL, AGGREGATION};
+        routes.under("/v1/cs/listener", Access.ANY_USER)
+                .get(
+                        "",
+                        Operation.of(
+                                        addressSummary,
+                                        routes.limitedAcrossMembers(
+                                                call -> ofAddress(call, ServiceKey.DEFAULT_NAMESPACE)
+                                                        .v1()))
+                                .params(address)
+                                .returnsBare(V1Status.class));
+        routes.under(List.of("/v3/admin/cs/listener", "/v3/console/cs/config/listener/ip"), Access.ANY_USER)
+                .get(
+                        "",
+                        Operation.of(
+                                        addressSummary,
+                                        routes.limitedAcrossMembers(
+                                                call -> ofAddress(call, "").v3()))
+                                .params(address)
+                                .returns(Status.class));
+    }
+
+    private Answer ofEntry(HttpCall call) {
+        ConfigKey key = call.params().get(ConfigParams.KEY);
+        List<Listener> listeners = new ArrayList<>(local(key).listeners());
+        List<String> unreachable = addOthers(call, OF_ENTRY, key, listeners);
+        return new Answer("config", md5s(listeners.stream(), Listener::address), unreachable);
+    }
+
+    /** {@code unspoken} is the namespace that the names of entries leave out. */
+    private Answer ofAddress(HttpCall call, String unspoken) {
+        Address address = new Address(call.params().get(IP));
+        String namespace = ConfigNames.namespace(call.params().get(ConfigParams.NAMESPACE));
+        boolean all = call.params().get(ALL);
+        List<Listener> listeners = new ArrayList<>(local(address).listeners());
+        List<String> unreachable = addOthers(call, OF_ADDRESS, address, listeners);
+        Stream<Listener> shown = listeners.stream()
+                .filter(each -> all || each.key().namespace().equals(namespace))
+                .filter(each -> policy.mayInspect(call.caller(), Resource.of(each.key())));
+        return new Answer("ip", md5s(shown, each -> name(each.key(), unspoken)), unreachable);
+    }
+
+    private static String name(ConfigKey key, String unspoken) {
+        return key.dataId() + "+" + key.group() + (key.namespace().equals(unspoken) ? "" : "+" + key.namespace());
+    }
+
+    /** Of several listeners under one name, one that is behind counts. */
+    private Map<String, String> md5s(Stream<Listener> listeners, Function<Listener, String> name) {
+        Map<String, String> md5s = new TreeMap<>();
+        listeners.forEach(each -> md5s.merge(
+                name.apply(each),
+                each.md5(),
+                (first, next) ->
+                        configuration.compare(each.key(), next) == ConfigOperator.Copy.CURRENT ? first : next));
+        return md5s;
+    }
+
+    /** Adds the listeners of the other members, and returns the members that did not answer. */
+    private <Q> List<String> addOthers(HttpCall call, PeerCall<Q, Found> question, Q query, List<Listener> listeners) {
+        List<String> unreachable = new ArrayList<>();
+        if (call.params().get(AGGREGATION)) {
+            for (MemberResult<Found> result : call.await(members.askOthers(question, query))) {
+                Found found = result.value();
+                if (found == null) {
+                    unreachable.add(result.member().http());
+                } else {
+                    listeners.addAll(found.listeners());
+                }
+            }
+        }
+        return unreachable;
+    }
+
+    private Found local(ConfigKey key) {
+        return found(HttpCall.await(connected.list(key, LISTENERS_MAX + 1, polls), "listeners").listeners().stream()
+                .map(view -> Map.entry(key, view)));
+    }
+
+    private Found local(Address address) {
+        return found(Stream.concat(
+                HttpCall.await(connected.at(address.ip(), LISTENERS_MAX + 1), "listeners").stream(),
+                polls.at(address.ip())));
+    }
+
+    private static Found found(Stream<Map.Entry<ConfigKey, ConfigListenerView>> views) {
+        List<Listener> listeners = views.limit(LISTENERS_MAX + 1)
+                .map(each -> new Listener(
+                        each.getKey(),
+                        each.getValue().address(),
+                        each.getValue().md5()))
+                .toList();
+        if (listeners.size() > LISTENERS_MAX) {
+            throw new RegistryException(
+                    ErrorCode.OVER_LIMIT,
+                    "listeners on one member: too many to list (expected: at most " + LISTENERS_MAX + ")");
+        }
+        return new Found(listeners.stream().distinct().toList());
+    }
+}

@@ -1,0 +1,55 @@
+package io.registry.server.api.config;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Limits how much text is encoded for responses at once. That takes several times a text's size, and the budget for
+ * responses counts only the result.
+ *
+ * <p><b>Threading</b>: thread-safe; blocks a Tomcat thread until its turn.
+ */
+final class LongTexts {
+
+    /** The number of threads bounds the memory for texts up to this length. */
+    private static final int SHORT_CHARS_MAX = 16 << 10;
+
+    private static final int WAIT_SECONDS = 10;
+
+    private final int charsMax;
+    private final Semaphore room;
+
+    LongTexts(long heapBytes) {
+        this.charsMax = (int) Math.min(Integer.MAX_VALUE, heapBytes / 128);
+        this.room = new Semaphore(charsMax, true);
+    }
+
+    /** Builds a response with so many characters of text. One beyond the limit is built alone. */
+    <T> T encode(long chars, Supplier<T> response) {
+        if (chars <= SHORT_CHARS_MAX) {
+            return response.get();
+        }
+        int weight = (int) Math.min(chars, charsMax);
+        awaitTurn(weight);
+        try {
+            return response.get();
+        } finally {
+            room.release(weight);
+        }
+    }
+
+    private void awaitTurn(int weight) {
+        try {
+            if (!room.tryAcquire(weight, WAIT_SECONDS, TimeUnit.SECONDS)) {
+                throw new RegistryException(
+                        ErrorCode.OVERLOADED, "too many long texts are being read, try again later");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new RegistryException(ErrorCode.NOT_READY, "server is stopping, please try again later!");
+        }
+    }
+}

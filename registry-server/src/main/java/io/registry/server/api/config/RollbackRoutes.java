@@ -1,0 +1,191 @@
+package io.registry.server.api.config;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.server.audit.WriteOutcomes;
+import io.registry.server.auth.Resource;
+import io.registry.server.core.config.HistoryOperator;
+import io.registry.server.core.event.Origin;
+import io.registry.server.core.event.RegistryEvent;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.ConfigVersion;
+import io.registry.server.core.persistent.Rewind;
+import io.registry.server.core.query.Page;
+import io.registry.server.http.Access;
+import io.registry.server.http.Handler;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Operation;
+import io.registry.server.http.Param;
+import io.registry.server.http.Params;
+import io.registry.server.http.RecordJson;
+import io.registry.server.http.Response;
+import io.registry.server.http.ResultBody;
+import io.registry.server.http.Routes;
+import io.registry.server.http.Subject;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The calls under {@code /v3/admin/cs/history} that Nacos lacks. They take back a change, a deletion, or all changes of a
+ * namespace since a point in time.
+ *
+ * <p><b>Threading</b>: a write blocks a Tomcat thread until the Raft log commits.
+ */
+final class RollbackRoutes {
+
+    private static final Param.Given<Long> VERSION = VersionRoutes.VERSION_ID.required();
+    private static final Param<String> CAS = Param.text(
+                    "casMd5",
+                    "Rolls back only if the present text has this MD5; if empty, only if the entry is absent. May also be a header.")
+            .orBlank();
+    private static final Param<String> CAS_HEADER = CAS.inHeader();
+
+    private static final Param<String> NAMESPACE_ID = Param.text("namespaceId", "The namespace.");
+
+    /** Has no default, so that a misspelled parameter does not take back the default namespace. */
+    private static final Param.Given<String> NAMESPACE = NAMESPACE_ID.required();
+
+    private static final Param.Given<Long> AT = Param.natural(
+                    "atMillis", "The time, in epoch milliseconds. Changes made at that very time stay.")
+            .required();
+    private static final Param<String> TOKEN = Param.text(
+                    "token", "The token of a preview. If the plan has changed since, the status is 409.")
+            .orBlank();
+    private static final Param.Given<Boolean> EVEN_IF_INCOMPLETE = Param.bool(
+                    "evenIfIncomplete",
+                    "Takes back what is known, although the history is incomplete. Otherwise the status is 409.")
+            .orElse(false);
+
+    /** Filters of other calls. Ignoring one would take back more than the caller means to. */
+    private static final Param<?>[] FILTERS = Stream.of("dataId", "group", "groupName")
+            .map(name -> Param.text(name, "Not offered: any value is rejected."))
+            .toArray(Param<?>[]::new);
+
+    private static final Subject REWOUND = call -> Resource.of(
+            new ConfigKey(Objects.requireNonNullElse(call.params().get(NAMESPACE_ID), ""), Resource.ALL, Resource.ALL));
+
+    private final HistoryOperator history;
+    private final Consumer<? super RegistryEvent> record;
+
+    /** Sends an audit event for each change to {@code record}. */
+    RollbackRoutes(HistoryOperator history, Consumer<? super RegistryEvent> record) {
+        this.history = history;
+        this.record = record;
+    }
+
+    void addTo(Routes routes) {
+        routes.under("/v3/admin/cs/history", Access.configure(ConfigParams.ENTRY))
+                .post(
+                        "/rollback",
+                        Operation.of(
+                                        "Stores a version of an entry again, also of a deleted one. A conflict has status 409.",
+                                        withConflicts(this::rollBack))
+                                .params(ConfigParams.KEY, VERSION, CAS, CAS_HEADER)
+                                .returns(Boolean.class))
+                .with(Access.discover(ConfigParams.ALL_ENTRIES))
+                .get(
+                        "/deleted",
+                        Operation.of(
+                                        "Lists the last version of each deleted entry of a namespace, the newest first.",
+                                        routes.limited(this::deleted))
+                                .params(ConfigParams.NAMESPACE, VersionRoutes.PAGING)
+                                .params(FILTERS)
+                                .returns(Page.class, VersionRow.class))
+                .with(Access.discover(REWOUND))
+                .get(
+                        "/rewind",
+                        Operation.of(
+                                        "Shows what taking a namespace back to a point in time would do.",
+                                        routes.limited(this::preview))
+                                .params(NAMESPACE, AT, VersionRoutes.PAGING)
+                                .params(FILTERS)
+                                .returns(RewindReport.class))
+                .with(Access.configure(REWOUND))
+                .post(
+                        "/rewind",
+                        Operation.of(
+                                        "Takes all entries of a namespace back to a point in time, atomically.",
+                                        routes.limited(withConflicts(this::rewind)))
+                                .params(NAMESPACE, AT, TOKEN, EVEN_IF_INCOMPLETE)
+                                .params(FILTERS)
+                                .returns(RewindReport.class));
+    }
+
+    private Response rollBack(HttpCall call) {
+        ConfigKey key = call.params().get(ConfigParams.KEY);
+        long version = call.params().get(VERSION);
+        var write = history.rollBack(call.origin(), key, version, expectedMd5(call));
+        call.await(WriteOutcomes.audited(write, key + " version=" + version, auditor(call)));
+        return RecordJson.success(true);
+    }
+
+    private static @Nullable String expectedMd5(HttpCall call) {
+        String header = call.header(CAS_HEADER);
+        String parameter = call.params().get(CAS);
+        if (header != null && parameter != null && !header.equals(parameter)) {
+            throw CAS.refusal(parameter, "the same as in the header, or only one of them");
+        }
+        return header != null ? header : parameter;
+    }
+
+    private static Params unfiltered(HttpCall call) {
+        call.params().refuse("none, since this call is about a whole namespace", FILTERS);
+        return call.params();
+    }
+
+    private Response deleted(HttpCall call) {
+        Params params = unfiltered(call);
+        return ResultBody.success(VersionRow.page(
+                params.get(VersionRoutes.PAGING).of(history.deleted(params.get(ConfigParams.NAMESPACE)))));
+    }
+
+    private Response preview(HttpCall call) {
+        Params params = unfiltered(call);
+        return RecordJson.success(RewindReport.preview(
+                history.preview(params.get(NAMESPACE), params.get(AT)), params.get(VersionRoutes.PAGING)));
+    }
+
+    private Response rewind(HttpCall call) {
+        Params params = unfiltered(call);
+        String namespace = params.get(NAMESPACE);
+        long at = params.get(AT);
+        Consumer<String> auditor = auditor(call);
+        CompletionStage<Rewind> write =
+                history.rewind(call.origin(), namespace, at, params.get(TOKEN), params.get(EVEN_IF_INCOMPLETE));
+        CompletionStage<RewindReport> report = WriteOutcomes.audited(
+                        write, "namespaceId=" + namespace + " atMillis=" + at, auditor)
+                .thenApply(plan -> {
+                    plan.steps().forEach(step -> auditor.accept(detail(step)));
+                    return RewindReport.done(plan);
+                });
+        return RecordJson.success(call.await(report));
+    }
+
+    private static String detail(Rewind.Step step) {
+        ConfigVersion version = step.version();
+        return step.key() + (version == null ? " deleted" : " version=" + version.id());
+    }
+
+    private Consumer<String> auditor(HttpCall call) {
+        Origin origin = call.origin();
+        String action = call.method() + " " + call.path();
+        return detail -> record.accept(new RegistryEvent.Operated(origin, action, null, "", 0, detail));
+    }
+
+    /** Gives status 409 to a write that the present state forbids. */
+    static Handler withConflicts(Handler write) {
+        return call -> {
+            try {
+                return write.handle(call);
+            } catch (RegistryException e) {
+                if (e.code() != ErrorCode.ILLEGAL_STATE) {
+                    throw e;
+                }
+                return ResultBody.error(409, ResultBody.Code.CONFLICT, e.getMessage());
+            }
+        };
+    }
+}

@@ -1,0 +1,80 @@
+package io.registry.server.api.config;
+
+import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.http.Access;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Operation;
+import io.registry.server.http.Param;
+import io.registry.server.http.Params;
+import io.registry.server.http.RecordJson;
+import io.registry.server.http.Response;
+import io.registry.server.http.Routes;
+import io.registry.server.syntax.CheckQueue;
+import io.registry.server.syntax.Syntax;
+import io.registry.server.syntax.SyntaxError;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the syntax of a text. It reads and writes no entry, so any client may call it. These calls therefore share no
+ * limit with others.
+ */
+final class SyntaxRoutes {
+    private static final Param.Given<String> CONTENT =
+            Param.text("content", "The text to check.").untrimmed().required();
+    private static final Param.Given<String> TYPE = Param.text("type", "The format: yaml, json, properties or xml.")
+            .where(type -> ConfigOperator.type(type) != null, "yaml, json, properties or xml")
+            .orElse("");
+    private static final Param.Given<String> DATA_ID = Param.text(
+                    "dataId", "A name whose extension gives the format if type is absent or text.")
+            .orElse("");
+
+    /** Each holds one of Tomcat's threads. */
+    private static final int CALLS_MAX = 8;
+
+    private static final Duration WAIT_MAX = Duration.ofSeconds(3);
+
+    /** A valid text has no line, column or message. */
+    record Verdict(
+            boolean valid,
+            String type,
+            @Nullable Integer line,
+            @Nullable Integer column,
+            @Nullable String message) {}
+
+    private final CheckQueue checks;
+    private final int textBytesMax;
+
+    SyntaxRoutes(LongSupplier nanos, int textBytesMax) {
+        this.textBytesMax = textBytesMax;
+        this.checks = new CheckQueue(nanos, CALLS_MAX, WAIT_MAX);
+    }
+
+    void addTo(Routes routes) {
+        routes.under("/v3/admin/cs/config", Access.ANY_CLIENT)
+                .post(
+                        "/syntax",
+                        Operation.of("Checks the syntax of a text without storing it.", this::check)
+                                .params(CONTENT, TYPE, DATA_ID)
+                                .carrying(textBytesMax)
+                                .returns(Verdict.class));
+    }
+
+    private Response check(HttpCall call) {
+        Params params = call.params();
+        String text = params.get(CONTENT);
+        String type = params.get(TYPE);
+        Syntax syntax = Syntax.of(type, params.get(DATA_ID));
+        if (syntax == null) {
+            throw TYPE.refusal(
+                    type.isEmpty() ? "missing" : type,
+                    "yaml, json, properties or xml, or a dataId with such an extension");
+        }
+        SyntaxError error = checks.check(syntax, text);
+        return RecordJson.success(
+                error == null
+                        ? new Verdict(true, syntax.type(), null, null, null)
+                        : new Verdict(false, syntax.type(), error.line(), error.column(), error.message()));
+    }
+}

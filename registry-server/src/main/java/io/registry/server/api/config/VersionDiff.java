@@ -1,0 +1,59 @@
+package io.registry.server.api.config;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.registry.server.core.persistent.ConfigEntry;
+import io.registry.server.core.persistent.ConfigVersion;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A version with the entry before and after its change. A side is empty if the entry was absent, and null if a change
+ * that was not recorded has replaced it. The names are those of Nacos, including {@code updateExtInfo}.
+ */
+@JsonInclude(JsonInclude.Include.ALWAYS)
+record VersionDiff(
+        @JsonUnwrapped VersionRow version,
+        String originalMd5,
+        String originalContent,
+        String originalEncryptedDataKey,
+        String originalExtInfo,
+        @Nullable String updatedMd5,
+        @Nullable String updatedContent,
+        @Nullable String updatedEncryptedDataKey,
+        @Nullable String updateExtInfo) {
+
+    private record Side(String md5, String text, String dataKey, String extInfo) {
+        static final Side ABSENT = new Side("", "", "", "");
+
+        static Side of(ConfigEntry entry) {
+            return new Side(entry.md5(), entry.text(), entry.encryptedDataKey(), VersionRow.extInfo(entry));
+        }
+    }
+
+    /** {@code next} is the entry of the following version, or else the present one. */
+    static VersionDiff of(ConfigVersion version, @Nullable ConfigEntry next) {
+        Side held = Side.of(version.entry());
+        return switch (version.change()) {
+            case CREATED -> of(version, Side.ABSENT, held);
+            case DELETED -> of(version, held, Side.ABSENT);
+            case UPDATED ->
+                of(
+                        version,
+                        held,
+                        next != null && next.changedMillis() == version.changedMillis() ? Side.of(next) : null);
+        };
+    }
+
+    private static VersionDiff of(ConfigVersion version, Side before, @Nullable Side after) {
+        return new VersionDiff(
+                VersionRow.of(version, false),
+                before.md5(),
+                before.text(),
+                before.dataKey(),
+                before.extInfo(),
+                after == null ? null : after.md5(),
+                after == null ? null : after.text(),
+                after == null ? null : after.dataKey(),
+                after == null ? null : after.extInfo());
+    }
+}

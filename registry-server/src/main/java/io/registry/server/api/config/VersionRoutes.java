@@ -1,0 +1,215 @@
+package io.registry.server.api.config;
+
+import io.registry.api.error.RegistryException;
+import io.registry.proto.json.Utf8Json;
+import io.registry.server.core.config.ConfigNames;
+import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.HistoryOperator;
+import io.registry.server.core.persistent.ConfigEntry;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.ConfigVersion;
+import io.registry.server.core.query.Page;
+import io.registry.server.core.query.Paging;
+import io.registry.server.http.Access;
+import io.registry.server.http.Handler;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Operation;
+import io.registry.server.http.PageBody;
+import io.registry.server.http.PageParams;
+import io.registry.server.http.Param;
+import io.registry.server.http.ParamGroup;
+import io.registry.server.http.RecordJson;
+import io.registry.server.http.Response;
+import io.registry.server.http.ResultBody;
+import io.registry.server.http.Routes;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Nacos's calls under {@code cs/history}, which read the versions of an entry. A call is authorized for the entry that it
+ * names, so an id never leads to a version of another one.
+ */
+final class VersionRoutes {
+
+    static final Param<Long> VERSION_ID = Param.natural("nid", "The id of a version, from the entry's history.");
+
+    private static final Param.Given<Long> VERSION = VERSION_ID.required();
+    private static final Param.Given<Long> ENTRY_ID =
+            Param.natural("id", "The id of the entry, not of a version.").required();
+    private static final Param<String> SEARCH = Param.choice(
+            "search", "Lists the versions. Without it, nid is required.", List.of("accurate"), Function.identity());
+
+    static final ParamGroup<Paging> PAGING = PageParams.positive(100);
+
+    private static final String LIST = "Lists the versions of an entry without their texts, the newest first.";
+    private static final String ONE =
+            "Returns a version: the first text of an entry, or the text before a change or deletion.";
+    private static final String PREVIOUS = "Returns the newest version of an entry.";
+    private static final String ENTRIES = "Lists all entries of a namespace, without their texts.";
+
+    private static final Access READ = Access.discover(ConfigParams.ENTRY);
+    private static final Access READ_ALL = Access.discover(ConfigParams.ALL_ENTRIES);
+
+    /** What the API versions answer in their own ways. */
+    private enum Api {
+        V1,
+        V2,
+        V3;
+
+        Response success(Object data) {
+            return this == V1 ? Response.jsonUtf8(RecordJson.bytes(data)) : RecordJson.success(data);
+        }
+
+        Response absent(RegistryException reason) {
+            return switch (this) {
+                case V1 -> Response.jsonUtf8(new byte[0]);
+                case V2 -> ResultBody.success(new Utf8Json(4).value((String) null));
+                case V3 -> throw reason;
+            };
+        }
+
+        Response ofAnotherEntry() {
+            return this == V1
+                    ? Response.text(403, "Please check dataId and group.")
+                    : ResultBody.error(
+                            403, ResultBody.Code.ACCESS_DENIED, "Please check dataId, group or namespaceId.");
+        }
+    }
+
+    private final ConfigOperator configuration;
+    private final HistoryOperator history;
+    private final LongTexts longTexts;
+
+    VersionRoutes(ConfigOperator configuration, LongTexts longTexts) {
+        this.configuration = configuration;
+        this.history = configuration.history();
+        this.longTexts = longTexts;
+    }
+
+    void addTo(Routes routes) {
+        addV1(routes);
+        add(routes, List.of("/v2/cs/history"), Api.V2);
+        add(routes, List.of("/v3/admin/cs/history", "/v3/console/cs/history"), Api.V3);
+    }
+
+    private void addV1(Routes routes) {
+        Handler listOrOne = call -> call.params().get(SEARCH) == null
+                ? version(call, Api.V1, VersionRoutes::withText)
+                : Response.jsonUtf8(list(call).toBytes());
+        routes.under("/v1/cs/history", READ)
+                .get(
+                        "",
+                        Operation.of("Returns a version of an entry; with search a list of them.", listOrOne)
+                                .params(ConfigParams.KEY, VERSION_ID, SEARCH, PAGING)
+                                .returnsBare(VersionRow.class)
+                                .returnsBare(Page.class, VersionRow.class))
+                .get("/previous", previous(Api.V1).returnsBare(VersionRow.class))
+                .with(READ_ALL)
+                .get(
+                        "/configs",
+                        Operation.of(
+                                        ENTRIES,
+                                        routes.limited(call ->
+                                                Response.jsonUtf8(entries(call).toBytes())))
+                                .params(ConfigParams.NAMESPACE)
+                                .returnsBare(EntryRow[].class));
+    }
+
+    private void add(Routes routes, List<String> bases, Api api) {
+        routes.under(bases, READ)
+                .get(
+                        "/list",
+                        Operation.of(LIST, call -> ResultBody.success(list(call)))
+                                .params(ConfigParams.KEY, PAGING)
+                                .returns(Page.class, VersionRow.class))
+                .get(
+                        "",
+                        orNull(
+                                api,
+                                Operation.of(ONE, call -> version(call, api, VersionRoutes::withText))
+                                        .params(ConfigParams.KEY, VERSION)
+                                        .returns(VersionRow.class)))
+                .get(
+                        "/detail",
+                        orNull(
+                                api,
+                                Operation.of(
+                                                "Returns a version with the texts before and after its change.",
+                                                call -> version(call, api, this::diff))
+                                        .params(ConfigParams.KEY, VERSION)
+                                        .returns(VersionDiff.class)))
+                .get("/previous", orNull(api, previous(api).returns(VersionRow.class)))
+                .with(READ_ALL)
+                .get(
+                        "/configs",
+                        Operation.of(ENTRIES, routes.limited(call -> ResultBody.success(entries(call))))
+                                .params(ConfigParams.NAMESPACE)
+                                .returns(EntryRow[].class));
+    }
+
+    private static Operation orNull(Api api, Operation operation) {
+        return api == Api.V2 ? operation.returns(Void.class) : operation;
+    }
+
+    private Operation previous(Api api) {
+        return Operation.of(PREVIOUS, call -> previous(call, api)).params(ConfigParams.KEY, ENTRY_ID);
+    }
+
+    private Utf8Json list(HttpCall call) {
+        ConfigKey key = call.params().get(ConfigParams.KEY);
+        return VersionRow.page(call.params().get(PAGING).of(history.versions(key)));
+    }
+
+    private Response version(HttpCall call, Api api, Function<ConfigVersion, Object> row) {
+        ConfigKey key = call.params().get(ConfigParams.KEY);
+        long id = call.params().get(VERSION);
+        ConfigVersion version = history.version(id);
+        if (version == null) {
+            return api.absent(VERSION.refusal(id, "the id of a version in the history of " + key));
+        }
+        return version.key().equals(key) ? success(api, version, row) : api.ofAnotherEntry();
+    }
+
+    private Response previous(HttpCall call, Api api) {
+        ConfigKey key = call.params().get(ConfigParams.KEY);
+        long id = call.params().get(ENTRY_ID);
+        for (ConfigVersion version : history.versions(key)) {
+            if (version.entry().id() == id) {
+                return success(api, version, VersionRoutes::withText);
+            }
+        }
+        return api.absent(ENTRY_ID.refusal(id, "the id that " + key + " has in one of its versions"));
+    }
+
+    private Response success(Api api, ConfigVersion version, Function<ConfigVersion, Object> row) {
+        // A row may also hold the text that followed, which is usually about as long.
+        return longTexts.encode(2L * version.entry().text().length(), () -> api.success(row.apply(version)));
+    }
+
+    private static VersionRow withText(ConfigVersion version) {
+        return VersionRow.of(version, true);
+    }
+
+    private VersionDiff diff(ConfigVersion version) {
+        // The entry is read first, so that a change between the two reads is among the versions.
+        ConfigEntry next = configuration.get(version.key());
+        for (ConfigVersion other : history.versions(version.key())) {
+            if (other.id() > version.id()) {
+                next = other.entry();
+            }
+        }
+        return VersionDiff.of(version, next);
+    }
+
+    private Utf8Json entries(HttpCall call) {
+        String namespace = ConfigNames.namespace(call.params().get(ConfigParams.NAMESPACE));
+        Utf8Json body = new Utf8Json(1024).beginArray();
+        configuration.all().forEach((key, entry) -> {
+            if (key.namespace().equals(namespace)) {
+                PageBody.checkRoom(body, PageBody.BYTES_MAX, "a page of /v3/admin/cs/config/list");
+                body.rawValue(RecordJson.bytes(EntryRow.of(key, entry, false)));
+            }
+        });
+        return body.endArray();
+    }
+}

@@ -1,0 +1,107 @@
+package io.registry.server.api.config;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.registry.api.model.ServiceKey;
+import io.registry.proto.json.Utf8Json;
+import io.registry.server.core.persistent.ConfigEntry;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.ConfigVersion;
+import io.registry.server.core.query.Page;
+import io.registry.server.http.PageBody;
+import io.registry.server.http.RecordJson;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A version in a response, with the field names of all API versions. All four times are that of the change.
+ *
+ * @param content null in a list
+ * @param srcUser null if the caller was anonymous
+ * @param extInfo type, description and tags, as JSON text
+ */
+@JsonInclude(JsonInclude.Include.ALWAYS)
+record VersionRow(
+        String id,
+        long lastId,
+        String dataId,
+        String group,
+        String groupName,
+        String tenant,
+        String namespaceId,
+        String appName,
+        String type,
+        String md5,
+        @Nullable String content,
+        String encryptedDataKey,
+        String srcIp,
+        @Nullable String srcUser,
+        String opType,
+        String publishType,
+        String grayName,
+        String extInfo,
+        String createdTime,
+        String lastModifiedTime,
+        long createTime,
+        long modifyTime) {
+
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
+                    "uuuu-MM-dd'T'HH:mm:ss.SSSxxx", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
+
+    static VersionRow of(ConfigVersion version, boolean withText) {
+        ConfigKey key = version.key();
+        ConfigEntry entry = version.entry();
+        String time = TIME.format(Instant.ofEpochMilli(version.atMillis()));
+        return new VersionRow(
+                Long.toString(version.id()),
+                -1,
+                key.dataId(),
+                key.group(),
+                key.group(),
+                key.namespace().equals(ServiceKey.DEFAULT_NAMESPACE) ? "" : key.namespace(),
+                key.namespace(),
+                entry.application(),
+                entry.type(),
+                entry.md5(),
+                withText ? entry.text() : null,
+                entry.encryptedDataKey(),
+                version.address(),
+                version.user().isEmpty() ? null : version.user(),
+                opType(version.change()),
+                "formal",
+                "",
+                extInfo(entry),
+                time,
+                time,
+                version.atMillis(),
+                version.atMillis());
+    }
+
+    /** Writes a page of versions without their texts. */
+    static Utf8Json page(Page<ConfigVersion> versions) {
+        return PageBody.write(versions, (version, body) -> body.rawValue(RecordJson.bytes(of(version, false))));
+    }
+
+    /** Nacos's database pads the letter to ten characters. */
+    private static String opType(ConfigVersion.Change change) {
+        return switch (change) {
+            case CREATED -> "I         ";
+            case UPDATED -> "U         ";
+            case DELETED -> "D         ";
+        };
+    }
+
+    static String extInfo(ConfigEntry entry) {
+        Map<String, String> fields = new LinkedHashMap<>();
+        fields.put("type", entry.type());
+        fields.put("config_tags", String.join(",", entry.tags()));
+        fields.put("c_desc", entry.description());
+        fields.values().removeIf(String::isEmpty);
+        return RecordJson.MAPPER.writeValueAsString(fields);
+    }
+}

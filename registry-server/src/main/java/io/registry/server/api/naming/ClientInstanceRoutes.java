@@ -1,0 +1,73 @@
+package io.registry.server.api.naming;
+
+import io.registry.api.model.ServiceKey;
+import io.registry.server.core.command.HeartbeatResult;
+import io.registry.server.core.command.InstanceOperator;
+import io.registry.server.core.query.Discovery;
+import io.registry.server.http.Access;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Operation;
+import io.registry.server.http.Param;
+import io.registry.server.http.Params;
+import io.registry.server.http.Response;
+import io.registry.server.http.ResultBody;
+import io.registry.server.http.Routes;
+import io.registry.server.http.ServiceNames;
+import io.registry.server.http.Subject;
+
+/** {@code /v3/client/ns/instance}: the API for applications without an SDK. */
+final class ClientInstanceRoutes {
+
+    private static final Param.Given<Boolean> HEARTBEAT = Param.bool(
+                    "heartBeat", "Only keep the instance at ip and port alive; code 21003 asks to register again.")
+            .orElse(false);
+    private static final byte[] BEGIN = {'['};
+    private static final byte[] END = {']'};
+
+    private final FormInstances forms;
+    private final InstanceOperator instances;
+    private final Discovery discovery;
+
+    ClientInstanceRoutes(FormInstances forms, InstanceOperator instances, Discovery discovery) {
+        this.forms = forms;
+        this.instances = instances;
+        this.discovery = discovery;
+    }
+
+    void addTo(Routes routes) {
+        routes.under("/v3/client/ns/instance", Access.register(Subject.SERVICE))
+                .post(
+                        "",
+                        Operation.of("Registers an instance, or keeps it alive.", this::register)
+                                .params(ServiceNames.SERVICE, forms.described(), HEARTBEAT)
+                                .returns(String.class))
+                .delete("", forms.deregister())
+                .with(Access.discover(Subject.SERVICE))
+                .get(
+                        "/list",
+                        Operation.of("Lists the enabled instances of a service.", this::list)
+                                .params(ServiceNames.SERVICE, InstanceParams.SELECTION)
+                                .returns(Host[].class));
+    }
+
+    private Response register(HttpCall call) {
+        Params params = call.params();
+        if (!params.get(HEARTBEAT)) {
+            return forms.register(call);
+        }
+        ServiceKey service = params.get(ServiceNames.SERVICE);
+        HeartbeatResult answer = call.await(instances.beat(
+                call.origin(), service, params.get(InstanceParams.IP), params.get(InstanceParams.PORT), null));
+        return answer.code() == HeartbeatResult.OK
+                ? ResultBody.OK
+                : ResultBody.error(200, ResultBody.Code.INSTANCE_NOT_FOUND, null);
+    }
+
+    private Response list(HttpCall call) {
+        ServiceKey service = call.params().get(ServiceNames.SERVICE);
+        byte[] hosts = discovery
+                .payload(service, call.params().get(InstanceParams.SELECTION))
+                .hosts();
+        return ResultBody.success(Response.json(BEGIN, hosts, END));
+    }
+}

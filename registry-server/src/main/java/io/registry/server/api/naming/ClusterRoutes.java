@@ -1,0 +1,84 @@
+package io.registry.server.api.naming;
+
+import io.registry.api.model.ServiceKey;
+import io.registry.server.core.command.ServiceOperator;
+import io.registry.server.http.Access;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Operation;
+import io.registry.server.http.Param;
+import io.registry.server.http.Params;
+import io.registry.server.http.RecordJson;
+import io.registry.server.http.Response;
+import io.registry.server.http.Routes;
+import io.registry.server.http.ServiceNames;
+import io.registry.server.http.Subject;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** {@code /v1/ns/cluster} and {@code /v1/ns/health}: configures health checks and sets health manually. */
+final class ClusterRoutes {
+
+    private static final Param<Boolean> VALID =
+            Param.bool("valid", "Like healthy, under its older name. One of the two is required.");
+    private static final Param.Given<Boolean> HEALTHY = InstanceParams.HEALTHY.required();
+
+    private final ServiceOperator services;
+
+    ClusterRoutes(ServiceOperator services) {
+        this.services = services;
+    }
+
+    void addTo(Routes routes) {
+        routes.under("/v1/ns", Checkers.ACCESS)
+                .put(
+                        "/cluster",
+                        Operation.of("Sets the health check of a cluster.", this::update)
+                                .params(ServiceNames.SERVICE, ServiceParams.CLUSTER, ServiceParams.CLUSTER_CONFIG)
+                                .returnsText())
+                .with(Access.ANY_USER)
+                .get(
+                        "/health/checkers",
+                        Operation.of(
+                                        "Lists the types of health check with their defaults.",
+                                        call -> RecordJson.bare(Checkers.all()))
+                                .returnsBare(Map.class, String.class, Object.class));
+        routes.under(List.of("/v1/ns/health", "/v1/ns/health/instance"), Access.operate(Subject.SERVICE))
+                .put(
+                        "",
+                        Operation.of(
+                                        "Sets the health of a persistent instance whose cluster has no check.",
+                                        this::setHealth)
+                                .params(
+                                        ServiceNames.SERVICE,
+                                        InstanceParams.IP,
+                                        InstanceParams.PORT,
+                                        InstanceParams.V1_CLUSTER,
+                                        InstanceParams.HEALTHY,
+                                        VALID)
+                                .returnsText());
+    }
+
+    private Response update(HttpCall call) {
+        Params params = call.params();
+        call.await(services.updateCluster(
+                params.get(ServiceNames.SERVICE),
+                params.get(ServiceParams.CLUSTER),
+                params.get(ServiceParams.CLUSTER_CONFIG)));
+        return Response.OK;
+    }
+
+    private Response setHealth(HttpCall call) {
+        Params params = call.params();
+        ServiceKey service = params.get(ServiceNames.SERVICE);
+        boolean healthy = Objects.requireNonNullElseGet(params.either(HEALTHY, VALID), () -> params.get(HEALTHY));
+        call.await(services.setHealth(
+                call.origin(),
+                service,
+                params.get(InstanceParams.IP),
+                params.get(InstanceParams.PORT),
+                params.get(InstanceParams.V1_CLUSTER),
+                healthy));
+        return Response.OK;
+    }
+}

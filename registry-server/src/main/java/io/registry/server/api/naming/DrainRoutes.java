@@ -1,0 +1,168 @@
+package io.registry.server.api.naming;
+
+import io.registry.server.core.command.DrainOperator;
+import io.registry.server.core.command.NodeLimits;
+import io.registry.server.core.event.RegistryEvent;
+import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.query.Page;
+import io.registry.server.core.query.Paging;
+import io.registry.server.http.Access;
+import io.registry.server.http.Audit;
+import io.registry.server.http.Handler;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Operation;
+import io.registry.server.http.PageBody;
+import io.registry.server.http.PageParams;
+import io.registry.server.http.Param;
+import io.registry.server.http.ParamGroup;
+import io.registry.server.http.Params;
+import io.registry.server.http.RecordJson;
+import io.registry.server.http.Response;
+import io.registry.server.http.Routes;
+import io.registry.server.http.SearchTerms;
+import io.registry.server.http.ServiceNames;
+import io.registry.server.http.SortOrder;
+import io.registry.server.http.Subject;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /v3/admin/ns/drain}: takes an address or a client out of traffic in all services. Not in Nacos. */
+final class DrainRoutes {
+
+    /** Longer than any id of a client or drain. */
+    private static final int ID_MAX = 256;
+
+    private static final Map<String, Comparator<Drain>> COLUMNS = Map.of(
+            "address",
+            Comparator.comparing(drain -> drain.addresses().get(0).toString()),
+            "expiry",
+            Comparator.comparingLong(Drain::endMillis));
+
+    private static final Param<String> IP = Param.text("ip", "The address to drain, spelled as it is registered.");
+    private static final Param<Integer> PORT = Param.integer("port", "Only this port of the address.");
+    private static final Param<String> CLIENT =
+            id("clientId", "Instead of ip: the addresses that this client has registered now.");
+    private static final ParamGroup<DrainOperator.Target> TARGET = ParamGroup.of(DrainRoutes::target, IP, PORT, CLIENT);
+    private static final Param<String> ID = id("id", "Instead of ip or clientId: the id of the drain.");
+    private static final Param<String> LISTED_IP = Param.text("ip", "Only drains of this address.");
+    private static final Param.Given<String> SORT = SortOrder.param(COLUMNS);
+    private static final ParamGroup<Paging> PAGING = PageParams.positive(100);
+
+    record DrainRow(
+            String id, List<String> addresses, @Nullable Long expiresAtMillis) {}
+
+    /** {@code emptied} names the first of the services that would have no instance left. */
+    record DrainPreview(int instances, int services, int emptiedCount, List<EmptiedService> emptied) {}
+
+    record EmptiedService(String namespaceId, String groupName, String serviceName) {}
+
+    private final DrainOperator drains;
+    private final Consumer<? super RegistryEvent> audit;
+
+    DrainRoutes(DrainOperator drains, Consumer<? super RegistryEvent> audit) {
+        this.drains = drains;
+        this.audit = audit;
+    }
+
+    void addTo(Routes routes) {
+        // Only a client target needs a scan. The drain of an address must not wait behind those of others.
+        Handler scanning = routes.limited(this::start);
+        Handler start = call -> call.params().sent(CLIENT) == null ? start(call) : scanning.handle(call);
+        routes.under("/v3/admin/ns/drain", Access.operate(Subject.ALL).audited(Audit.BY_HANDLER))
+                .put(
+                        "",
+                        Operation.of("Takes an address or a client out of traffic in all services.", start)
+                                .params(TARGET, Expiry.AT, Expiry.AFTER)
+                                .returns(DrainRow.class))
+                .delete(
+                        "",
+                        Operation.of("Ends a drain, and returns whether there was one.", this::remove)
+                                .params(TARGET, ID)
+                                .returns(Boolean.class))
+                .with(Access.inspect(Subject.ALL))
+                .get(
+                        "/preview",
+                        Operation.of("Counts what a drain would affect.", routes.limited(this::preview))
+                                .params(TARGET)
+                                .returns(DrainPreview.class))
+                .get(
+                        "/list",
+                        Operation.of("Lists the drains.", routes.limited(this::list))
+                                .params(LISTED_IP, SearchTerms.PARAM, SORT, PAGING)
+                                .returns(Page.class, DrainRow.class));
+    }
+
+    private Response start(HttpCall call) {
+        Params params = call.params();
+        Drain drain = call.await(drains.start(params.get(TARGET), Expiry.read(params, drains.nowMillis())));
+        audit.accept(new RegistryEvent.Drained(drain, call.origin()));
+        return RecordJson.success(row(drain));
+    }
+
+    private Response remove(HttpCall call) {
+        Params params = call.params();
+        String id = params.get(ID);
+        if (id != null) {
+            params.refuse("none beside id", IP, PORT, CLIENT);
+        }
+        Optional<Drain> removed =
+                call.await(drains.remove(id == null ? params.get(TARGET).id() : id));
+        removed.ifPresent(drain -> audit.accept(new RegistryEvent.DrainEnded(drain, call.origin())));
+        return RecordJson.success(removed.isPresent());
+    }
+
+    private Response preview(HttpCall call) {
+        DrainOperator.Preview preview = drains.preview(call.params().get(TARGET));
+        List<EmptiedService> emptied = preview.emptied().stream()
+                .map(service -> new EmptiedService(service.namespace(), service.group(), service.name()))
+                .toList();
+        return RecordJson.success(
+                new DrainPreview(preview.instances(), preview.services(), preview.emptiedCount(), emptied));
+    }
+
+    private Response list(HttpCall call) {
+        Params params = call.params();
+        Paging paging = params.get(PAGING);
+        String ip = params.get(LISTED_IP);
+        SearchTerms search = params.get(SearchTerms.PARAM);
+        List<Drain> found = drains.list().stream()
+                .filter(drain -> ip == null || drain.ips().contains(ip))
+                .filter(drain -> search.match(drain.id(), drain.addresses().toString()))
+                .toList();
+        return RecordJson.success(
+                PageBody.rows(paging.of(SortOrder.apply(params.get(SORT), found, COLUMNS)), DrainRoutes::row));
+    }
+
+    private static DrainRow row(Drain drain) {
+        List<String> addresses =
+                drain.addresses().stream().map(Drain.Address::toString).toList();
+        return new DrainRow(drain.id(), addresses, Expiry.orNull(drain.expiresAtMillis()));
+    }
+
+    private static DrainOperator.Target target(Params params) {
+        params.refuse(
+                "none, because a drain covers all services",
+                ServiceNames.NAME,
+                ServiceNames.GROUP,
+                ServiceNames.NAMESPACE,
+                InstanceParams.CLUSTER);
+        String client = params.get(CLIENT);
+        if (client != null) {
+            params.refuse("none beside clientId", IP, PORT);
+            return new DrainOperator.OfClient(client);
+        }
+        String ip = params.get(IP.required("Required parameter 'ip' or 'clientId' is not present"));
+        return new DrainOperator.OfAddress(new Drain.Address(ip, params.get(PORT.orElse(Drain.Address.ALL_PORTS))));
+    }
+
+    private static Param<String> id(String name, String description) {
+        return Param.text(name, description).map(id -> {
+            NodeLimits.checkText(name, id, ID_MAX);
+            return id;
+        });
+    }
+}

@@ -1,0 +1,49 @@
+package io.registry.server.api.naming;
+
+import io.registry.server.core.command.OverrideOperator;
+import io.registry.server.core.persistent.InstanceOverride;
+import io.registry.server.http.Param;
+import io.registry.server.http.Params;
+import org.jspecify.annotations.Nullable;
+
+/** The parameters that end an override or a drain. */
+final class Expiry {
+
+    private static final String LIMIT = "at most " + OverrideOperator.TERM_MAX.toDays() + " days ahead.";
+
+    static final Param<Long> AT = Param.longInteger("expiresAtMillis", "When it ends, in epoch milliseconds; " + LIMIT);
+    static final Param<Long> AFTER =
+            Param.longInteger("expiresAfterSeconds", "When it ends, instead of expiresAtMillis; " + LIMIT);
+
+    private Expiry() {}
+
+    /** Returns the requested expiry in epoch milliseconds, or {@link InstanceOverride#NEVER}. */
+    static long read(Params params, long now) {
+        String at = params.sent(AT);
+        if (at != null) {
+            params.refuse("not beside expiresAtMillis", AFTER);
+            return inRange(AT, at, now + 1, now + OverrideOperator.TERM_MAX.toMillis());
+        }
+        String after = params.sent(AFTER);
+        return after == null
+                ? InstanceOverride.NEVER
+                : now + 1_000 * inRange(AFTER, after, 1, OverrideOperator.TERM_MAX.toSeconds());
+    }
+
+    /** Returns an expiry for a response, which omits {@link InstanceOverride#NEVER}. */
+    static @Nullable Long orNull(long expiresAtMillis) {
+        return expiresAtMillis == InstanceOverride.NEVER ? null : expiresAtMillis;
+    }
+
+    private static long inRange(Param<Long> param, String text, long least, long most) {
+        try {
+            long value = Long.parseLong(text);
+            if (value >= least && value <= most) {
+                return value;
+            }
+        } catch (NumberFormatException e) {
+            // Rejected below, like a number out of range.
+        }
+        throw param.refusal(text, "a whole number from " + least + " to " + most);
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * Carries links as numbered HTTP requests, for networks that allow only the HTTP port between members. Unused with the
- * gRPC transport.
- */
-@NullMarked
-package io.registry.server.cluster.peer.http;
-
-import org.jspecify.annotations.NullMarked;

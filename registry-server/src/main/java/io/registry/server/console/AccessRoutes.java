@@ -1,0 +1,124 @@
+package io.registry.server.console;
+
+import io.registry.server.auth.AccessConfig;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.DenialReport;
+import io.registry.server.auth.Grant;
+import io.registry.server.auth.Principal;
+import io.registry.server.core.persistent.Account;
+import io.registry.server.core.query.Page;
+import io.registry.server.http.Access;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Operation;
+import io.registry.server.http.ParamGroup;
+import io.registry.server.http.RecordJson;
+import io.registry.server.http.Response;
+import io.registry.server.http.Routes;
+import io.registry.server.http.SearchTerms;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+
+/** The access mode, the caller's permissions, and the access reports of all members as one list. */
+final class AccessRoutes {
+    private record Denial(String user, String address, String action, String resource, String reason) {}
+
+    /** {@code granted} is true once the user has the permission; {@code roles} are the user's. */
+    private record Row(Denial denial, long count, long lastMillis, boolean granted, List<String> roles) {
+        Row plus(Row other) {
+            return new Row(
+                    denial,
+                    count + other.count,
+                    Math.max(lastMillis, other.lastMillis),
+                    granted || other.granted,
+                    roles);
+        }
+    }
+
+    private record Part(List<Row> rows) {}
+
+    /** In report mode the console logs in too, or its own calls would fill the report. */
+    private record Mode(String clients, boolean loginRequired) {}
+
+    private static final Comparator<Row> OPEN_FIRST =
+            Comparator.comparing(Row::granted).thenComparing(row -> row.denial().toString());
+    private static final Map<String, Comparator<Row>> COLUMNS = Map.of(
+            "user",
+            Comparator.comparing(row -> row.denial().user()),
+            "resource",
+            Comparator.comparing(row -> row.denial().resource()),
+            "count",
+            Comparator.comparingLong(Row::count),
+            "time",
+            Comparator.comparingLong(Row::lastMillis));
+
+    private static final ParamGroup<Listing> LISTING = Listing.params(COLUMNS);
+
+    private final AccessPolicy policy;
+    private final Mode mode;
+    private final Function<SearchTerms, ClusterCalls.Results<Part>> parts;
+
+    AccessRoutes(AccessPolicy policy, AccessConfig config, DenialReport report, ClusterCalls cluster) {
+        this.policy = policy;
+        mode = new Mode(
+                config.clients().name().toLowerCase(Locale.ROOT), config.operators() != AccessConfig.Login.OPEN);
+        parts = cluster.define(
+                "denials",
+                SearchTerms.class,
+                Part.class,
+                search -> new Part(report.lines().stream()
+                        .filter(line -> search.match(
+                                line.user(), line.address(), line.resource().toString()))
+                        .map(this::row)
+                        .toList()));
+    }
+
+    void addTo(Routes routes) {
+        routes.under("/v3/admin/core/access", Access.OPEN)
+                .get(
+                        "/mode",
+                        Operation.of("Returns the access mode.", call -> RecordJson.success(mode))
+                                .returns(Mode.class))
+                .with(Access.ANY_USER)
+                .get(
+                        "/grants",
+                        Operation.of(
+                                        "Lists the caller's permissions; in the mode open, one for everything.",
+                                        call -> RecordJson.success(policy.grants(call.caller())))
+                                .returns(Grant[].class))
+                .with(Access.ADMINISTER)
+                .get(
+                        "/denials",
+                        Operation.of(
+                                        "Lists the access reports of all members, with the permissions that are lacking.",
+                                        this::denials)
+                                .params(LISTING)
+                                .returns(Page.class, Row.class));
+    }
+
+    private Row row(DenialReport.Line line) {
+        Account account = policy.accounts().user(line.user());
+        Denial denial = new Denial(
+                line.user(), line.address(), line.action(), line.resource().toString(), line.why());
+        return new Row(
+                denial,
+                line.count(),
+                line.lastMillis(),
+                account != null && policy.allows(Principal.user(line.user()), line.rule(), line.resource()),
+                account == null ? List.of() : List.copyOf(account.roles()));
+    }
+
+    private Response denials(HttpCall call) {
+        Listing listing = call.params().get(LISTING);
+        Comparator<Row> order = listing.order(COLUMNS, OPEN_FIRST);
+        ClusterCalls.Results<Part> results = parts.apply(listing.search());
+        Map<Denial, Row> rows = new HashMap<>();
+        results.byMember()
+                .values()
+                .forEach(part -> part.rows().forEach(row -> rows.merge(row.denial(), row, Row::plus)));
+        return RecordJson.success(listing.page(rows.values(), order, rows.size()), results.unreachable());
+    }
+}

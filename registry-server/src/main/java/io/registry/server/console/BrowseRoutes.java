@@ -1,0 +1,283 @@
+package io.registry.server.console;
+
+import io.registry.api.model.Instance;
+import io.registry.api.model.ServiceKey;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Principal;
+import io.registry.server.auth.Resource;
+import io.registry.server.core.LocalState;
+import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.core.persistent.ServiceMetadata;
+import io.registry.server.core.query.Page;
+import io.registry.server.core.service.Selection;
+import io.registry.server.core.service.ServiceManager;
+import io.registry.server.core.service.ServiceView;
+import io.registry.server.http.Access;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Operation;
+import io.registry.server.http.Param;
+import io.registry.server.http.ParamGroup;
+import io.registry.server.http.Params;
+import io.registry.server.http.RecordJson;
+import io.registry.server.http.Response;
+import io.registry.server.http.Routes;
+import io.registry.server.http.SearchTerms;
+import io.registry.server.http.ServiceNames;
+import io.registry.server.http.Subject;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Searches and lists services, instances and consumers. */
+final class BrowseRoutes {
+    private static final int HITS_MAX = 8;
+
+    /**
+     * One service with a page of its instances.
+     *
+     * @param protectThreshold null while nothing is set for the service, which is like a negative one
+     * @param dnsName null unless DNS answers for the service
+     */
+    private record ServiceDetail(
+            ServiceRow summary,
+            long revision,
+            @Nullable Float protectThreshold,
+            boolean reachProtectionThreshold,
+            @Nullable String dnsName,
+            Page<InstanceRows.Row> instances) {}
+
+    private record AtAddress(Page<InstanceRows.Row> instances, Page<Consumers.Row> subscriptions) {}
+
+    private record Hits(
+            List<ServiceName> services,
+            Collection<String> addresses,
+            List<String> applications,
+            List<String> users,
+            List<EntryName> entries) {}
+
+    private record EntryName(String namespaceId, String groupName, String dataId) {}
+
+    private static final Comparator<ServiceRow> BY_NAME = Comparator.comparing(ServiceRow::service, ServiceName.ORDER);
+    private static final Map<String, Comparator<ServiceRow>> COLUMNS = Map.of(
+            "service",
+            Comparator.comparing(row -> row.service().serviceName()),
+            "instances",
+            Comparator.comparingInt(ServiceRow::instances),
+            "serving",
+            Comparator.comparingInt(ServiceRow::serving),
+            "unhealthy",
+            Comparator.comparingInt(ServiceRow::unhealthy),
+            "disabled",
+            Comparator.comparingInt(ServiceRow::disabled));
+
+    private static final ParamGroup<Listing> LISTING = Listing.params(COLUMNS);
+    private static final Param<String> NAMESPACE = Param.text("namespaceId", "Only this namespace; by default all.");
+    private static final Param<String> IP =
+            Param.text("ip", "The address. This or clientId is required, but not both.");
+    private static final Param<String> CLIENT = Param.text("clientId", "The client that has registered the instances.");
+    private static final Param.Given<Integer> PORT =
+            Param.integer("port", "With ip, only this port; 0 means any.").orElse(0);
+    private static final Param<String> CONSUMER =
+            Param.text("consumer", "Only this application, IP address or client id.");
+    private static final Param<String> HELD_IP =
+            Param.text("ip", "Only consumers whose acknowledged list has this address, or may still have it.");
+    private static final Param.Given<Boolean> BEHIND = Param.bool(
+                    "behind", "Only consumers that have not acknowledged the latest list.")
+            .orElse(false);
+    private static final Param.Given<SearchTerms> SEARCH = SearchTerms.PARAM.required();
+
+    private final ServiceManager services;
+    private final PersistentStore store;
+    private final InstanceRows instances;
+    private final Consumers consumers;
+    private final AccessPolicy policy;
+    private final ConsoleFeature.DnsNames dns;
+
+    BrowseRoutes(
+            LocalState local,
+            InstanceRows instances,
+            Consumers consumers,
+            AccessPolicy policy,
+            ConsoleFeature.DnsNames dns) {
+        this.services = local.services();
+        this.store = local.store();
+        this.instances = instances;
+        this.consumers = consumers;
+        this.policy = policy;
+        this.dns = dns;
+    }
+
+    void addTo(Routes routes) {
+        routes.under("/v3/admin/ns", Access.ANY_USER)
+                .get(
+                        "/catalog",
+                        Operation.of(
+                                        "Lists the services that the user may see, with counts.",
+                                        routes.limited(this::catalog))
+                                .params(NAMESPACE, LISTING)
+                                .returns(Page.class, ServiceRow.class))
+                .get(
+                        "/search",
+                        Operation.of(
+                                        "Finds up to 8 each of services, addresses, applications, users and configuration entries.",
+                                        routes.limitedAcrossMembers(this::search))
+                                .params(SEARCH)
+                                .returns(Hits.class))
+                .with(Access.inspect(Subject.SERVICE))
+                .get(
+                        "/catalog/service",
+                        Operation.of("Lists the instances of a service, as registered and as shown.", this::service)
+                                .params(ServiceNames.SERVICE, InstanceRows.LISTING)
+                                .returns(ServiceDetail.class))
+                .with(Access.inspect(Subject.ALL))
+                .get(
+                        "/address",
+                        Operation.of(
+                                        "Lists the instances of an address or client, and its first 50 subscriptions.",
+                                        routes.limitedAcrossMembers(this::address))
+                                .params(IP, PORT, CLIENT, InstanceRows.LISTING)
+                                .returns(AtAddress.class))
+                .with(Access.inspect(Subject.SERVICE_OR_ALL))
+                .get(
+                        "/consumers",
+                        Operation.of(
+                                        "Lists the subscriptions on all members with their revisions, up to row 2,000.",
+                                        routes.limitedAcrossMembers(this::consumers))
+                                .params(ServiceScope.PARAMS, CONSUMER, HELD_IP, PORT, BEHIND, Consumers.LISTING)
+                                .returns(Consumers.Found.class));
+    }
+
+    private Predicate<ServiceKey> visibleTo(Principal caller) {
+        return policy.mayInspect(caller, Resource.EVERYTHING)
+                ? any -> true
+                : key -> policy.mayInspect(caller, Resource.of(key));
+    }
+
+    private Response catalog(HttpCall call) {
+        Params params = call.params();
+        Listing listing = params.get(LISTING);
+        Comparator<ServiceRow> order = listing.order(COLUMNS, BY_NAME);
+        String namespace = params.get(NAMESPACE);
+        Collection<ServiceKey> all = namespace == null
+                ? services.services()
+                : services.services(namespace).keySet();
+        List<ServiceKey> found = all.stream()
+                .filter(key -> listing.search().match(key.name(), key.group(), key.namespace()))
+                .filter(visibleTo(call.caller()))
+                .toList();
+        Function<ServiceKey, ServiceRow> row = key -> ServiceRow.of(services.viewOrAbsent(key));
+        // In the index's own order, only the services on the page need their instances counted.
+        return RecordJson.success(
+                listing.sort().isEmpty()
+                        ? listing.page(found.stream(), found.size()).map(row)
+                        : listing.page(found.stream().map(row).toList(), order, found.size()));
+    }
+
+    private Response service(HttpCall call) {
+        Params params = call.params();
+        ServiceView view = services.viewOrAbsent(params.get(ServiceNames.SERVICE));
+        ServiceMetadata settings = view.metadata();
+        return RecordJson.success(new ServiceDetail(
+                ServiceRow.of(view),
+                view.revision(),
+                settings == null ? null : settings.protectThreshold(),
+                view.payload(Selection.ALL).reachProtectionThreshold(),
+                view.revision() == 0 ? null : dns.nameOf(view.key()),
+                InstanceRows.page(instances.of(view.key()), params.get(InstanceRows.LISTING))));
+    }
+
+    private Response address(HttpCall call) {
+        Params params = call.params();
+        Listing listing = params.get(InstanceRows.LISTING);
+        String client = params.get(CLIENT);
+        if (client != null && params.get(IP) != null) {
+            throw CLIENT.refusal(client, "none beside ip");
+        }
+        String target = client == null ? params.get(IP.required()) : client;
+        List<InstanceRows.Row> rows =
+                client == null ? instances.at(target, params.get(PORT)) : instances.publishedBy(client);
+        Consumers.Merged subscriptions =
+                consumers.find(new Consumers.Query(null, null, target, null, false, false, Listing.FIRST));
+        return RecordJson.success(
+                new AtAddress(
+                        InstanceRows.page(rows, listing), subscriptions.found().consumers()),
+                subscriptions.unreachable());
+    }
+
+    private Response consumers(HttpCall call) {
+        Params params = call.params();
+        // A port without an ip is reported as that, even if it is no number.
+        Consumers.Address held = params.get(HELD_IP) == null && params.text(PORT.name()) == null
+                ? null
+                : new Consumers.Address(params.get(HELD_IP.required()), params.get(PORT));
+        ServiceScope scope = params.get(ServiceScope.PARAMS);
+        Consumers.Merged merged = consumers.find(new Consumers.Query(
+                scope.namespace(),
+                scope.service(),
+                params.get(CONSUMER),
+                held,
+                held != null,
+                params.get(BEHIND),
+                params.get(Consumers.LISTING)));
+        return RecordJson.success(merged.found(), merged.unreachable());
+    }
+
+    private Response search(HttpCall call) {
+        SearchTerms search = call.params().get(SEARCH);
+        Principal caller = call.caller();
+        // Shortest first, so that an exact match is never crowded out.
+        List<ServiceName> named = services.services().stream()
+                .filter(key -> search.match(key.name()))
+                .filter(visibleTo(caller))
+                .sorted(Comparator.comparingInt(key -> key.name().length()))
+                .limit(HITS_MAX)
+                .map(ServiceName::of)
+                .toList();
+        boolean seesAll = policy.mayInspect(caller, Resource.EVERYTHING);
+        List<String> unreachable = new ArrayList<>();
+        List<String> users = policy.isAdministrator(caller)
+                ? policy.accounts().users().keySet().stream()
+                        .filter(search::match)
+                        .sorted()
+                        .limit(HITS_MAX)
+                        .toList()
+                : List.of();
+        Hits hits = new Hits(
+                named,
+                seesAll ? addresses(search) : List.of(),
+                seesAll ? consumers.applications(search, unreachable) : List.of(),
+                users,
+                entries(search, caller));
+        return RecordJson.success(hits, unreachable);
+    }
+
+    private List<EntryName> entries(SearchTerms search, Principal caller) {
+        return store.state().configuration().keySet().stream()
+                .filter(key -> search.match(key.dataId()))
+                .filter(key -> policy.mayRead(caller, Resource.of(key)))
+                .sorted(Comparator.comparingInt(key -> key.dataId().length()))
+                .limit(HITS_MAX)
+                .map(key -> new EntryName(key.namespace(), key.group(), key.dataId()))
+                .toList();
+    }
+
+    private Collection<String> addresses(SearchTerms search) {
+        NavigableSet<String> found =
+                new TreeSet<>(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
+        for (ServiceKey key : services.services()) {
+            for (Instance instance : services.viewOrAbsent(key).instances()) {
+                if (search.match(instance.ip()) && found.add(instance.ip()) && found.size() > HITS_MAX) {
+                    found.pollLast();
+                }
+            }
+        }
+        return found;
+    }
+}

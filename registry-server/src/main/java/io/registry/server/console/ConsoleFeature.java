@@ -1,0 +1,142 @@
+package io.registry.server.console;
+
+import io.registry.api.model.ServiceKey;
+import io.registry.server.auth.AccessConfig;
+import io.registry.server.auth.DenialReport;
+import io.registry.server.auth.Resource;
+import io.registry.server.core.Core;
+import io.registry.server.core.push.ConfigListeners;
+import io.registry.server.core.push.HttpSubscriptions;
+import io.registry.server.core.replication.DistroSampler;
+import io.registry.server.core.service.ServiceManager;
+import io.registry.server.diagnostics.CheckResults;
+import io.registry.server.diagnostics.RecentChanges;
+import io.registry.server.feature.Feature;
+import io.registry.server.feature.NodeContext;
+import io.registry.server.http.AuthFilter;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Routes;
+import io.registry.server.http.Subject;
+import io.registry.server.metrics.Meters;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The console's files, and the calls behind its screens. List it last: its streams follow the routes of other features. */
+public final class ConsoleFeature implements Feature {
+
+    /** The calls that a change stream may follow, and that this member answers alone. */
+    private static final List<String> LOCAL_CALLS = List.of(
+            "/v3/admin/ns/catalog",
+            "/v3/admin/ns/catalog/service",
+            "/v3/admin/ns/service",
+            "/v3/admin/ns/drain/list",
+            "/v3/admin/ns/hold/list",
+            "/v3/admin/ns/override/list",
+            "/v3/admin/cs/config/list",
+            "/v3/admin/cs/history/list",
+            "/v3/admin/cs/history/deleted",
+            "/v3/auth/user/list",
+            "/v3/auth/role/list",
+            "/v3/auth/permission/list",
+            "/v3/auth/key");
+
+    /** Those that ask the other members. */
+    private static final List<String> CLUSTER_CALLS = List.of(
+            "/v3/admin/ns/address",
+            "/v3/admin/ns/consumers",
+            "/v3/admin/ns/explain",
+            "/v3/admin/ns/graph",
+            "/v3/admin/ns/checks",
+            "/v3/admin/ns/history",
+            "/v3/admin/core/state/summary",
+            "/v3/admin/core/state/problems",
+            "/v3/admin/core/access/denials",
+            "/v3/admin/core/mirror",
+            "/v3/admin/cs/config/listeners");
+
+    /** Returns the DNS name of a service, or null if DNS does not answer for it. Any thread. */
+    @FunctionalInterface
+    public interface DnsNames {
+        @Nullable
+        String nameOf(ServiceKey service);
+    }
+
+    /** What the screens show beyond the core. {@code mirror} is whether this member has one. */
+    public record Sources(
+            HttpSubscriptions subscriptions,
+            ConfigListeners.Polls polls,
+            RecentChanges recent,
+            CheckResults checks,
+            DistroSampler sampler,
+            AccessConfig access,
+            DenialReport denials,
+            DnsNames dns,
+            boolean mirror,
+            String version,
+            long startedMillis) {}
+
+    private final NodeContext node;
+    private final Sources sources;
+    private final ClusterCalls cluster;
+    private final ChangeStreams streams;
+
+    /**
+     * Creates the feature.
+     *
+     * @param address this member's HTTP address
+     * @param rejected counts the streams beyond {@code streamsMax}
+     */
+    public ConsoleFeature(
+            NodeContext node, Sources sources, String address, AuthFilter auth, int streamsMax, LongAdder rejected) {
+        this.node = node;
+        this.sources = sources;
+        cluster = new ClusterCalls(node.members(), address);
+        streams = new ChangeStreams(
+                auth,
+                node.threads().scheduler("registry-streams", 7),
+                node.nanos(),
+                cluster::causedCpuNanos,
+                streamsMax,
+                rejected);
+    }
+
+    @Override
+    public void routes(Routes routes) {
+        Core core = node.core();
+        ServiceManager services = core.local().services();
+        InstanceRows instances = new InstanceRows(core.local(), core.clientCatalog(), sources.recent());
+        Consumers consumers = new Consumers(core, sources.subscriptions(), cluster, node.nanos());
+        new ConsoleFiles().addTo(routes);
+        new BrowseRoutes(core.local(), instances, consumers, node.policy(), sources.dns()).addTo(routes);
+        new ExplainRoutes(services, instances, consumers, node.policy()).addTo(routes);
+        new GraphRoutes(core, consumers, cluster, node.policy()).addTo(routes);
+        new CheckRoutes(core.local().store(), sources.checks(), cluster).addTo(routes);
+        new HistoryRoutes(node.audit(), services, core.clientCatalog(), cluster).addTo(routes);
+        new SummaryRoutes(core, node.members().membership(), sources, cluster).addTo(routes);
+        new AccessRoutes(node.policy(), sources.access(), sources.denials(), cluster).addTo(routes);
+        new ListenerRoutes(core, sources.polls(), cluster).addTo(routes);
+        streams.addTo(routes, LOCAL_CALLS, CLUSTER_CALLS, this::version);
+    }
+
+    @Override
+    public void meters(Meters meters) {
+        meters.gauge("registry.change.streams", streams::count);
+    }
+
+    @Override
+    public void stop() {
+        streams.close();
+    }
+
+    /** A call about one service follows its revision; any other follows all events. */
+    private LongSupplier version(HttpCall call) {
+        Resource about = Subject.SERVICE.of(call);
+        if (about.service().equals(Resource.ALL)) {
+            return sources.recent()::version;
+        }
+        ServiceKey service = new ServiceKey(about.namespace(), about.group(), about.service());
+        return () -> node.core().local().services().revision(service);
+    }
+}

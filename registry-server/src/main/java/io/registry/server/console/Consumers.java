@@ -1,0 +1,289 @@
+package io.registry.server.console;
+
+import io.registry.api.model.Instance;
+import io.registry.server.core.Core;
+import io.registry.server.core.client.ConnectionDetails;
+import io.registry.server.core.push.HttpSubscriptions;
+import io.registry.server.core.push.SubscriptionState;
+import io.registry.server.core.query.Page;
+import io.registry.server.core.service.PastView;
+import io.registry.server.core.service.ServiceView;
+import io.registry.server.http.ParamGroup;
+import io.registry.server.http.SearchTerms;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the subscriptions on all members, with the revision that each has acknowledged. Any thread; blocks. */
+final class Consumers {
+    /** Clients choose their names, so these are truncated. */
+    private static final int NAME_MAX = 128;
+
+    private static final int APPLICATIONS_MAX = 8;
+
+    /** An instance's address; port 0 means any. */
+    record Address(String ip, int port) {
+        boolean matches(Instance instance) {
+            return instance.ip().equals(ip) && (port == 0 || instance.port() == port);
+        }
+    }
+
+    /**
+     * Selects subscriptions; null selects all.
+     *
+     * @param consumer a client id, IP address or application
+     * @param instance the address to look for in each acknowledged list
+     * @param holdersOnly whether to omit subscriptions whose list certainly lacks it
+     */
+    record Query(
+            @Nullable String namespace,
+            @Nullable ServiceName service,
+            @Nullable String consumer,
+            @Nullable Address instance,
+            boolean holdersOnly,
+            boolean behindOnly,
+            Listing listing) {
+
+        Query head() {
+            return new Query(namespace, service, consumer, instance, holdersOnly, behindOnly, listing.head());
+        }
+    }
+
+    /**
+     * Revisions are those of {@code member}. {@code holds} is null if it was not asked for or is uncertain.
+     *
+     * @param ip the socket's address
+     * @param clientIp the address that the client declares, if any: untrusted text, for display and search only
+     */
+    record Row(
+            ServiceName service,
+            String clusters,
+            String clientId,
+            String ip,
+            @Nullable String clientIp,
+            String application,
+            String agent,
+            String protocol,
+            String member,
+            long revision,
+            long sentRevision,
+            long acknowledgedRevision,
+            @Nullable Long behindSeconds,
+            @Nullable Boolean holds) {}
+
+    record Found(int behind, Page<Row> consumers) {}
+
+    record Merged(Found found, List<String> unreachable) {}
+
+    private record Part(int total, int behind, List<Row> first) {}
+
+    private record Applications(List<String> names) {}
+
+    record Identity(String ip, String clientIp, String application, String agent, String protocol) {}
+
+    private static final Comparator<Row> BY_LAG =
+            Comparator.comparingLong(row -> row.behindSeconds() == null ? -1 : row.behindSeconds());
+    private static final Comparator<Row> BY_SERVICE = Comparator.comparing(Row::service, ServiceName.ORDER);
+    private static final Comparator<Row> BEHIND_FIRST = BY_LAG.reversed()
+            .thenComparing(BY_SERVICE)
+            .thenComparing(Row::clientId)
+            .thenComparing(Row::clusters)
+            .thenComparing(Row::member);
+    private static final Map<String, Comparator<Row>> COLUMNS = Map.of(
+            "service",
+            BY_SERVICE,
+            "state",
+            BY_LAG.reversed(),
+            "application",
+            Comparator.comparing(Row::application),
+            "address",
+            Comparator.comparing(Row::ip),
+            "member",
+            Comparator.comparing(Row::member));
+
+    static final ParamGroup<Listing> LISTING = Listing.params(COLUMNS);
+
+    private final Core core;
+    private final HttpSubscriptions http;
+    private final ClusterCalls cluster;
+    private final LongSupplier nanos;
+    private final Function<Query, ClusterCalls.Results<Part>> parts;
+    private final Function<SearchTerms, ClusterCalls.Results<Applications>> applications;
+
+    Consumers(Core core, HttpSubscriptions http, ClusterCalls cluster, LongSupplier nanos) {
+        this.core = core;
+        this.http = http;
+        this.cluster = cluster;
+        this.nanos = nanos;
+        parts = cluster.define("consumers", Query.class, Part.class, query -> new Scan(query).run());
+        applications = cluster.define("applications", SearchTerms.class, Applications.class, this::localApplications);
+    }
+
+    Merged find(Query query) {
+        Comparator<Row> order = query.listing().order(COLUMNS, BEHIND_FIRST);
+        ClusterCalls.Results<Part> results = parts.apply(query.head());
+        Collection<Part> all = results.byMember().values();
+        List<Row> rows = all.stream().flatMap(part -> part.first().stream()).toList();
+        Page<Row> page = query.listing()
+                .merged(rows, order, all.stream().mapToInt(Part::total).sum());
+        return new Merged(new Found(all.stream().mapToInt(Part::behind).sum(), page), results.unreachable());
+    }
+
+    /** Returns the first matching application names, and adds the members that did not answer to {@code unreachable}. */
+    List<String> applications(SearchTerms search, List<String> unreachable) {
+        ClusterCalls.Results<Applications> results = applications.apply(search);
+        unreachable.addAll(results.unreachable());
+        return first(results.byMember().values().stream().flatMap(each -> each.names().stream()));
+    }
+
+    private Applications localApplications(SearchTerms search) {
+        Stream<String> names = Stream.concat(
+                core.clients().connections().values().stream().map(ConnectionDetails::appName),
+                http.all().stream().map(each -> each.endpoint().app()));
+        return new Applications(first(names.map(Consumers::truncate).filter(search::match)));
+    }
+
+    private static List<String> first(Stream<String> names) {
+        return names.distinct().sorted().limit(APPLICATIONS_MAX).toList();
+    }
+
+    /** Returns null if the subscriber has just left. */
+    @Nullable
+    Identity identify(SubscriptionState state) {
+        ConnectionDetails connection = core.clients().details(state.client());
+        if (connection != null) {
+            return new Identity(
+                    connection.remoteIp(),
+                    truncate(connection.clientIp()),
+                    truncate(connection.appName()),
+                    truncate(connection.version()),
+                    "grpc");
+        }
+        HttpSubscriptions.Endpoint endpoint = http.endpoint(state);
+        return endpoint == null
+                ? null
+                : new Identity(endpoint.ip(), "", truncate(endpoint.app()), truncate(endpoint.agent()), "udp");
+    }
+
+    static String truncate(String name) {
+        return name.length() <= NAME_MAX ? name : name.substring(0, NAME_MAX);
+    }
+
+    /** Whether a subscription's cluster filter admits a cluster. */
+    static boolean admits(String filter, String cluster) {
+        return filter.isEmpty() || List.of(filter.split(",", -1)).contains(cluster);
+    }
+
+    /** One pass over this member's subscriptions, keeping only the first rows. */
+    private final class Scan {
+        private final Query query;
+        private final String member = cluster.self();
+        private final int depth;
+        private final Comparator<Row> order;
+        private final Queue<Row> first;
+
+        /** By revision, which is unique across services: the clusters that listed the address. */
+        private final Map<Long, List<String>> listedIn = new HashMap<>();
+
+        private int total;
+        private int behind;
+
+        Scan(Query query) {
+            this.query = query;
+            depth = query.listing().depth();
+            order = query.listing().order(COLUMNS, BEHIND_FIRST);
+            first = new PriorityQueue<>(order.reversed());
+        }
+
+        Part run() {
+            SubscriptionState.forEach(
+                    core.pushes(),
+                    query.service() == null ? null : query.service().key(),
+                    this::visit);
+            return new Part(total, behind, List.copyOf(first));
+        }
+
+        private void visit(SubscriptionState state) {
+            Identity who = identify(state);
+            if (who == null || !selects(state, who)) {
+                return;
+            }
+            long revision = core.local().services().revision(state.service());
+            // A removed service has revision 0. It was empty before, so its removal is not pushed.
+            boolean current = state.acknowledged().revision() >= (revision == 0 ? state.sentRevision() : revision);
+            Boolean holds = query.instance() == null ? null : holds(state, query.instance());
+            if ((query.behindOnly() && current) || (query.holdersOnly() && Boolean.FALSE.equals(holds))) {
+                return;
+            }
+            total++;
+            behind += current ? 0 : 1;
+            long lag = state.behindSinceNanos() == 0 ? 0 : nanos.getAsLong() - state.behindSinceNanos();
+            Row row = new Row(
+                    ServiceName.of(state.service()),
+                    truncate(state.clusters()),
+                    state.client().value(),
+                    who.ip(),
+                    who.clientIp().isEmpty() ? null : who.clientIp(),
+                    who.application(),
+                    who.agent(),
+                    who.protocol(),
+                    member,
+                    revision,
+                    state.sentRevision(),
+                    state.acknowledged().revision(),
+                    current ? null : TimeUnit.NANOSECONDS.toSeconds(lag),
+                    holds);
+            if (first.size() < depth) {
+                first.add(row);
+            } else if (order.compare(row, first.element()) < 0) {
+                first.remove();
+                first.add(row);
+            }
+        }
+
+        private boolean selects(SubscriptionState state, Identity who) {
+            String wanted = query.consumer();
+            return (query.namespace() == null
+                            || query.namespace().equals(state.service().namespace()))
+                    && (wanted == null
+                            || wanted.equals(who.ip())
+                            || wanted.equals(who.application())
+                            || wanted.equals(state.client().value()))
+                    && query.listing()
+                            .search()
+                            .match(state.service().name(), who.application(), who.ip(), who.clientIp(), who.agent());
+        }
+
+        private @Nullable Boolean holds(SubscriptionState state, Address address) {
+            Boolean acknowledged = lists(state.acknowledged(), state, address);
+            // The subscriber may have applied an unacknowledged list, or ignored an empty one.
+            boolean possible =
+                    state.lastNonEmpty() != null && !Boolean.FALSE.equals(lists(state.lastNonEmpty(), state, address));
+            return Boolean.FALSE.equals(acknowledged) && possible ? null : acknowledged;
+        }
+
+        private @Nullable Boolean lists(PastView past, SubscriptionState state, Address address) {
+            List<String> clusters = listedIn.computeIfAbsent(past.revision(), revision -> {
+                ServiceView latest = core.local().services().viewOrAbsent(state.service());
+                ServiceView view = latest.revision() == revision ? latest : past.view(state.service());
+                return view == null
+                        ? null
+                        : view.instances().stream()
+                                .filter(each -> each.enabled() && address.matches(each))
+                                .map(Instance::cluster)
+                                .distinct()
+                                .toList();
+            });
+            return clusters == null ? null : clusters.stream().anyMatch(each -> admits(state.clusters(), each));
+        }
+    }
+}

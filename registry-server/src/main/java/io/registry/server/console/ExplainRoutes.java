@@ -1,0 +1,192 @@
+package io.registry.server.console;
+
+import io.registry.api.model.ServiceKey;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Principal;
+import io.registry.server.auth.Resource;
+import io.registry.server.auth.Rule;
+import io.registry.server.core.service.Selection;
+import io.registry.server.core.service.ServiceManager;
+import io.registry.server.http.Access;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Operation;
+import io.registry.server.http.Param;
+import io.registry.server.http.Params;
+import io.registry.server.http.RecordJson;
+import io.registry.server.http.Response;
+import io.registry.server.http.Routes;
+import io.registry.server.http.ServiceNames;
+import io.registry.server.http.Subject;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /v3/admin/ns/explain}: why a consumer is or is not shown an instance. */
+final class ExplainRoutes {
+    private enum Reason {
+        NO_PERMISSION(false, "%s is not shown, because the user lacks the permission to discover this service."),
+        NOT_SUBSCRIBED(
+                false,
+                "%s is not pushed to this consumer, because it has no subscription to this service; it may still query it."),
+        STALE(
+                true,
+                "%s is out of the list, but this consumer still has it, because it has not acknowledged the latest push."),
+        OUTDATED(
+                true,
+                "%s is shown, but perhaps with an old health or weight, because this consumer has not acknowledged the latest push."),
+        UNKNOWN(false, "%s may or may not be shown, because the members did not all answer or do not agree."),
+        NOT_REGISTERED(false, "%s is not shown, because it is not registered in this service, group and namespace."),
+        GONE(false, "%s is not shown, because it was removed in the last minutes."),
+        HIDDEN(false, "%s is not shown, because it is ephemeral and the service is persistent."),
+        DRAINED(false, "%s is not shown, because an operator has drained its address."),
+        OVERRIDDEN(false, "%s is not shown, because an operator's override disables it."),
+        DISABLED(false, "%s is not shown, because it registered as disabled."),
+        OTHER_CLUSTER(false, "%s is not shown, because the consumer asks only for other clusters."),
+        BEHIND(false, "%s is listed, but this consumer may lack it, because it has not acknowledged the latest push."),
+        PROTECTED(
+                true,
+                "%s is unhealthy but shown as healthy, because the service has reached its protection threshold."),
+        UNHEALTHY(true, "%s is shown as unhealthy, so clients do not choose it."),
+        NO_WEIGHT(true, "%s is shown with weight 0, so clients do not choose it."),
+        HELD(true, "%s is lost but still shown, because mass-loss protection retains it."),
+        SERVING(true, "%s is shown, because it is registered, enabled and healthy.");
+
+        private final boolean shown;
+        private final String text;
+
+        Reason(boolean shown, String text) {
+            this.shown = shown;
+            this.text = text;
+        }
+    }
+
+    private record Explanation(
+            boolean shown,
+            String reason,
+            String text,
+            InstanceRows.@Nullable Row instance,
+            Consumers.@Nullable Row subscription) {}
+
+    private static final Param.Given<String> IP =
+            Param.text("ip", "The address of the instance.").required();
+    private static final Param.Given<Integer> PORT =
+            Param.integer("port", "The port of the instance.").required();
+    private static final Param<String> CONSUMER =
+            Param.text("consumer", "The consumer's application, IP address or client id.");
+    private static final Param.Given<String> CLUSTERS = Param.text(
+                    "clusters",
+                    "The clusters that the consumer asks for, separated by commas. Those of its subscription take precedence.")
+            .orElse("");
+    private static final Param<String> USER =
+            Param.text("user", "The user that the consumer logs in as. Only the administrator may ask this.");
+
+    private final ServiceManager services;
+    private final InstanceRows instances;
+    private final Consumers consumers;
+    private final AccessPolicy policy;
+
+    ExplainRoutes(ServiceManager services, InstanceRows instances, Consumers consumers, AccessPolicy policy) {
+        this.services = services;
+        this.instances = instances;
+        this.consumers = consumers;
+        this.policy = policy;
+    }
+
+    void addTo(Routes routes) {
+        // Only the administrator may learn the permissions of others.
+        Access access =
+                Access.inspect(Subject.SERVICE).except(call -> call.params().get(USER) != null, Rule.ADMINISTER);
+        routes.under("/v3/admin/ns", access)
+                .get(
+                        "/explain",
+                        Operation.of(
+                                        "Explains why a consumer is or is not shown an instance.",
+                                        routes.limitedAcrossMembers(this::explain))
+                                .params(ServiceNames.SERVICE, IP, PORT, CONSUMER, CLUSTERS, USER)
+                                .returns(Explanation.class));
+    }
+
+    private Response explain(HttpCall call) {
+        Params params = call.params();
+        ServiceKey service = params.get(ServiceNames.SERVICE);
+        Consumers.Address address = new Consumers.Address(params.get(IP), params.get(PORT));
+        String consumer = params.get(CONSUMER);
+        Consumers.Row subscription = null;
+        List<String> unreachable = List.of();
+        if (consumer != null) {
+            Consumers.Merged found = consumers.find(
+                    new Consumers.Query(null, ServiceName.of(service), consumer, address, false, false, Listing.FIRST));
+            // Of several subscriptions, explain one that is behind, or else one that has the instance.
+            subscription = found.found().consumers().pageItems().stream()
+                    .min(Comparator.comparing((Consumers.Row row) -> row.behindSeconds() == null)
+                            .thenComparing(row -> Boolean.FALSE.equals(row.holds())))
+                    .orElse(null);
+            unreachable = found.unreachable();
+        }
+        String clusters = subscription == null ? params.get(CLUSTERS) : subscription.clusters();
+        // The address may be registered in several clusters; the one that comes closest to serving decides.
+        InstanceRows.Row instance = instances.of(service).stream()
+                .filter(row -> row.ip().equals(address.ip()) && row.port() == address.port())
+                .max(Comparator.comparing(row -> listed(row, clusters)))
+                .orElse(null);
+        Reason reason = instance == null ? Reason.NOT_REGISTERED : listed(instance, clusters);
+        String user = params.get(USER);
+        if (user != null
+                && policy.clientsMustLogIn()
+                && (policy.accounts().user(user) == null
+                        || !policy.allows(Principal.user(user), Rule.DISCOVER, Resource.of(service)))) {
+            reason = Reason.NO_PERMISSION;
+        } else if (consumer != null) {
+            reason = subscription == null && !unreachable.isEmpty() ? Reason.UNKNOWN : delivered(reason, subscription);
+        }
+        String name = reason.name().toLowerCase(Locale.ROOT).replace('_', '-');
+        String text = reason.text.formatted(address.ip() + ":" + address.port());
+        if (instance != null && instance.source() == InstanceRows.Source.MIRROR) {
+            text += " It is a copy: the instance is registered on the other side of a mirror.";
+        }
+        return RecordJson.success(new Explanation(reason.shown, name, text, instance, subscription), unreachable);
+    }
+
+    private Reason listed(InstanceRows.Row row, String clusters) {
+        return switch (row.state()) {
+            case GONE -> Reason.GONE;
+            case HIDDEN -> Reason.HIDDEN;
+            case DRAINED -> Reason.DRAINED;
+            case DISABLED ->
+                row.registered() != null && !row.registered().enabled() ? Reason.DISABLED : Reason.OVERRIDDEN;
+            case HELD, UNHEALTHY, SERVING ->
+                Consumers.admits(clusters, row.clusterName()) ? usable(row, clusters) : Reason.OTHER_CLUSTER;
+        };
+    }
+
+    private Reason usable(InstanceRows.Row row, String clusters) {
+        InstanceRows.Settings shown = Objects.requireNonNull(row.shown());
+        if (!shown.healthy()) {
+            return services.viewOrAbsent(row.service().key())
+                            .payload(Selection.of(clusters))
+                            .reachProtectionThreshold()
+                    ? Reason.PROTECTED
+                    : Reason.UNHEALTHY;
+        }
+        if (shown.weight() == 0) {
+            return Reason.NO_WEIGHT;
+        }
+        return row.state() == InstanceRows.State.HELD ? Reason.HELD : Reason.SERVING;
+    }
+
+    private static Reason delivered(Reason listed, Consumers.@Nullable Row subscription) {
+        if (subscription == null) {
+            return listed.shown ? Reason.NOT_SUBSCRIBED : listed;
+        }
+        Boolean holds = subscription.holds();
+        if (subscription.behindSeconds() == null) {
+            return holds == null || holds == listed.shown ? listed : Reason.UNKNOWN;
+        }
+        if (Boolean.TRUE.equals(holds)) {
+            return listed.shown ? Reason.OUTDATED : Reason.STALE;
+        }
+        return listed.shown ? Reason.BEHIND : listed;
+    }
+}

@@ -1,0 +1,278 @@
+package io.registry.server.console;
+
+import io.registry.api.model.Instance;
+import io.registry.api.model.InstanceKey;
+import io.registry.api.model.ServiceKey;
+import io.registry.server.core.LocalState;
+import io.registry.server.core.client.EurekaMark;
+import io.registry.server.core.client.MirrorIds;
+import io.registry.server.core.command.ClientCatalog;
+import io.registry.server.core.persistent.InstanceOverride;
+import io.registry.server.core.persistent.OverrideTarget;
+import io.registry.server.core.query.Page;
+import io.registry.server.core.service.ServiceView;
+import io.registry.server.diagnostics.RecentChanges;
+import io.registry.server.http.ParamGroup;
+import io.registry.server.http.SearchTerms;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Describes instances for operators: as registered, as consumers see them, and why the two differ. Any thread. */
+final class InstanceRows {
+    /** The first that applies, in this order. Sorting by state therefore puts trouble first. */
+    enum State {
+        GONE,
+        /** Ephemeral in a persistent service. */
+        HIDDEN,
+        DRAINED,
+        DISABLED,
+        /** Lost, but retained by mass-loss protection. */
+        HELD,
+        UNHEALTHY,
+        SERVING;
+
+        /** The name in the API. */
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** What has registered an instance, where its client id does not tell. */
+    enum Source {
+        MIRROR,
+        EUREKA;
+
+        static @Nullable Source of(Instance instance) {
+            if (MirrorIds.isCopy(instance)) {
+                return MIRROR;
+            }
+            return EurekaMark.isOn(instance) ? EUREKA : null;
+        }
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    record Settings(double weight, boolean enabled, boolean healthy, Map<String, String> metadata) {
+        static Settings of(Instance instance) {
+            return new Settings(instance.weight(), instance.enabled(), instance.healthy(), instance.metadata());
+        }
+    }
+
+    /** {@code override} is the one of scope {@code incarnation}; {@code cause} and {@code atMillis} describe a loss. */
+    record Row(
+            ServiceName service,
+            String ip,
+            int port,
+            String clusterName,
+            State state,
+            @Nullable String clientId,
+            @Nullable Settings registered,
+            @Nullable Settings shown,
+            @Nullable Patch override,
+            @Nullable String cause,
+            @Nullable Long atMillis,
+            @Nullable Source source) {
+        boolean matches(SearchTerms search) {
+            return search.terms().isEmpty()
+                    || search.match(
+                            ip + ":" + port,
+                            service.serviceName(),
+                            clusterName,
+                            state.toString(),
+                            Objects.toString(source, ""),
+                            shown == null ? "" : shown.metadata().toString());
+        }
+    }
+
+    record Patch(
+            @Nullable Double weight,
+            @Nullable Boolean enabled,
+            Map<String, String> metadata,
+            @Nullable Long expiresAtMillis) {}
+
+    private static final Comparator<Row> BY_SERVICE = Comparator.comparing(Row::service, ServiceName.ORDER);
+
+    /** Shorter first, so that .9 precedes .10. */
+    private static final Comparator<Row> BY_ADDRESS = Comparator.<Row>comparingInt(
+                    row -> row.ip().length())
+            .thenComparing(Row::ip)
+            .thenComparingInt(Row::port)
+            .thenComparing(Row::clusterName);
+
+    private static final Map<String, Comparator<Row>> COLUMNS = Map.of(
+            "service",
+            BY_SERVICE,
+            "address",
+            BY_ADDRESS,
+            "cluster",
+            Comparator.comparing(Row::clusterName),
+            "state",
+            Comparator.comparing(Row::state),
+            "weight",
+            Comparator.comparingDouble(
+                    row -> row.shown() == null ? -1 : row.shown().weight()));
+
+    static final ParamGroup<Listing> LISTING = Listing.params(COLUMNS);
+
+    private final LocalState local;
+    private final ClientCatalog clients;
+    private final RecentChanges recent;
+
+    InstanceRows(LocalState local, ClientCatalog clients, RecentChanges recent) {
+        this.local = local;
+        this.clients = clients;
+        this.recent = recent;
+    }
+
+    static Page<Row> page(List<Row> rows, Listing listing) {
+        List<Row> found =
+                rows.stream().filter(row -> row.matches(listing.search())).toList();
+        return listing.page(found, listing.order(COLUMNS, BY_SERVICE.thenComparing(BY_ADDRESS)), found.size());
+    }
+
+    List<Row> of(ServiceKey service) {
+        return of(service, any -> true, recent.departures(each -> each.service().equals(service)));
+    }
+
+    /** Scans all services. Port 0 means any. */
+    List<Row> at(String ip, int port) {
+        Predicate<InstanceKey> wanted = key -> key.ip().equals(ip) && (port == 0 || key.port() == port);
+        Map<ServiceKey, List<RecentChanges.Departure>> concerned = departures(each -> wanted.test(each.instance()));
+        local.services()
+                .servicesWith(each -> each.ip().equals(ip))
+                .forEach(service -> concerned.putIfAbsent(service, List.of()));
+        return rows(concerned, wanted).toList();
+    }
+
+    /** Scans all services. */
+    List<Row> publishedBy(String client) {
+        Map<ServiceKey, List<RecentChanges.Departure>> concerned =
+                departures(each -> ClientCatalog.publicId(each.client()).equals(client));
+        clients.publishedBy(client).forEach(each -> concerned.putIfAbsent(each.service(), List.of()));
+        return rows(concerned, any -> true)
+                .filter(row -> client.equals(row.clientId()))
+                .toList();
+    }
+
+    private Map<ServiceKey, List<RecentChanges.Departure>> departures(Predicate<RecentChanges.Departure> wanted) {
+        return recent.departures(wanted).stream()
+                .collect(Collectors.groupingBy(RecentChanges.Departure::service, HashMap::new, Collectors.toList()));
+    }
+
+    private Stream<Row> rows(Map<ServiceKey, List<RecentChanges.Departure>> concerned, Predicate<InstanceKey> wanted) {
+        return concerned.entrySet().stream().flatMap(each -> of(each.getKey(), wanted, each.getValue()).stream());
+    }
+
+    /** Of Eureka's replicas at one address, the row describes the one that consumers get. */
+    private static boolean isShown(Instance registered, ServiceView view) {
+        if (!EurekaMark.isOn(registered)) {
+            return false;
+        }
+        Instance shown = view.instance(registered.ip(), registered.port(), registered.cluster());
+        return shown != null && shown.id().equals(registered.id());
+    }
+
+    private List<Row> of(ServiceKey service, Predicate<InstanceKey> wanted, List<RecentChanges.Departure> departures) {
+        ServiceName name = ServiceName.of(service);
+        ServiceView view = local.services().viewOrAbsent(service);
+        Map<InstanceKey, RecentChanges.Departure> left = new HashMap<>();
+        departures.forEach(each -> left.putIfAbsent(each.instance(), each));
+        Map<InstanceKey, ClientCatalog.Published> published = new HashMap<>();
+        // While an application moves, its address has both an original and a copy.
+        Map<InstanceKey, ClientCatalog.Published> copies = new HashMap<>();
+        Map<InstanceKey, Row> rows = new LinkedHashMap<>();
+        for (ClientCatalog.Published each : clients.publishedIn(service)) {
+            Instance instance = each.instance();
+            if (wanted.test(instance.key())) {
+                (MirrorIds.isCopy(instance) ? copies : published)
+                        .merge(
+                                instance.key(),
+                                each,
+                                (first, second) -> isShown(first.instance(), view) ? first : second);
+                if (instance.ephemeral() && !view.ephemeral()) {
+                    rows.put(instance.key(), row(name, instance.key(), State.HIDDEN, each, null, null));
+                }
+            }
+        }
+        for (Instance shown : view.instances()) {
+            InstanceKey key = shown.key();
+            if (wanted.test(key)) {
+                ClientCatalog.Published source = (MirrorIds.isCopy(shown) ? copies : published).get(key);
+                rows.put(
+                        key,
+                        row(
+                                name,
+                                key,
+                                state(shown, source == null),
+                                source,
+                                shown,
+                                source == null ? left.get(key) : null));
+            }
+        }
+        left.forEach((key, departure) ->
+                rows.computeIfAbsent(key, any -> row(name, key, State.GONE, null, null, departure)));
+        return List.copyOf(rows.values());
+    }
+
+    private State state(Instance shown, boolean lost) {
+        if (!shown.enabled()) {
+            return local.services().drains().at(shown.ip(), shown.port()) == null ? State.DISABLED : State.DRAINED;
+        }
+        if (lost) {
+            return State.HELD;
+        }
+        return shown.healthy() ? State.SERVING : State.UNHEALTHY;
+    }
+
+    private Row row(
+            ServiceName service,
+            InstanceKey key,
+            State state,
+            ClientCatalog.@Nullable Published source,
+            @Nullable Instance shown,
+            RecentChanges.@Nullable Departure departure) {
+        String client = departure == null ? null : ClientCatalog.publicId(departure.client());
+        return new Row(
+                service,
+                key.ip(),
+                key.port(),
+                key.cluster(),
+                state,
+                source == null ? client : source.client(),
+                source == null ? null : Settings.of(source.instance()),
+                shown == null ? null : Settings.of(shown),
+                override(service.key(), key),
+                departure == null ? null : departure.cause(),
+                departure == null ? null : departure.atMillis(),
+                source(source == null ? shown : source.instance(), departure));
+    }
+
+    private static @Nullable Source source(@Nullable Instance instance, RecentChanges.@Nullable Departure departure) {
+        if (instance != null) {
+            return Source.of(instance);
+        }
+        return departure != null && MirrorIds.isImports(departure.client()) ? Source.MIRROR : null;
+    }
+
+    private @Nullable Patch override(ServiceKey service, InstanceKey instance) {
+        InstanceOverride set = local.store()
+                .state()
+                .service(service)
+                .override(OverrideTarget.incarnation(instance), local.clock().wallMillis());
+        Long expiry = set.expiresAtMillis() == InstanceOverride.NEVER ? null : set.expiresAtMillis();
+        return set.isEmpty() ? null : new Patch(set.weight(), set.enabled(), set.metadata(), expiry);
+    }
+}

@@ -1,0 +1,241 @@
+package io.registry.server.console;
+
+import io.registry.distro.model.ClientId;
+import io.registry.server.audit.AuditEntry;
+import io.registry.server.audit.AuditLog;
+import io.registry.server.core.command.ClientCatalog;
+import io.registry.server.core.service.ServiceManager;
+import io.registry.server.diagnostics.RecentChanges;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.SearchTerms;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads this member's part of the history from its audit log. Recent results are cached, so that a watched page reads
+ * only the entries written since.
+ *
+ * <p><b>Threading</b>: any thread; blocks.
+ */
+final class MemberHistory {
+    private static final int CACHED_MAX = 32;
+
+    /** Bounds a part, in characters, and with it the cache and the message to another member. */
+    private static final int TEXT_MAX = 200_000;
+
+    private static final Pattern NAMESPACE_IN_DETAIL = Pattern.compile(
+            "(?:outcome unknown: \\w+ )?(?:(?:namespaceId|customNamespaceId|namespace)=|(?=[^ =]+@@))([^ @]+)");
+
+    /** The audit log's fields; absent ones are null. */
+    record Event(
+            long number,
+            long atMillis,
+            String kind,
+            @Nullable ServiceName service,
+            @Nullable String ip,
+            @Nullable Integer port,
+            @Nullable String clusterName,
+            @Nullable String clientId,
+            @Nullable String protocol,
+            @Nullable String address,
+            @Nullable String user,
+            @Nullable String cause,
+            @Nullable String detail,
+            @Nullable Long count) {}
+
+    /**
+     * Selects entries; null and port 0 select all.
+     *
+     * @param audit whether to include callers, the parameters of their calls, and calls that concern no instance
+     */
+    record Filter(
+            @Nullable String namespace,
+            @Nullable ServiceName service,
+            @Nullable String ip,
+            int port,
+            @Nullable String kind,
+            @Nullable String detail,
+            SearchTerms search,
+            long fromMillis,
+            long toMillis,
+            boolean audit,
+            int limit) {}
+
+    /**
+     * Matching entries, newest first.
+     *
+     * @param next the cursor for older entries; 0 if there are none
+     * @param reachedMillis no unread entry is newer than this
+     */
+    record Part(List<Event> events, long next, long reachedMillis) {}
+
+    private record Key(Filter filter, long before) {}
+
+    private record Cached(long recorded, long newest, Part part) {}
+
+    private final AuditLog log;
+    private final ServiceManager services;
+    private final Map<Key, Cached> cache = new ConcurrentHashMap<>();
+
+    MemberHistory(AuditLog log, ServiceManager services) {
+        this.services = services;
+        this.log = log;
+    }
+
+    Part read(Filter filter, long before) {
+        if (log.queued() > 0) {
+            HttpCall.await(log.written(), "audit log");
+        }
+        Key key = new Key(filter, before);
+        long recorded = log.recorded();
+        Cached known = cache.get(key);
+        if (known != null && known.recorded() == recorded) {
+            return known.part();
+        }
+        Scan scan = new Scan(filter, known == null ? -1 : known.newest());
+        long next = log.scan(before, scan);
+        Part part = new Part(scan.found, next, scan.reachedMillis);
+        if (known != null && scan.reachedKnown) {
+            scan.found.addAll(known.part().events());
+            part = new Part(scan.found, known.part().next(), known.part().reachedMillis());
+        }
+        part = truncate(part, filter.limit());
+        if (known == null && cache.size() >= CACHED_MAX) {
+            cache.keySet().stream().findAny().ifPresent(cache::remove);
+        }
+        cache.put(key, new Cached(recorded, scan.newest, part));
+        return part;
+    }
+
+    private static Part truncate(Part part, int limit) {
+        int length = 0;
+        for (int i = 0; i < part.events().size(); i++) {
+            Event event = part.events().get(i);
+            length += event.toString().length();
+            if (i == limit || length > TEXT_MAX) {
+                return new Part(List.copyOf(part.events().subList(0, i)), event.number() + 1, event.atMillis());
+            }
+        }
+        return part;
+    }
+
+    private final class Scan implements Predicate<AuditEntry> {
+        final List<Event> found = new ArrayList<>();
+        final Filter filter;
+        final long known;
+        long newest = -1;
+        long reachedMillis;
+        boolean reachedKnown;
+
+        Scan(Filter filter, long known) {
+            this.filter = filter;
+            this.known = known;
+        }
+
+        @Override
+        public boolean test(AuditEntry entry) {
+            newest = Math.max(newest, entry.number());
+            reachedMillis = entry.atMillis();
+            reachedKnown = entry.number() <= known;
+            if (!reachedKnown && selects(entry)) {
+                add(entry);
+            }
+            // One more than the limit shows whether there is a next page.
+            return !reachedKnown && found.size() <= filter.limit();
+        }
+
+        private boolean selects(AuditEntry entry) {
+            return entry.atMillis() >= filter.fromMillis()
+                    && entry.atMillis() < filter.toMillis()
+                    && isInScope(entry)
+                    && (filter.ip() == null || filter.ip().equals(entry.ip()))
+                    && (filter.port() == 0 || entry.spansPorts() || filter.port() == entry.port())
+                    && (filter.kind() == null
+                            || filter.kind().equals(entry.kind().externalName()))
+                    && (filter.audit() || isPublic(entry));
+        }
+
+        private boolean isInScope(AuditEntry entry) {
+            ServiceName service = filter.service();
+            if (service == null) {
+                return filter.namespace() == null || isIn(filter.namespace(), entry);
+            }
+            if (entry.kind() == AuditEntry.Kind.DRAINED || entry.kind() == AuditEntry.Kind.DRAIN_ENDED) {
+                // A drain names no service, so go by the service's present addresses.
+                return services.viewOrAbsent(service.key()).instances().stream()
+                        .anyMatch(new Consumers.Address(entry.ip(), entry.port())::matches);
+            }
+            return service.equals(serviceOf(entry));
+        }
+
+        /** A call that names no service has its namespace in its detail, as a parameter or in the key of an entry. */
+        private static boolean isIn(String namespace, AuditEntry entry) {
+            if (entry.kind() != AuditEntry.Kind.OPERATED || !entry.service().isEmpty()) {
+                return namespace.equals(entry.namespace());
+            }
+            Matcher named = NAMESPACE_IN_DETAIL.matcher(entry.detail());
+            return named.lookingAt() && namespace.equals(named.group(1));
+        }
+
+        private static boolean isPublic(AuditEntry entry) {
+            return switch (entry.kind()) {
+                case REFUSED, UNKNOWN -> false;
+                case OPERATED -> !entry.service().isEmpty() || !entry.ip().isEmpty();
+                default -> true;
+            };
+        }
+
+        /** Searches only what the caller may see, so that a search cannot reveal the rest. */
+        private void add(AuditEntry entry) {
+            String cause =
+                    entry.kind() == AuditEntry.Kind.GONE ? RecentChanges.removalCause(entry.cause()) : entry.cause();
+            String address = filter.audit() ? entry.address() : "";
+            String user = filter.audit() ? entry.user() : "";
+            String detail = filter.audit() || entry.kind() != AuditEntry.Kind.OPERATED ? entry.detail() : "";
+            if ((filter.detail() == null || filter.detail().equals(detail))
+                    && filter.search()
+                            .match(
+                                    entry.service(),
+                                    entry.ip() + ":" + entry.port(),
+                                    entry.client(),
+                                    cause,
+                                    address,
+                                    user,
+                                    detail)) {
+                found.add(new Event(
+                        entry.number(),
+                        entry.atMillis(),
+                        entry.kind().externalName(),
+                        serviceOf(entry),
+                        present(entry.ip()),
+                        entry.port() == 0 ? null : entry.port(),
+                        present(entry.cluster()),
+                        present(clientOf(entry)),
+                        present(entry.protocol()),
+                        present(address),
+                        present(user),
+                        present(cause),
+                        present(detail),
+                        entry.count() == 0 ? null : entry.count()));
+            }
+        }
+    }
+
+    static @Nullable ServiceName serviceOf(AuditEntry entry) {
+        return entry.service().isEmpty() ? null : new ServiceName(entry.namespace(), entry.group(), entry.service());
+    }
+
+    static String clientOf(AuditEntry entry) {
+        return entry.client().isEmpty() ? "" : ClientCatalog.publicId(new ClientId(entry.client()));
+    }
+
+    private static @Nullable String present(String text) {
+        return text.isEmpty() ? null : text;
+    }
+}

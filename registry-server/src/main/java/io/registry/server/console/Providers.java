@@ -1,0 +1,149 @@
+package io.registry.server.console;
+
+import io.registry.api.model.Instance;
+import io.registry.api.model.ServiceKey;
+import io.registry.server.core.command.ClientCatalog;
+import io.registry.server.core.command.ClientCatalog.Published;
+import io.registry.server.core.service.ServiceManager;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the instances behind a subscriber, in one namespace. Most clients call themselves {@code unknown}, so what they
+ * register says more than their name.
+ *
+ * <p>A gRPC client usually registers and subscribes over one connection, which is certain. An HTTP client has no
+ * connection, and Dubbo opens several; these are matched by IP address, which is a guess.
+ */
+final class Providers {
+
+    /**
+     * The process behind a subscriber.
+     *
+     * @param main the instance that names it
+     * @param services all of which it has an instance
+     */
+    record Provider(Published main, Set<ServiceKey> services) {
+
+        private static Provider of(List<Published> instances) {
+            return new Provider(
+                    Collections.min(instances, NAMING),
+                    instances.stream().map(Published::service).collect(Collectors.toSet()));
+        }
+
+        boolean isDubbo() {
+            return Providers.isDubbo(main.instance());
+        }
+
+        /** Returns the name of the application, where the service is only one of its interfaces. */
+        @Nullable
+        String application() {
+            return Providers.application(main);
+        }
+    }
+
+    private record Named(String ip, String application) {}
+
+    private static final Comparator<Published> NAMING = Comparator.comparing(
+                    (Published each) -> isDubboInterface(each.service()))
+            .thenComparing(Published::service);
+
+    private final Map<String, List<Published>> byProcess = new HashMap<>();
+    private final Map<String, List<Published>> byConnection = new HashMap<>();
+
+    /** These two hold only the processes that may subscribe elsewhere than they register. */
+    private final Map<String, Set<String>> processesByIp = new HashMap<>();
+
+    private final Map<Named, String> processByName = new HashMap<>();
+
+    /** Scans the instances of the namespace. */
+    Providers(String namespace, ServiceManager services, ClientCatalog clients) {
+        for (ServiceKey key : services.services(namespace).keySet()) {
+            clients.publishedIn(key).forEach(this::add);
+        }
+    }
+
+    private void add(Published published) {
+        String process = process(published);
+        byProcess.computeIfAbsent(process, any -> new ArrayList<>()).add(published);
+        boolean connected = ClientCatalog.isConnection(published.client());
+        if (connected) {
+            byConnection
+                    .computeIfAbsent(published.client(), any -> new ArrayList<>())
+                    .add(published);
+        }
+        if (!connected || isDubbo(published.instance())) {
+            String ip = published.instance().ip();
+            processesByIp.computeIfAbsent(ip, any -> new HashSet<>()).add(process);
+            String name = Objects.requireNonNullElse(
+                    application(published), published.service().name());
+            processByName.put(new Named(ip, name), process);
+        }
+    }
+
+    /** Dubbo registers its interfaces and its application over separate connections, but at one address. */
+    private static String process(Published published) {
+        Instance instance = published.instance();
+        return isDubbo(instance) && instance.port() != 0 ? instance.address() : published.client();
+    }
+
+    /** Returns what a connection has registered, under the service that has the application's name if there is one. */
+    @Nullable
+    Provider registeredBy(String connection, @Nullable String application) {
+        List<Published> own = byConnection.get(connection);
+        if (own == null) {
+            return null;
+        }
+        Provider all = Provider.of(own.stream()
+                .map(Providers::process)
+                .distinct()
+                .flatMap(process -> instancesOf(process).stream())
+                .toList());
+        return own.stream()
+                .filter(each -> each.service().name().equals(application))
+                .findFirst()
+                .map(named -> new Provider(named, all.services()))
+                .orElse(all);
+    }
+
+    /** Returns the process at an address that has the application's name or, without a name, the only one there. */
+    @Nullable
+    Provider guess(String ip, @Nullable String application) {
+        if (application != null) {
+            String process = processByName.get(new Named(ip, application));
+            return process == null ? null : Provider.of(instancesOf(process));
+        }
+        Set<String> processes = processesByIp.getOrDefault(ip, Set.of());
+        return processes.size() == 1
+                ? Provider.of(instancesOf(processes.iterator().next()))
+                : null;
+    }
+
+    private List<Published> instancesOf(String process) {
+        return Objects.requireNonNull(byProcess.get(process));
+    }
+
+    private static @Nullable String application(Published published) {
+        return isDubboInterface(published.service())
+                ? published.instance().metadata().get("application")
+                : null;
+    }
+
+    private static boolean isDubbo(Instance instance) {
+        return instance.metadata().containsKey("dubbo")
+                || instance.metadata().containsKey("dubbo.metadata.storage-type");
+    }
+
+    static boolean isDubboInterface(ServiceKey service) {
+        return service.name().startsWith("providers:") || service.name().startsWith("consumers:");
+    }
+}

@@ -1,0 +1,122 @@
+package io.registry.server.console;
+
+import io.registry.api.model.InstanceKey;
+import io.registry.server.audit.AuditEntry;
+import io.registry.server.core.command.ClientCatalog;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reconstructs the registrations of a service at a past time from audit entries, newest first. It undoes the changes
+ * since then. If a restart or a gap lies in between, it reads on to the start before that time instead, where the
+ * member had no instances.
+ */
+final class Rewind implements Predicate<AuditEntry> {
+    /** {@code healthy} is null where the log does not show it. */
+    record Row(
+            String ip,
+            int port,
+            String clusterName,
+            String clientId,
+            @Nullable Boolean healthy) {}
+
+    private record Registration(InstanceKey instance, String client) {}
+
+    private final ServiceName service;
+    private final long atMillis;
+
+    /** Empty for a registration that is known to have been absent. */
+    private final Map<Registration, Optional<Row>> state = new HashMap<>();
+
+    private boolean unbroken = true;
+    private boolean complete;
+
+    /** Whether the time lies just before a start or a gap. A crash leaves no entry of its own. */
+    private boolean uncovered;
+
+    private boolean done;
+    private long reachedMillis;
+
+    Rewind(ServiceName service, long atMillis, List<ClientCatalog.Published> now) {
+        this.service = service;
+        this.atMillis = atMillis;
+        for (ClientCatalog.Published each : now) {
+            Registration key = new Registration(each.instance().key(), each.client());
+            state.put(key, present(key, each.instance().healthy()));
+        }
+    }
+
+    @Override
+    public boolean test(AuditEntry entry) {
+        reachedMillis = entry.atMillis();
+        AuditEntry.Kind kind = entry.kind();
+        boolean boundary = kind == AuditEntry.Kind.STARTED || kind == AuditEntry.Kind.DROPPED;
+        if (entry.atMillis() > atMillis) {
+            uncovered = boundary;
+            if (boundary) {
+                state.clear();
+                unbroken = false;
+            } else if (concerns(entry)) {
+                Registration key = key(entry);
+                Boolean later = state.getOrDefault(key, Optional.empty())
+                        .map(Row::healthy)
+                        .orElse(null);
+                Boolean changedTo = healthAfter(entry);
+                state.put(
+                        key,
+                        kind == AuditEntry.Kind.CAME
+                                ? Optional.empty()
+                                : present(key, changedTo == null ? later : Boolean.valueOf(!changedTo)));
+            }
+        } else if (unbroken || boundary || kind == AuditEntry.Kind.STOPPED) {
+            complete = unbroken || (kind == AuditEntry.Kind.STARTED && !uncovered);
+            done = true;
+        } else if (concerns(entry)) {
+            state.putIfAbsent(
+                    key(entry),
+                    kind == AuditEntry.Kind.GONE ? Optional.empty() : present(key(entry), healthAfter(entry)));
+        }
+        return !done;
+    }
+
+    private boolean concerns(AuditEntry entry) {
+        return switch (entry.kind()) {
+            case CAME, CHANGED, GONE -> service.equals(MemberHistory.serviceOf(entry));
+            default -> false;
+        };
+    }
+
+    private static Registration key(AuditEntry entry) {
+        return new Registration(
+                new InstanceKey(entry.ip(), entry.port(), entry.cluster()), MemberHistory.clientOf(entry));
+    }
+
+    private static @Nullable Boolean healthAfter(AuditEntry entry) {
+        return entry.detail().startsWith("healthy: ") ? entry.detail().startsWith("healthy: false to true") : null;
+    }
+
+    private static Optional<Row> present(Registration key, @Nullable Boolean healthy) {
+        return Optional.of(new Row(
+                key.instance().ip(), key.instance().port(), key.instance().cluster(), key.client(), healthy));
+    }
+
+    boolean isDone() {
+        return done;
+    }
+
+    /** Whether the log covers the time, so that no registration is missing. */
+    boolean isComplete() {
+        return complete;
+    }
+
+    /** Returns the registrations; none if the log does not reach back to the time. */
+    List<Row> rows() {
+        return reachedMillis > atMillis
+                ? List.of()
+                : state.values().stream().flatMap(Optional::stream).toList();
+    }
+}

@@ -1,0 +1,20 @@
+package io.registry.server.console;
+
+import io.registry.server.http.Param;
+import io.registry.server.http.ParamGroup;
+import io.registry.server.http.ServiceNames;
+import org.jspecify.annotations.Nullable;
+
+/** What a list is narrowed to: one service, one namespace, or nothing if both are null. */
+record ServiceScope(@Nullable String namespace, @Nullable ServiceName service) {
+    private static final Param<String> NAMESPACE =
+            Param.text("namespaceId", "Only this namespace. By default all, or public with a serviceName.");
+
+    static final ParamGroup<ServiceScope> PARAMS = ParamGroup.of(
+            params -> new ServiceScope(
+                    params.get(NAMESPACE),
+                    params.get(ServiceNames.NAME) == null ? null : ServiceName.of(params.get(ServiceNames.SERVICE))),
+            NAMESPACE,
+            ServiceNames.NAME,
+            ServiceNames.GROUP);
+}

@@ -1,0 +1,49 @@
+package io.registry.server.core.member;
+
+import io.registry.api.text.Hosts;
+import io.registry.api.text.TypedText;
+import java.util.regex.Pattern;
+
+/** Validates member addresses. */
+public final class MemberAddress {
+
+    private static final Pattern ADDRESS =
+            Pattern.compile("(?<host>[^:\\[]+|\\[[0-9a-fA-F:.]+])(:(?<port>[1-9]\\d{0,4}))?");
+
+    private static final int LENGTH_MAX = 300;
+    private static final int PORT_MAX = 65_535;
+
+    private MemberAddress() {}
+
+    /**
+     * Parses {@code host:port}, with an IPv6 host in brackets.
+     *
+     * @throws IllegalArgumentException if the address is malformed
+     */
+    public static String read(String text) {
+        return read(text, 0, "host:port");
+    }
+
+    /**
+     * Parses {@code host:port} or {@code host}.
+     *
+     * @param port the default port
+     * @throws IllegalArgumentException if the address is malformed
+     */
+    public static String read(String text, int port) {
+        return read(text, port, "host or host:port");
+    }
+
+    private static String read(String text, int port, String expected) {
+        var match = ADDRESS.matcher(text);
+        if (text.length() <= LENGTH_MAX && match.matches() && Hosts.isValid(match.group("host"))) {
+            String given = match.group("port");
+            int number = given == null ? port : Integer.parseInt(given);
+            if (number > 0 && number <= PORT_MAX) {
+                return match.group("host") + ":" + number;
+            }
+        }
+        String truncated = text.length() > LENGTH_MAX ? text.substring(0, LENGTH_MAX) + "..." : text;
+        throw new IllegalArgumentException(TypedText.visible(truncated) + " (expected: " + expected + ")");
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * The HTTP API for operators and monitoring: probes, accounts, members, switches, namespaces, backups and the audit
- * log.
- */
-@NullMarked
-package io.registry.server.http.admin;
-
-import org.jspecify.annotations.NullMarked;

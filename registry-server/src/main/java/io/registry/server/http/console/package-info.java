@@ -1,5 +1,0 @@
-/** The console's files, and the public calls behind its screens. None of these calls is in Nacos. */
-@NullMarked
-package io.registry.server.http.console;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,30 @@
+package io.registry.server.peer;
+
+import io.registry.distro.model.NodeId;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The highest incarnation with which each member has authenticated. A lower one belongs to an outdated process.
+ *
+ * <p><b>Threading</b>: on the peer thread.
+ */
+final class Incarnations {
+
+    private final Map<NodeId, Long> highest = new HashMap<>();
+
+    /** Records an incarnation, or rejects it as outdated. */
+    void see(NodeId node, long incarnation) throws RefusedException {
+        long seen = highest.getOrDefault(node, Long.MIN_VALUE);
+        if (incarnation < seen) {
+            throw new RefusedException("incarnation of " + node + ": " + incarnation + " (expected: at least " + seen
+                    + "; an older copy of its data directory was started)");
+        }
+        highest.put(node, incarnation);
+    }
+
+    void keepOnly(Set<NodeId> members) {
+        highest.keySet().retainAll(members);
+    }
+}

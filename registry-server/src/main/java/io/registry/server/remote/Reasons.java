@@ -1,0 +1,68 @@
+package io.registry.server.remote;
+
+import io.registry.api.text.SavedText;
+import java.net.ConnectException;
+import java.net.http.HttpTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
+import java.security.GeneralSecurityException;
+import java.util.concurrent.TimeoutException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Says in one line why an HTTP call failed. */
+public final class Reasons {
+
+    private Reasons() {}
+
+    /** Returns the reason in an error response, without the JSON and the codes around it; empty if it is no registry's. */
+    public static String ofRefusal(byte[] response) {
+        String body = SavedText.of(response).strip();
+        if (body.isEmpty()) {
+            return "no reason given";
+        }
+        String text = body.startsWith("{") ? message(body) : body;
+        if (text.startsWith("<")) {
+            return "";
+        }
+        return text.replaceFirst("^(Code: \\d+, Message|errCode: \\d+, errMsg): ", "")
+                .replaceAll("[\\s\\p{Cntrl}]+", " ")
+                .strip();
+    }
+
+    /** An envelope has the reason in {@code data}; a denial and an internal error have it in {@code message}. */
+    private static String message(String json) {
+        try {
+            JsonNode answer = JsonMapper.shared().readTree(json);
+            JsonNode reason = answer.path(answer.path("data").isString() ? "data" : "message");
+            return reason.isString() ? reason.asString() : answer.path("error").asString("");
+        } catch (JacksonException e) {
+            return "";
+        }
+    }
+
+    /** Most exceptions of the JDK's client have no message. */
+    public static String ofSilence(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof UnresolvedAddressException) {
+                return "unknown host";
+            }
+            if (cause instanceof GeneralSecurityException) {
+                return "its certificate is not accepted: " + cause.getMessage()
+                        + "; name a trust store with java -Djavax.net.ssl.trustStore=FILE";
+            }
+            if (cause instanceof HttpTimeoutException || cause instanceof TimeoutException) {
+                return "timed out";
+            }
+        }
+        if (failure instanceof ConnectException) {
+            return "cannot connect";
+        }
+        String message = failure.getMessage();
+        if (message == null) {
+            return "the connection was closed";
+        }
+        // The message then quotes what was received.
+        return message.contains("status line") ? "not HTTP/1.1; it may be the gRPC port" : message;
+    }
+}

@@ -1,0 +1,54 @@
+package io.registry.server.settings;
+
+import io.registry.server.http.servlet.HttpLimits;
+
+/** Lowers the limits on connections and their buffers to what a heap of so many bytes can hold. */
+public record HeapShares(long heapBytes) {
+
+    static final int TEXT_BYTES_DEFAULT = 2 << 20;
+
+    /** Lets 10MB pass with {@code -Xmx512m}, of which a collector may report as little as 455MB. */
+    private static final int HEAP_PER_TEXT_BYTE = 45;
+
+    private static final long BODIES_BYTES_MAX = 64L << 20;
+
+    /** The heap for a gRPC connection with its stream, as measured. */
+    private static final int GRPC_CONNECTION_BYTES = 12 * 1024;
+
+    public static HeapShares ofThisJvm() {
+        return new HeapShares(Runtime.getRuntime().maxMemory());
+    }
+
+    public HttpLimits http(RegistryProperties.Limits limits, boolean tls) {
+        return new HttpLimits(limits.httpConnections(), heapBytes / 3, tls);
+    }
+
+    /** The memory for request bodies in flight, and as much again for responses. */
+    public long httpBodies() {
+        return Math.min(BODIES_BYTES_MAX, heapBytes / 16);
+    }
+
+    /** Rejects a limit for configuration texts that this heap could not take in, store and send. The default always passes. */
+    void checkText(int textBytes, Settings settings) {
+        long bytesMax = Math.max(TEXT_BYTES_DEFAULT, heapBytes / HEAP_PER_TEXT_BYTE);
+        if (textBytes > bytesMax) {
+            throw settings.refusal(
+                    "registry.limits.configuration",
+                    textBytes + " bytes",
+                    "at most " + bytesMax + " bytes, or a heap of " + HEAP_PER_TEXT_BYTE + " times the limit");
+        }
+    }
+
+    /** The memory for the versions of configuration entries. */
+    long history(long settingBytes) {
+        return Math.min(settingBytes, heapBytes / 8);
+    }
+
+    int grpcConnections(RegistryProperties.Limits limits) {
+        return (int) Math.min(limits.connections(), heapBytes / 4 / GRPC_CONNECTION_BYTES);
+    }
+
+    int grpcPending(RegistryProperties.Limits limits) {
+        return (int) Math.min(limits.connectionsPending(), heapBytes / 16 / GRPC_CONNECTION_BYTES);
+    }
+}

@@ -1,0 +1,148 @@
+package io.registry.server.settings;
+
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Translates the variables and files of Nacos's images into settings. A setting that the operator has given is left
+ * alone. {@link NacosSettings} warns of what remains unused.
+ */
+public final class NacosVariables {
+
+    /** The image has it in {@code BASE_DIR}, as those of Nacos do. */
+    public static final String HOME = "/home/nacos";
+
+    /** Files of Nacos's own properties. */
+    static final List<String> PROPERTY_FILES =
+            List.of(HOME + "/conf/application.properties", HOME + "/init.d/custom.properties");
+
+    /**
+     * The variables that only a server of Nacos reads; the start script has the same list. Others with that prefix also
+     * serve clients, or come from Kubernetes.
+     */
+    static final List<String> OF_A_SERVER = List.of(
+            "NACOS_SERVERS",
+            "NACOS_REPLICAS",
+            "NACOS_APPLICATION_PORT",
+            "NACOS_CONSOLE_PORT",
+            "NACOS_DEPLOYMENT_TYPE",
+            "NACOS_AUTH_ENABLE",
+            "NACOS_AUTH_ADMIN_ENABLE",
+            "NACOS_AUTH_CONSOLE_ENABLE",
+            "NACOS_AUTH_SYSTEM_TYPE",
+            "NACOS_AUTH_TOKEN",
+            "NACOS_AUTH_TOKEN_EXPIRE_SECONDS",
+            "NACOS_AUTH_IDENTITY_KEY",
+            "NACOS_AUTH_IDENTITY_VALUE");
+
+    /** In the image these show as well that a deployment was made for Nacos. */
+    private static final List<String> OF_THE_IMAGE = List.of(
+            "PREFER_HOST_MODE",
+            "MEMBER_LIST",
+            "FUNCTION_MODE",
+            "EMBEDDED_STORAGE",
+            "SPRING_DATASOURCE_PLATFORM",
+            "NACOS_SERVER_IP");
+
+    private static final String DATA_DIR = "registry.data-dir";
+    private static final String OUR_DATA = "/data";
+    private static final String THEIR_DATA = HOME + "/data";
+    private static final String BESIDE_THEIRS = THEIR_DATA + "/registry";
+    private static final String CONSOLE_PORT = "8080";
+
+    private NacosVariables() {}
+
+    /**
+     * Returns an empty translation unless the variables are meant for a server of Nacos.
+     *
+     * @param ours returns what the operator has given for a setting of this server
+     * @throws StartupException if a variable asks for what this server cannot do
+     */
+    static Translation translate(
+            Map<String, String> variables, Function<String, @Nullable String> ours, Supplier<Machine> machines) {
+        Translation nacos = new Translation(variables, ours);
+        boolean inImage = nacos.peek("BASE_DIR").equals(HOME);
+        boolean certain = OF_A_SERVER.stream().anyMatch(nacos::has);
+        if (!certain && !inImage) {
+            return nacos;
+        }
+        Machine machine = machines.get();
+        if (!certain
+                && OF_THE_IMAGE.stream().noneMatch(nacos::has)
+                && !nacos.peek("MODE").matches("standalone|cluster")
+                && !machine.has(NacosMembers.FILE)) {
+            // The data stays where it is when the last variable of Nacos is replaced by a setting.
+            if (machine.has(BESIDE_THEIRS)) {
+                data(nacos, machine);
+            }
+            return nacos;
+        }
+        checkFunctions(nacos);
+        ports(nacos, inImage);
+        if (inImage) {
+            data(nacos, machine);
+        }
+        boolean cluster = new NacosMembers(nacos, machine).translate(certain);
+        new NacosAccess(nacos, machine).translate(cluster);
+        PROPERTY_FILES.stream()
+                .filter(machine::has)
+                .forEach(file -> nacos.warn("not used: " + file + " of Nacos (expected: settings of this server)"));
+        return nacos;
+    }
+
+    private static void checkFunctions(Translation nacos) {
+        if (!nacos.take("NACOS_DEPLOYMENT_TYPE").matches("|merged|server")) {
+            throw nacos.refusal("NACOS_DEPLOYMENT_TYPE", "merged or server; every member serves the console itself");
+        }
+        if (nacos.take("FUNCTION_MODE").equals("ai")) {
+            throw nacos.refusal("FUNCTION_MODE", "all, naming, config or microservice; there is no AI registry");
+        }
+        if (!nacos.take("SERVER_SERVLET_CONTEXTPATH").matches("|/nacos/?")) {
+            throw nacos.refusal("SERVER_SERVLET_CONTEXTPATH", "/nacos, which members and the commands of the jar call");
+        }
+    }
+
+    private static void ports(Translation nacos, boolean inImage) {
+        nacos.copy("NACOS_APPLICATION_PORT", "server.port");
+        nacos.copy("NACOS_CONSOLE_PORT", ProbeSettings.PORT);
+        // The chart probes this port without naming it to the container.
+        if (inImage
+                && !nacos.isOurs(ProbeSettings.PORT)
+                && !nacos.has("NACOS_CONSOLE_PORT")
+                && !nacos.value("server.port").equals(CONSOLE_PORT)) {
+            nacos.set(ProbeSettings.PORT, CONSOLE_PORT, "the default of NACOS_CONSOLE_PORT");
+        }
+        if (!nacos.value(ProbeSettings.PORT).isEmpty()) {
+            nacos.copy("NACOS_CONSOLE_CONTEXTPATH", ProbeSettings.CONTEXT_PATH);
+        }
+    }
+
+    /** The image itself sets our directory. It gives way only to a volume of Nacos, and only while it holds no data. */
+    private static void data(Translation nacos, Machine machine) {
+        if (!nacos.value(DATA_DIR).equals(OUR_DATA)) {
+            return;
+        }
+        Machine.Volume theirs = machine.volume(THEIR_DATA);
+        Machine.Volume ours = machine.volume(OUR_DATA);
+        boolean moves = theirs != Machine.Volume.NONE
+                && !machine.has(OUR_DATA + "/raft")
+                && (ours != Machine.Volume.LASTING || machine.has(BESIDE_THEIRS));
+        if (moves) {
+            String needed = machine.has(BESIDE_THEIRS) ? BESIDE_THEIRS : THEIR_DATA;
+            if (!Files.isWritable(machine.path(needed))) {
+                throw new StartupException(needed + ": cannot be written (expected: a directory " + BESIDE_THEIRS
+                        + " that belongs to user 10001; in Kubernetes, fsGroup: 10001)");
+            }
+            nacos.set(DATA_DIR, machine.path(BESIDE_THEIRS).toString(), "the volume " + THEIR_DATA);
+        }
+        if ((moves ? theirs : ours) != Machine.Volume.LASTING) {
+            nacos.warn("the data in " + (moves ? BESIDE_THEIRS : OUR_DATA)
+                    + " ends with this container or pod, and no database" + " keeps it (expected: a lasting volume at "
+                    + (moves ? THEIR_DATA : OUR_DATA) + ")");
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package io.registry.server.settings;
+
+import io.registry.api.text.SavedText;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.env.PropertiesPropertySourceLoader;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+import org.springframework.core.env.AbstractEnvironment;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertyResolver;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.io.ByteArrayResource;
+import org.springframework.core.io.InputStreamSource;
+import org.springframework.core.io.Resource;
+
+/**
+ * Reads {@code application.properties} in UTF-8 or UTF-16, and in ISO-8859-1 if it is neither. Spring's loader, which
+ * this one precedes, assumes ISO-8859-1 and takes a byte-order mark as part of the first key.
+ */
+@Order(Ordered.HIGHEST_PRECEDENCE)
+final class PropertyFiles extends PropertiesPropertySourceLoader {
+
+    /** Not XML, which declares its own encoding. */
+    @Override
+    public String[] getFileExtensions() {
+        return new String[] {"properties"};
+    }
+
+    @Override
+    public List<PropertySource<?>> load(String name, Resource resource, @Nullable Charset encoding) throws IOException {
+        byte[] content;
+        try (InputStream in = resource.getInputStream()) {
+            content = in.readAllBytes();
+        }
+        if (SavedText.isMarked(content)) {
+            byte[] plain = SavedText.of(content).getBytes(StandardCharsets.UTF_8);
+            return super.load(name, new ByteArrayResource(plain, resource.getDescription()), StandardCharsets.UTF_8);
+        }
+        List<PropertySource<?>> documents = super.load(name, resource, encoding);
+        if (encoding != null || IntStream.range(0, content.length).allMatch(i -> content[i] >= 0)) {
+            return documents;
+        }
+        boolean isUtf8 = SavedText.isUtf8(content);
+        // As ASCII, a value changes if it has a byte beyond ASCII, and not if it has an escape.
+        List<PropertySource<?>> second =
+                super.load(name, resource, isUtf8 ? StandardCharsets.UTF_8 : StandardCharsets.US_ASCII);
+        return IntStream.range(0, documents.size())
+                .<PropertySource<?>>mapToObj(i -> isUtf8
+                        ? new Document(second.get(i), documents.get(i), null)
+                        : new Document(documents.get(i), documents.get(i), second.get(i)))
+                .toList();
+    }
+
+    /** Reads the file of one setting, which Spring takes for UTF-8 in any case. */
+    static String read(InputStreamSource file, String name) {
+        try (InputStream in = file.getInputStream()) {
+            return SavedText.of(in.readAllBytes());
+        } catch (IOException e) {
+            throw new StartupException(name + ": " + e + " (expected: a file that can be read)");
+        }
+    }
+
+    /** Returns whether a value was read as ISO-8859-1 only because its file is in no encoding that can be recognized. */
+    static boolean isGuessed(PropertySource<?> source, String name) {
+        return source instanceof Document document
+                && document.ascii != null
+                && document.ascii.containsProperty(name)
+                && !Objects.equals(document.ascii.getProperty(name), document.getProperty(name));
+    }
+
+    /**
+     * Returns the properties as version 0.1 read them, which took UTF-8 without a mark for ISO-8859-1. Directories and
+     * clusters that it created have the names of that reading.
+     */
+    static PropertyResolver asLatin1(ConfigurableEnvironment environment) {
+        MutablePropertySources sources = new MutablePropertySources();
+        for (PropertySource<?> source : environment.getPropertySources()) {
+            if (!ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)) {
+                sources.addLast(asLatin1(source));
+            }
+        }
+        ConfigurableEnvironment earlier = new AbstractEnvironment(sources) {};
+        ConfigurationPropertySources.attach(earlier);
+        return earlier;
+    }
+
+    static PropertySource<?> asLatin1(PropertySource<?> source) {
+        if (source instanceof SpringSettings.Filtered filtered) {
+            return asLatin1(filtered.getSource());
+        }
+        return source instanceof Document document ? document.latin1 : source;
+    }
+
+    /** A document beyond ASCII, with its other readings. */
+    private static final class Document extends EnumerablePropertySource<EnumerablePropertySource<?>> {
+
+        private final PropertySource<?> latin1;
+
+        /** Null if the document is UTF-8. */
+        private final @Nullable PropertySource<?> ascii;
+
+        Document(PropertySource<?> read, PropertySource<?> latin1, @Nullable PropertySource<?> ascii) {
+            super(read.getName(), (EnumerablePropertySource<?>) read);
+            this.ascii = ascii;
+            this.latin1 = latin1;
+        }
+
+        @Override
+        public String[] getPropertyNames() {
+            return getSource().getPropertyNames();
+        }
+
+        @Override
+        public @Nullable Object getProperty(String name) {
+            return getSource().getProperty(name);
+        }
+    }
+}

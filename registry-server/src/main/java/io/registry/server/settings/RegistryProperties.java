@@ -1,0 +1,524 @@
+package io.registry.server.settings;
+
+import io.registry.api.check.Names;
+import io.registry.distro.DistroConfig;
+import io.registry.distro.model.NodeId;
+import io.registry.proto.envelope.ClientMessageLimit;
+import io.registry.proto.envelope.Methods;
+import io.registry.server.api.admin.NodeInfo;
+import io.registry.server.audit.AuditConfig;
+import io.registry.server.core.balance.BalanceConfig;
+import io.registry.server.core.command.NodeLimits;
+import io.registry.server.core.config.HistoryOperator;
+import io.registry.server.core.member.HostPort;
+import io.registry.server.core.push.PushConfig;
+import io.registry.server.core.service.MassLossConfig;
+import io.registry.server.dns.DnsConfig;
+import io.registry.server.grpc.GrpcConfig;
+import io.registry.server.health.AllowedNetworks;
+import io.registry.server.health.CheckHeaders;
+import io.registry.server.health.CheckResolver;
+import io.registry.server.health.NetworkProbe;
+import io.registry.server.http.servlet.ExtraPort;
+import io.registry.server.mirror.MirrorConfig;
+import io.registry.server.net.PeerSecret;
+import io.registry.server.net.SocketTls;
+import io.registry.server.peer.PeerConfig;
+import io.registry.server.raft.RaftConfig;
+import io.registry.server.storage.BackupSchedule;
+import io.registry.server.storage.NodeIdentity;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * All settings of the server. Each has a default; a value that is out of range, malformed or unknown stops the start.
+ * The manual explains each setting, and a test pins their names and defaults.
+ *
+ * @param port the HTTP port; 0 for any free one
+ * @param backups null unless backups are scheduled
+ * @param mirror null unless this member mirrors another registry
+ * @param incarnationGap how long an instance may be absent before its overrides are dropped
+ * @param dns null unless its port is set
+ * @param rehearsal whether the process serves a few requests of its own and exits, to train a class archive
+ */
+public record RegistryProperties(
+        InetAddress address,
+        int port,
+        Path dataDir,
+        boolean dataDirMoved,
+        Grpc grpc,
+        Raft raft,
+        ClusterSettings cluster,
+        Connection connection,
+        Limits limits,
+        HistoryOperator.Limits history,
+        Push push,
+        Distro distro,
+        BalanceConfig balance,
+        MassLossConfig massLoss,
+        AuditConfig audit,
+        @Nullable BackupSchedule backups,
+        @Nullable MirrorConfig mirror,
+        TlsSettings tls,
+        HealthCheck healthCheck,
+        Duration emptyServiceExpireAfter,
+        Duration incarnationGap,
+        boolean prometheusDiscovery,
+        boolean refuseMalformed,
+        AccessSettings access,
+        @Nullable DnsConfig dns,
+        Optional<ExtraPort> probes,
+        Optional<ExtraPort> eureka,
+        boolean rehearsal) {
+
+    public static final int PORT = 8848;
+    private static final int SDK_OFFSET = 1000;
+    private static final int CLUSTER_OFFSET = 1001;
+    private static final int RAFT_OFFSET = -1000;
+    private static final Duration MILLI = Duration.ofMillis(1);
+    private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    /** Reads every setting and rejects unknown ones. */
+    public static RegistryProperties read(Settings settings) {
+        InetAddress address = settings.address("server.address", "127.0.0.1");
+        int port = settings.port("server.port", PORT);
+        Path dataDir = settings.directory("registry.data-dir", "./data");
+        boolean moved = settings.bool("registry.data-dir-moved", false);
+        Grpc grpc = Grpc.read(settings, port);
+        Raft raft = Raft.read(settings, port);
+        ClusterSettings cluster = ClusterSettings.read(settings, address, port, dataDir);
+        Connection connection = Connection.read(settings);
+        Limits limits = Limits.read(settings);
+        RegistryProperties properties = new RegistryProperties(
+                address,
+                port,
+                dataDir,
+                moved,
+                grpc,
+                raft,
+                cluster,
+                connection,
+                limits,
+                readHistory(settings),
+                Push.read(settings),
+                Distro.read(settings),
+                BalanceSettings.read(settings),
+                readMassLoss(settings, limits),
+                AuditSettings.read(settings, dataDir, raft.diskReserve()),
+                BackupSettings.read(settings, raft.diskReserve()),
+                MirrorSettings.read(settings),
+                TlsSettings.read(settings),
+                HealthCheck.read(settings),
+                settings.duration("registry.empty-service.expire-after", MINUTE, SECOND, HOUR.multipliedBy(24)),
+                settings.duration("registry.override.incarnation-gap", MINUTE, SECOND, HOUR.multipliedBy(24)),
+                settings.bool("registry.prometheus-sd.enabled", true),
+                settings.bool("registry.config.refuse-malformed", false),
+                AccessSettings.read(settings, address),
+                DnsSettings.read(settings, address),
+                ProbeSettings.read(settings),
+                EurekaSettings.read(settings),
+                settings.bool("registry.rehearsal", false));
+        settings.refuseUnknown();
+        settings.refuseEqualPorts();
+        properties.limits().checkUnfinished(settings);
+        HeapShares.ofThisJvm().checkText(properties.limits().configBytes(), settings);
+        properties.checkTransport(settings);
+        DnsSettings.checkPublished(
+                settings, properties.dns(), properties.access().config());
+        return properties;
+    }
+
+    private static HistoryOperator.Limits readHistory(Settings settings) {
+        return new HistoryOperator.Limits(
+                settings.integer("registry.config.history.versions", 30, 0, 10_000),
+                settings.duration("registry.config.history.age", Duration.ofDays(30), MINUTE, Duration.ofDays(3_650)),
+                HeapShares.ofThisJvm()
+                        .history(settings.bytes(
+                                "registry.config.history.size",
+                                DataSize.ofMegabytes(1024),
+                                DataSize.ofKilobytes(64),
+                                DataSize.ofMegabytes(2047))));
+    }
+
+    /**
+     * The gRPC ports; 0 for any free one. Clients compute the SDK port as the HTTP port + 1000. A standalone node opens
+     * no cluster port.
+     */
+    public record Grpc(int sdkPort, int clusterPort, int workers) {
+
+        static Grpc read(Settings settings, int port) {
+            return new Grpc(
+                    settings.port("registry.grpc.sdk-port", derived(port, SDK_OFFSET)),
+                    settings.port("registry.grpc.cluster-port", derived(port, CLUSTER_OFFSET)),
+                    settings.integer("registry.grpc.workers", 2, 1, 256));
+        }
+    }
+
+    /**
+     * The Raft log.
+     *
+     * @param port not opened by a standalone node
+     * @param diskReserve free bytes that writes leave on the disk, beside room for a snapshot
+     */
+    public record Raft(int port, int diskReserve) {
+
+        /** Bounds the replay at a restart to well below a second. */
+        private static final int ENTRIES_PER_SNAPSHOT = 20_000;
+
+        static Raft read(Settings settings, int port) {
+            return new Raft(
+                    settings.port("registry.raft.port", derived(port, RAFT_OFFSET)),
+                    settings.bytes(
+                            "registry.raft.disk-reserve",
+                            DataSize.ofMegabytes(64),
+                            DataSize.ofBytes(0),
+                            DataSize.ofMegabytes(2_000)));
+        }
+    }
+
+    /**
+     * Timeouts of gRPC connections.
+     *
+     * @param setupTimeout the handshake timeout
+     * @param idleProbeAfter the idle time after which the server probes the client
+     * @param probeWait the timeout of a probe; older clients need up to 5 s
+     * @param blockedAfter how long a stream may stay unread before its connection counts as idle
+     */
+    record Connection(
+            Duration setupTimeout,
+            Duration idleCheckInterval,
+            Duration idleProbeAfter,
+            Duration probeWait,
+            Duration blockedAfter) {
+
+        static Connection read(Settings settings) {
+            return new Connection(
+                    settings.duration("registry.connection.setup-timeout", Duration.ofSeconds(15), SECOND, MINUTE),
+                    settings.duration(
+                            "registry.connection.idle-check-interval",
+                            Duration.ofSeconds(3),
+                            Duration.ofMillis(100),
+                            MINUTE),
+                    settings.duration("registry.connection.idle-probe-after", Duration.ofSeconds(20), SECOND, HOUR),
+                    settings.duration("registry.connection.probe-wait", Duration.ofSeconds(5), SECOND, MINUTE),
+                    settings.duration("registry.connection.blocked-after", Duration.ofMinutes(5), SECOND, HOUR));
+        }
+    }
+
+    /**
+     * Limits of one node. A request beyond a limit is rejected; nothing is evicted for it.
+     *
+     * @param connectionsPending gRPC connections that have not finished their handshake
+     * @param grpcClientMessageBytes the largest message to a client that declares no limit
+     * @param grpcUnfinishedBytes partly received gRPC messages of all connections
+     * @param metadata characters of the metadata of one instance, service or cluster
+     * @param persistentPercent the share of the heap for the persistent state
+     * @param configBytes the longest configuration entry
+     * @param subscriptionBytes the memory for the subscriptions and watches of all clients
+     */
+    public record Limits(
+            int connections,
+            int connectionsPerAddress,
+            int connectionsPerApplication,
+            int connectionsPending,
+            int callsPerConnection,
+            int grpcMessageBytes,
+            int grpcClientMessageBytes,
+            int grpcHeaderBytes,
+            int grpcUnfinishedBytes,
+            int grpcUnfinishedPerConnectionBytes,
+            int httpConnections,
+            int httpBodyBytes,
+            int services,
+            int instances,
+            int batch,
+            int metadata,
+            int persistentPercent,
+            int configBytes,
+            int configEntries,
+            int loopQueue,
+            int subscriptionBytes) {
+
+        private static final int MANY = 10_000_000;
+
+        static Limits read(Settings settings) {
+            return new Limits(
+                    settings.integer("registry.limits.connections", 10_000, 1, 1_000_000),
+                    settings.integer("registry.limits.connections-per-address", 10_000, 1, 1_000_000),
+                    settings.integer("registry.limits.connections-per-application", 10_000, 1, 1_000_000),
+                    settings.integer("registry.limits.connections-pending", 4_096, 1, 1_000_000),
+                    settings.integer("registry.limits.calls-per-connection", 256, 1, 100_000),
+                    settings.bytes(
+                            "registry.limits.grpc-message",
+                            DataSize.ofMegabytes(10),
+                            DataSize.ofKilobytes(4),
+                            DataSize.ofBytes(Methods.MESSAGE_BYTES_MAX)),
+                    // Not lower: every configuration text must fit, or nacos-client would query it without pause.
+                    settings.bytes(
+                            "registry.limits.grpc-client-message",
+                            DataSize.ofBytes(ClientMessageLimit.DEFAULT),
+                            DataSize.ofBytes(ClientMessageLimit.DEFAULT),
+                            DataSize.ofBytes(ClientMessageLimit.MAX)),
+                    settings.bytes(
+                            "registry.limits.grpc-header",
+                            DataSize.ofKilobytes(8),
+                            DataSize.ofKilobytes(1),
+                            DataSize.ofMegabytes(1)),
+                    settings.bytes(
+                            "registry.limits.grpc-unfinished",
+                            DataSize.ofMegabytes(64),
+                            DataSize.ofKilobytes(16),
+                            DataSize.ofMegabytes(1024)),
+                    settings.bytes(
+                            "registry.limits.grpc-unfinished-per-connection",
+                            DataSize.ofMegabytes(32),
+                            DataSize.ofKilobytes(8),
+                            DataSize.ofMegabytes(1024)),
+                    settings.integer("registry.limits.http-connections", 8_192, 1, 1_000_000),
+                    settings.bytes(
+                            "registry.limits.http-body",
+                            DataSize.ofMegabytes(2),
+                            DataSize.ofKilobytes(1),
+                            DataSize.ofMegabytes(100)),
+                    settings.integer("registry.limits.services", 100_000, 1, MANY),
+                    settings.integer("registry.limits.instances", 1_000_000, 1, MANY),
+                    settings.integer("registry.limits.batch", 1_000, 1, 100_000),
+                    settings.integer("registry.limits.metadata", Names.METADATA_MAX, 256, 100_000),
+                    settings.integer("registry.limits.persistent-percent", 25, 1, 75),
+                    settings.bytes(
+                            "registry.limits.configuration",
+                            DataSize.ofBytes(HeapShares.TEXT_BYTES_DEFAULT),
+                            DataSize.ofKilobytes(1),
+                            DataSize.ofMegabytes(10)),
+                    settings.integer("registry.limits.configuration-entries", 1_000_000, 1, MANY),
+                    settings.integer("registry.limits.loop-queue", 65_536, 16, MANY),
+                    settings.bytes(
+                            "registry.limits.subscriptions",
+                            DataSize.ofMegabytes(256),
+                            DataSize.ofMegabytes(1),
+                            DataSize.ofMegabytes(2047)));
+        }
+
+        /** The longest message must fit into the buffer of its connection, even if it arrives in small frames. */
+        private void checkUnfinished(Settings settings) {
+            long message = 2L * grpcMessageBytes;
+            if (grpcUnfinishedPerConnectionBytes < message) {
+                throw settings.refusal(
+                        "registry.limits.grpc-unfinished-per-connection",
+                        grpcUnfinishedPerConnectionBytes + " bytes",
+                        "at least twice registry.limits.grpc-message, " + message + " bytes");
+            }
+            if (grpcUnfinishedBytes < grpcUnfinishedPerConnectionBytes) {
+                throw settings.refusal(
+                        "registry.limits.grpc-unfinished",
+                        grpcUnfinishedBytes + " bytes",
+                        "at least registry.limits.grpc-unfinished-per-connection, " + grpcUnfinishedPerConnectionBytes
+                                + " bytes");
+            }
+        }
+
+        public long persistentBytes() {
+            return Runtime.getRuntime().maxMemory() / 100 * persistentPercent;
+        }
+
+        public long longPollBytes() {
+            return Math.min(subscriptionBytes, Runtime.getRuntime().maxMemory() / 8);
+        }
+
+        public NodeLimits node() {
+            return new NodeLimits(services, instances, batch, metadata);
+        }
+    }
+
+    /**
+     * The timing of pushes.
+     *
+     * @param gather the minimum batching window; the first change after a quiet period is pushed at once
+     * @param maxDelay how long a change may wait while the member is busy
+     * @param settle the delay between a response and a push, so that the push cannot overtake it
+     * @param retryDelay the delay after a rejected push
+     */
+    public record Push(Duration gather, Duration maxDelay, Duration settle, Duration ackTimeout, Duration retryDelay) {
+
+        static Push read(Settings settings) {
+            return new Push(
+                    settings.duration("registry.push.gather", Duration.ofMillis(20), Duration.ZERO, MINUTE),
+                    settings.duration("registry.push.max-delay", Duration.ofMillis(3_500), Duration.ZERO, MINUTE),
+                    settings.duration("registry.push.settle", Duration.ofMillis(50), Duration.ZERO, SECOND),
+                    settings.duration(
+                            "registry.push.ack-timeout", Duration.ofSeconds(5), Duration.ofMillis(100), MINUTE),
+                    settings.duration("registry.push.retry-delay", SECOND, MILLI, MINUTE));
+        }
+
+        /** Subscriptions get at most a quarter of the heap. */
+        public PushConfig config(Limits limits) {
+            long heap = Runtime.getRuntime().maxMemory();
+            return new PushConfig(
+                    gather, maxDelay, settle, ackTimeout, retryDelay, Math.min(limits.subscriptionBytes(), heap / 4));
+        }
+    }
+
+    /**
+     * The timing and transport of Distro. The times apply to a standalone node too.
+     *
+     * @param ownerLease how long records outlive their owner or a restart while their clients reconnect
+     * @param drainGrace how long the records of a migrated connection stay
+     * @param overHttp whether members use their HTTP ports instead of the cluster port
+     */
+    public record Distro(Duration ownerLease, Duration drainGrace, Duration snapshotInterval, boolean overHttp) {
+
+        private static final String HTTP = "http";
+
+        static Distro read(Settings settings) {
+            return new Distro(
+                    settings.duration("registry.distro.owner-lease", MINUTE, SECOND, HOUR),
+                    settings.duration("registry.distro.drain-grace", Duration.ofSeconds(30), MILLI, MINUTE),
+                    settings.duration("registry.distro.snapshot-interval", Duration.ofSeconds(10), SECOND, HOUR),
+                    settings.choice("registry.distro.transport", "grpc", List.of("grpc", HTTP))
+                            .equals(HTTP));
+        }
+
+        public DistroConfig config() {
+            DistroConfig standard = DistroConfig.defaults();
+            return new DistroConfig(
+                    ownerLease,
+                    drainGrace,
+                    standard.tombstoneTtl(),
+                    standard.tombstoneTtlAway(),
+                    standard.tombstonesMax(),
+                    standard.withdrawalQuiet(),
+                    standard.withdrawalRefusal(),
+                    standard.driftAlarm(),
+                    standard.sync());
+        }
+    }
+
+    /** The protection retains no more instances than the node may hold. */
+    private static MassLossConfig readMassLoss(Settings settings, Limits limits) {
+        MassLossConfig standard = MassLossConfig.defaults();
+        return new MassLossConfig(
+                settings.bool("registry.loss-guard.enabled", standard.enabled()),
+                settings.integer("registry.loss-guard.percent", standard.percent(), 1, 99),
+                settings.integer("registry.loss-guard.instances", standard.instances(), 2, Limits.MANY),
+                settings.integer("registry.loss-guard.addresses", standard.addresses(), 1, 1_000),
+                settings.duration("registry.loss-guard.window", standard.window(), SECOND, MINUTE.multipliedBy(5)),
+                settings.duration("registry.loss-guard.hold", standard.hold(), SECOND, HOUR),
+                limits.instances());
+    }
+
+    /**
+     * Restrictions on active health checks.
+     *
+     * @param networks the allowed targets in CIDR notation; empty for all. Link-local, multicast and unspecified
+     *     addresses are never allowed
+     * @param headers the headers that HTTP checks may send
+     */
+    public record HealthCheck(List<String> networks, List<String> headers) {
+
+        static HealthCheck read(Settings settings) {
+            return new HealthCheck(
+                    settings.networks("registry.health-check.networks", List.of()),
+                    settings.list("registry.health-check.headers", CheckHeaders.DEFAULT.allowed()));
+        }
+
+        public NetworkProbe newProbe(CheckResolver resolver) {
+            return new NetworkProbe(AllowedNetworks.of(networks), new CheckHeaders(headers), resolver);
+        }
+    }
+
+    public RaftConfig raftConfig(NodeId node, @Nullable SocketTls tls) {
+        return new RaftConfig(
+                dataDir.resolve("raft"),
+                cluster.name(),
+                cluster.self(node, grpc.clusterPort(), raft.port()),
+                raft.diskReserve(),
+                Raft.ENTRIES_PER_SNAPSHOT,
+                cluster.group(address, raft.port(), tls));
+    }
+
+    public PeerConfig peerConfig(NodeIdentity node) {
+        return new PeerConfig(
+                node.id(),
+                node.incarnation(),
+                new PeerSecret(cluster.name(), cluster.secret()),
+                new InetSocketAddress(address, grpc.clusterPort()),
+                PeerConfig.Versions.CURRENT,
+                PeerConfig.Limits.DEFAULTS);
+    }
+
+    public List<ExtraPort> extraPorts() {
+        return Stream.of(probes, eureka).flatMap(Optional::stream).toList();
+    }
+
+    public boolean peersOverHttp() {
+        return distro.overHttp() && !cluster.alone();
+    }
+
+    public GrpcConfig grpcConfig() {
+        return new GrpcConfig(
+                address.getHostAddress(),
+                grpc.sdkPort(),
+                new GrpcConfig.Transport(
+                        grpc.workers(),
+                        limits.grpcMessageBytes(),
+                        limits.grpcClientMessageBytes(),
+                        limits.grpcHeaderBytes(),
+                        limits.callsPerConnection(),
+                        GrpcConfig.Transport.DEFAULTS.readyBytes()),
+                new GrpcConfig.Limits(
+                        HeapShares.ofThisJvm().grpcConnections(limits),
+                        limits.connectionsPerAddress(),
+                        limits.connectionsPerApplication(),
+                        HeapShares.ofThisJvm().grpcPending(limits),
+                        connection.setupTimeout()),
+                new GrpcConfig.Unfinished(limits.grpcUnfinishedPerConnectionBytes(), limits.grpcUnfinishedBytes()),
+                new GrpcConfig.Idle(
+                        connection.idleCheckInterval(),
+                        connection.idleProbeAfter(),
+                        connection.probeWait(),
+                        connection.blockedAfter()));
+    }
+
+    public NodeInfo nodeInfo(long startedMillis) throws UnknownHostException {
+        // A node that is bound to every address still has to report one.
+        InetAddress reported = address.isAnyLocalAddress() ? InetAddress.getLocalHost() : address;
+        return new NodeInfo(reported.getHostAddress(), port, raft.port(), startedMillis);
+    }
+
+    /** The names by which browsers may reach the node without a login. */
+    public List<String> hostNames() {
+        List<String> names = new ArrayList<>(access.hosts());
+        names.add(HostPort.of(cluster.advertise()).host());
+        return names;
+    }
+
+    /** The HTTP transport between members does not support TLS. */
+    private void checkTransport(Settings settings) {
+        if (tls.http() && distro.overHttp()) {
+            throw settings.refusal("registry.tls.http", "required", "off, with registry.distro.transport=http");
+        }
+        if (tls.cluster() != TlsSettings.Cluster.OFF && distro.overHttp()) {
+            throw settings.refusal(
+                    TlsSettings.CLUSTER,
+                    tls.cluster().name().toLowerCase(Locale.ROOT),
+                    "off, with registry.distro.transport=http, which has no cluster port");
+        }
+    }
+
+    /** If the HTTP port is 0 (any free one), so are the others. */
+    private static int derived(int port, int offset) {
+        return port == 0 ? 0 : port + offset;
+    }
+}

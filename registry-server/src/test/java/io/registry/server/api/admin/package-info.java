@@ -1,0 +1,5 @@
+/** Tests of the HTTP adapter. */
+@NullMarked
+package io.registry.server.api.admin;
+
+import org.jspecify.annotations.NullMarked;

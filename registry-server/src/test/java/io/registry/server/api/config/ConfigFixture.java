@@ -1,0 +1,71 @@
+package io.registry.server.api.config;
+
+import io.registry.server.auth.AccessConfig;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Authenticator;
+import io.registry.server.auth.DenialReport;
+import io.registry.server.core.ManualTime;
+import io.registry.server.core.UnkeptLog;
+import io.registry.server.core.config.ConfigEvents;
+import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.HistoryOperator;
+import io.registry.server.core.event.EventBus;
+import io.registry.server.core.event.Origin;
+import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.PersistentStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** A store of at most three entries with its long polls, on a virtual clock. */
+final class ConfigFixture {
+    private static final long ROOM = 3_000;
+
+    final ManualTime time = new ManualTime();
+    private final RegistryLoop loop = new RegistryLoop(time, 1_000);
+    final PersistentStore store = new PersistentStore();
+    private final EventBus events = new EventBus();
+    private long lastId;
+    BooleanSupplier complete = () -> true;
+    boolean logInOrder = true;
+    final ConfigOperator configuration = new ConfigOperator(
+            store,
+            new UnkeptLog(loop, store, new ConfigEvents(events), () -> logInOrder),
+            time::wallMillis,
+            () -> ++lastId,
+            () -> complete.getAsBoolean(),
+            new ConfigOperator.Limits(1_000, 3, new HistoryOperator.Limits(30, Duration.ofDays(30), 1 << 20)),
+            ConfigOperator.TextCheck.NONE);
+    final ConfigPolls polls = pollsWithRoom(ROOM);
+
+    ConfigFixture() {
+        events.subscribers(List.of(polls));
+        loop.afterEachTurn(events::deliver);
+    }
+
+    ConfigPolls pollsWithRoom(long bytes) {
+        return new ConfigPolls(configuration, policy(), loop, bytes, 1 << 20);
+    }
+
+    AccessPolicy policy() {
+        return new AccessPolicy(
+                store,
+                credentials -> Authenticator.Identity.unknown("nobody is known"),
+                new AccessConfig(AccessConfig.Login.OPEN, AccessConfig.Login.OPEN, AccessConfig.Login.OPEN),
+                new DenialReport(() -> 0),
+                denial -> {});
+    }
+
+    void publish(String dataId) {
+        configuration
+                .publish(
+                        Origin.of(Origin.Protocol.HTTP, ""),
+                        new ConfigKey("", "G", dataId),
+                        new ConfigOperator.Draft("text", "", "", "", null, null),
+                        "")
+                .toCompletableFuture()
+                .join();
+        time.advance(Duration.ZERO);
+    }
+}

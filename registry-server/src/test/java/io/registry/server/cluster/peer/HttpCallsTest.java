@@ -1,9 +1,0 @@
-package io.registry.server.cluster.peer;
-
-/** Calls over HTTP. */
-class HttpCallsTest extends PeerCallsContract {
-
-    HttpCallsTest() {
-        super(PeerFixture.Over.HTTP);
-    }
-}

@@ -1,4 +1,0 @@
-package io.registry.server.cluster.peer.offence;
-
-/** Is named by the core. */
-public final class PeerOffender {}

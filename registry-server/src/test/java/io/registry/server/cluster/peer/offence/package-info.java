@@ -1,5 +1,0 @@
-/** Planted offences of a class that speaks with other servers. */
-@NullMarked
-package io.registry.server.cluster.peer.offence;
-
-import org.jspecify.annotations.NullMarked;

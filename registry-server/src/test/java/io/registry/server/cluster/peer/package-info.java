@@ -1,5 +1,0 @@
-/** Tests of the encoding of replication messages. */
-@NullMarked
-package io.registry.server.cluster.peer;
-
-import org.jspecify.annotations.NullMarked;

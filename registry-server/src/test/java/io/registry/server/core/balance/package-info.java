@@ -1,0 +1,4 @@
+@NullMarked
+package io.registry.server.core.balance;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.registry.server.settings;
+
+import org.jspecify.annotations.NullMarked;
