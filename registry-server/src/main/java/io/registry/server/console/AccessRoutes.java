@@ -55,7 +55,7 @@ final class AccessRoutes {
             "time",
             Comparator.comparingLong(Row::lastMillis));
 
-    private static final ParamGroup<Listing> LISTING = Listing.params(COLUMNS);
+    private static final ParamGroup<ListQuery> LISTING = ListQuery.params(COLUMNS);
 
     private final AccessPolicy policy;
     private final Mode mode;
@@ -112,7 +112,7 @@ final class AccessRoutes {
     }
 
     private Response denials(HttpCall call) {
-        Listing listing = call.params().get(LISTING);
+        ListQuery listing = call.params().get(LISTING);
         Comparator<Row> order = listing.order(COLUMNS, OPEN_FIRST);
         ClusterCalls.Results<Part> results = parts.apply(listing.search());
         Map<Denial, Row> rows = new HashMap<>();

@@ -77,7 +77,7 @@ final class BrowseRoutes {
             "disabled",
             Comparator.comparingInt(ServiceRow::disabled));
 
-    private static final ParamGroup<Listing> LISTING = Listing.params(COLUMNS);
+    private static final ParamGroup<ListQuery> LISTING = ListQuery.params(COLUMNS);
     private static final Param<String> NAMESPACE = Param.text("namespaceId", "Only this namespace; by default all.");
     private static final Param<String> IP =
             Param.text("ip", "The address. This or clientId is required, but not both.");
@@ -162,7 +162,7 @@ final class BrowseRoutes {
 
     private Response catalog(HttpCall call) {
         Params params = call.params();
-        Listing listing = params.get(LISTING);
+        ListQuery listing = params.get(LISTING);
         Comparator<ServiceRow> order = listing.order(COLUMNS, BY_NAME);
         String namespace = params.get(NAMESPACE);
         Collection<ServiceKey> all = namespace == null
@@ -195,7 +195,7 @@ final class BrowseRoutes {
 
     private Response address(HttpCall call) {
         Params params = call.params();
-        Listing listing = params.get(InstanceRows.LISTING);
+        ListQuery listing = params.get(InstanceRows.LISTING);
         String client = params.get(CLIENT);
         if (client != null && params.get(IP) != null) {
             throw CLIENT.refusal(client, "none beside ip");
@@ -204,7 +204,7 @@ final class BrowseRoutes {
         List<InstanceRows.Row> rows =
                 client == null ? instances.at(target, params.get(PORT)) : instances.publishedBy(client);
         Consumers.Merged subscriptions =
-                consumers.find(new Consumers.Query(null, null, target, null, false, false, Listing.FIRST));
+                consumers.find(new Consumers.Query(null, null, target, null, false, false, ListQuery.FIRST));
         return RecordJson.success(
                 new AtAddress(
                         InstanceRows.page(rows, listing), subscriptions.found().consumers()),

@@ -36,7 +36,7 @@ final class CheckRoutes {
     /** {@code member} runs the checks. It is null if they are switched off, or there is no leader that answers. */
     private record Checks(@Nullable String member, Page<CheckRow> instances) {}
 
-    private record Query(ServiceName service, Listing listing) {}
+    private record Query(ServiceName service, ListQuery listing) {}
 
     /** Shorter first, so that .9 precedes .10. */
     private static final Comparator<CheckRow> BY_ADDRESS = Comparator.<CheckRow>comparingInt(
@@ -52,7 +52,7 @@ final class CheckRoutes {
     private static final Map<String, Comparator<CheckRow>> COLUMNS = Map.of(
             "address", BY_ADDRESS, "cluster", Comparator.comparing(CheckRow::clusterName), "state", TROUBLE_FIRST);
 
-    private static final ParamGroup<Listing> LISTING = Listing.params(COLUMNS);
+    private static final ParamGroup<ListQuery> LISTING = ListQuery.params(COLUMNS);
 
     private final PersistentStore store;
     private final CheckResults results;
@@ -92,7 +92,7 @@ final class CheckRoutes {
 
     private Checks local(Query query) {
         ServiceKey service = query.service().key();
-        Listing listing = query.listing();
+        ListQuery listing = query.listing();
         boolean checking = results.isChecking();
         List<CheckRow> rows = store.state().service(service).instances().values().stream()
                 .map(each -> new CheckRow(

@@ -51,7 +51,7 @@ final class Consumers {
             @Nullable Address instance,
             boolean holdersOnly,
             boolean behindOnly,
-            Listing listing) {
+            ListQuery listing) {
 
         Query head() {
             return new Query(namespace, service, consumer, instance, holdersOnly, behindOnly, listing.head());
@@ -110,7 +110,7 @@ final class Consumers {
             "member",
             Comparator.comparing(Row::member));
 
-    static final ParamGroup<Listing> LISTING = Listing.params(COLUMNS);
+    static final ParamGroup<ListQuery> LISTING = ListQuery.params(COLUMNS);
 
     private final Core core;
     private final HttpSubscriptions http;

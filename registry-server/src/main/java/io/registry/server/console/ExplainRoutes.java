@@ -116,8 +116,8 @@ final class ExplainRoutes {
         Consumers.Row subscription = null;
         List<String> unreachable = List.of();
         if (consumer != null) {
-            Consumers.Merged found = consumers.find(
-                    new Consumers.Query(null, ServiceName.of(service), consumer, address, false, false, Listing.FIRST));
+            Consumers.Merged found = consumers.find(new Consumers.Query(
+                    null, ServiceName.of(service), consumer, address, false, false, ListQuery.FIRST));
             // Of several subscriptions, explain one that is behind, or else one that has the instance.
             subscription = found.found().consumers().pageItems().stream()
                     .min(Comparator.comparing((Consumers.Row row) -> row.behindSeconds() == null)

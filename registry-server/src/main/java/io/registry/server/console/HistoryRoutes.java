@@ -39,14 +39,14 @@ final class HistoryRoutes {
     private static final int REWIND_SCANS_MAX = 16;
 
     private static final Pattern CURSOR = Pattern.compile("(.{1,300})~(\\d{1,18})");
-    private static final Comparator<Rewind.Row> BY_ADDRESS = Comparator.comparing(Rewind.Row::ip)
-            .thenComparingInt(Rewind.Row::port)
-            .thenComparing(Rewind.Row::clusterName)
-            .thenComparing(Rewind.Row::clientId);
+    private static final Comparator<PastRegistrations.Row> BY_ADDRESS = Comparator.comparing(PastRegistrations.Row::ip)
+            .thenComparingInt(PastRegistrations.Row::port)
+            .thenComparing(PastRegistrations.Row::clusterName)
+            .thenComparing(PastRegistrations.Row::clientId);
 
-    private static final Map<String, Comparator<Rewind.Row>> COLUMNS = Map.of("address", BY_ADDRESS);
+    private static final Map<String, Comparator<PastRegistrations.Row>> COLUMNS = Map.of("address", BY_ADDRESS);
 
-    private static final ParamGroup<Listing> LISTING = Listing.params(COLUMNS);
+    private static final ParamGroup<ListQuery> LISTING = ListQuery.params(COLUMNS);
     private static final Param<String> IP = Param.text("ip", "Only entries about this address.");
     private static final Param.Given<Integer> PORT =
             Param.integer("port", "Only entries about this port; 0 means any.").orElse(0);
@@ -69,7 +69,7 @@ final class HistoryRoutes {
     private record History(
             List<HistoryMerge.Row> entries, @Nullable String next) {}
 
-    private record Past(boolean complete, Page<Rewind.Row> instances) {}
+    private record Past(boolean complete, Page<PastRegistrations.Row> instances) {}
 
     private final AuditLog log;
     private final ClientCatalog clients;
@@ -155,17 +155,18 @@ final class HistoryRoutes {
     private Response past(HttpCall call) {
         Params params = call.params();
         ServiceKey service = params.get(ServiceNames.SERVICE);
-        Listing listing = params.get(LISTING);
-        Comparator<Rewind.Row> order = listing.order(COLUMNS, BY_ADDRESS);
+        ListQuery listing = params.get(LISTING);
+        Comparator<PastRegistrations.Row> order = listing.order(COLUMNS, BY_ADDRESS);
         long atMillis = params.get(AT);
         // The present comes first: undoing a change that it lacks is harmless, missing one that it has is not.
-        Rewind rewind = new Rewind(ServiceName.of(service), atMillis, clients.publishedIn(service));
+        PastRegistrations rewind =
+                new PastRegistrations(ServiceName.of(service), atMillis, clients.publishedIn(service));
         call.await(log.written());
         long before = Long.MAX_VALUE;
         for (int i = 0; i < REWIND_SCANS_MAX && before > 0 && !rewind.isDone(); i++) {
             before = log.scan(before, rewind);
         }
-        List<Rewind.Row> rows = rewind.rows().stream()
+        List<PastRegistrations.Row> rows = rewind.rows().stream()
                 .filter(row -> listing.search().match(row.ip() + ":" + row.port(), row.clusterName()))
                 .toList();
         return RecordJson.success(new Past(rewind.isComplete(), listing.page(rows, order, rows.size())));

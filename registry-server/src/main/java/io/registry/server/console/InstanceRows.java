@@ -125,7 +125,7 @@ final class InstanceRows {
             Comparator.comparingDouble(
                     row -> row.shown() == null ? -1 : row.shown().weight()));
 
-    static final ParamGroup<Listing> LISTING = Listing.params(COLUMNS);
+    static final ParamGroup<ListQuery> LISTING = ListQuery.params(COLUMNS);
 
     private final LocalState local;
     private final ClientCatalog clients;
@@ -137,7 +137,7 @@ final class InstanceRows {
         this.recent = recent;
     }
 
-    static Page<Row> page(List<Row> rows, Listing listing) {
+    static Page<Row> page(List<Row> rows, ListQuery listing) {
         List<Row> found =
                 rows.stream().filter(row -> row.matches(listing.search())).toList();
         return listing.page(found, listing.order(COLUMNS, BY_SERVICE.thenComparing(BY_ADDRESS)), found.size());

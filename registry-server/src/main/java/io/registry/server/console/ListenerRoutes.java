@@ -29,7 +29,7 @@ final class ListenerRoutes {
 
     private record Row(String ip, String application, String protocol, String member, String md5, boolean current) {}
 
-    private record Query(String namespace, String group, String dataId, String md5, Listing listing) {}
+    private record Query(String namespace, String group, String dataId, String md5, ListQuery listing) {}
 
     private record Part(int total, int behind, List<Row> first) {}
 
@@ -50,7 +50,7 @@ final class ListenerRoutes {
             "member",
             Comparator.comparing(Row::member));
 
-    private static final ParamGroup<Listing> LISTING = Listing.params(COLUMNS);
+    private static final ParamGroup<ListQuery> LISTING = ListQuery.params(COLUMNS);
     private static final Param.Given<String> GROUP =
             Param.text("groupName", "The group of the entry.").required();
     private static final Param.Given<String> DATA_ID =
@@ -83,7 +83,7 @@ final class ListenerRoutes {
         int depth = query.listing().depth();
         ConfigKey key = new ConfigKey(query.namespace(), query.group(), query.dataId());
         List<Row> rows =
-                HttpCall.await(core.configuration().list(key, SCANNED_MAX, polls), "listeners").listeners().stream()
+                HttpCall.await(core.configListeners().list(key, SCANNED_MAX, polls), "listeners").listeners().stream()
                         .filter(each -> query.listing().search().match(each.address(), each.application()))
                         .map(each -> new Row(
                                 each.address(),
@@ -103,7 +103,7 @@ final class ListenerRoutes {
     private Response listeners(HttpCall call) {
         Params params = call.params();
         ConfigKey key = ConfigNames.key(params.get(ServiceNames.NAMESPACE), params.get(GROUP), params.get(DATA_ID));
-        Listing listing = params.get(LISTING);
+        ListQuery listing = params.get(LISTING);
         Comparator<Row> order = listing.order(COLUMNS, BEHIND_FIRST);
         ConfigEntry entry = core.local().store().state().configuration().get(key);
         String md5 = entry == null ? "" : entry.md5();

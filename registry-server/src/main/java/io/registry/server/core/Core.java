@@ -60,7 +60,7 @@ public record Core(
         ReferenceTime time,
         PushService pushes,
         FuzzyWatch<ServiceKey> watches,
-        ConfigListeners configuration,
+        ConfigListeners configListeners,
         Discovery discovery,
         Operators operators,
         SubscriberWait subscriberWait,
@@ -100,7 +100,7 @@ public record Core(
                 dependencies.observer());
         FuzzyWatch<ServiceKey> watches =
                 new FuzzyWatch<>(local.loop(), new FuzzyServices(local.services()), pushes, push);
-        ConfigListeners configuration = new ConfigListeners(local.loop(), pushes, local.store(), push);
+        ConfigListeners configListeners = new ConfigListeners(local.loop(), pushes, local.store(), push);
         RegistryLoop loop = local.loop();
         ServiceManager services = local.services();
         PersistentLog log = dependencies.log();
@@ -121,7 +121,7 @@ public record Core(
                         ephemeral,
                         pushes,
                         watches,
-                        configuration,
+                        configListeners,
                         time,
                         acceptance,
                         limits),
@@ -138,7 +138,7 @@ public record Core(
         local.readiness().follow(local.loop(), local.clock(), distro::isBehind, () -> {
             pushes.resume();
             watches.resume();
-            configuration.resume();
+            configListeners.resume();
         });
         SubscriberWait subscriberWait =
                 new SubscriberWait(local.loop(), local.clock(), distro, clients, pushes, dependencies.members());
@@ -164,7 +164,7 @@ public record Core(
                 time,
                 pushes,
                 watches,
-                configuration,
+                configListeners,
                 new Discovery(services, time, local.readiness()),
                 operators,
                 subscriberWait,
@@ -183,7 +183,7 @@ public record Core(
      * @param others further subscribers, called after those that push
      */
     public void connect(List<Consumer<RegistryEvent>> others) {
-        List<Consumer<RegistryEvent>> all = new ArrayList<>(List.of(pushes, watches, configuration, drainExpiry));
+        List<Consumer<RegistryEvent>> all = new ArrayList<>(List.of(pushes, watches, configListeners, drainExpiry));
         all.addAll(others);
         local.events().subscribers(all);
         local.loop().afterEachTurn(local.events()::deliver);

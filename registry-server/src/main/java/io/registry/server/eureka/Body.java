@@ -27,7 +27,7 @@ final class Body implements AutoCloseable {
     private static final byte[] GZIP_HEADER = {0x1f, (byte) 0x8b, 8, 0, 0, 0, 0, 0, 0, -1};
 
     /** Where in a response some applications lie. */
-    private record Section(Listing content, int offset, int length, Checksum plain) {}
+    private record Section(ApplicationList content, int offset, int length, Checksum plain) {}
 
     /**
      * A finished body.
@@ -86,7 +86,7 @@ final class Body implements AutoCloseable {
     }
 
     /** Copies a section from the earlier edition, or else lets {@code writer} write it. */
-    void section(Listing content, Runnable writer) {
+    void section(ApplicationList content, Runnable writer) {
         cut();
         String first = content.applications().firstKey();
         Section known = earlier.sections().get(first);

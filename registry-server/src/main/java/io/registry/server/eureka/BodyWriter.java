@@ -6,7 +6,7 @@ import java.util.List;
 interface BodyWriter {
 
     /** {@code version} is the {@code versions__delta}. */
-    void applications(String version, String hash, Listing listing);
+    void applications(String version, String hash, ApplicationList listing);
 
     void application(String name, List<ListedInstance> instances);
 

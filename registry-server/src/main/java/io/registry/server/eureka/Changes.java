@@ -56,7 +56,7 @@ final class Changes {
     }
 
     /** Records the differences between two lists. */
-    void record(Listing before, Listing after, long nowNanos) {
+    void record(ApplicationList before, ApplicationList after, long nowNanos) {
         Set<String> applications = new TreeSet<>(before.applications().keySet());
         applications.addAll(after.applications().keySet());
         for (String application : applications) {
@@ -117,10 +117,10 @@ final class Changes {
     }
 
     /** Returns the changes, which have led to the list {@code all}. */
-    Delta delta(Listing all) {
+    Delta delta(ApplicationList all) {
         long digest = latest.values().stream().mapToLong(Change::digest).sum();
         // Positive, and exact also for a client that reads it as a double.
         String version = String.valueOf(digest >>> 11);
-        return Delta.of(Listing.of(latest.values().stream().map(Change::instance)), all, version);
+        return Delta.of(ApplicationList.of(latest.values().stream().map(Change::instance)), all, version);
     }
 }

@@ -25,9 +25,9 @@ import java.util.stream.Collectors;
  *
  * @param version differs whenever the entries do, on any member: Python's client skips a delta with a known version
  */
-record Delta(Listing entries, String version) {
+record Delta(ApplicationList entries, String version) {
 
-    static final Delta EMPTY = new Delta(Listing.EMPTY, "1");
+    static final Delta EMPTY = new Delta(ApplicationList.EMPTY, "1");
 
     private record Address(String host, int port) {
 
@@ -45,10 +45,10 @@ record Delta(Listing entries, String version) {
     }
 
     /** Arranges {@code changes}, which lead to the list {@code all}. */
-    static Delta of(Listing changes, Listing all, String version) {
+    static Delta of(ApplicationList changes, ApplicationList all, String version) {
         SortedMap<String, List<ListedInstance>> entries = new TreeMap<>();
         changes.applications().forEach((name, changed) -> entries.put(name, arrange(changed, all.application(name))));
-        return new Delta(new Listing(entries), version);
+        return new Delta(new ApplicationList(entries), version);
     }
 
     private static List<ListedInstance> arrange(List<ListedInstance> changed, List<ListedInstance> current) {

@@ -8,11 +8,11 @@ import java.util.Map;
 record JsonWriter(Body body) implements BodyWriter {
 
     @Override
-    public void applications(String version, String hash, Listing listing) {
+    public void applications(String version, String hash, ApplicationList listing) {
         body.write("{\"applications\":{\"versions__delta\":\"" + version + "\",\"apps__hashcode\":\"" + hash
                 + "\",\"application\":[");
         String separator = "";
-        for (Listing section : listing.sections()) {
+        for (ApplicationList section : listing.sections()) {
             body.write(separator);
             body.section(section, () -> elements(section));
             separator = ",";
@@ -32,7 +32,7 @@ record JsonWriter(Body body) implements BodyWriter {
         body.write(RecordJson.bytes(new EurekaBodies.InstanceBody(instance.info())));
     }
 
-    private void elements(Listing listing) {
+    private void elements(ApplicationList listing) {
         String separator = "";
         for (Map.Entry<String, List<ListedInstance>> each :
                 listing.applications().entrySet()) {

@@ -121,7 +121,7 @@ final class ListRoutes {
     private Response all(HttpCall call) {
         View view = view(call);
         return view.document("apps", writer -> {
-            Listing all = view.all();
+            ApplicationList all = view.all();
             writer.applications(WITH_DELTAS, all.hash(), all);
         });
     }
@@ -135,7 +135,7 @@ final class ListRoutes {
                 || view.hidden().size() == snapshot.services().size();
         boolean fetchAll = !isEmpty && (!snapshot.complete() || random.getAsDouble() < REPAIR_SHARE);
         Response delta = view.documentIfItFits(fetchAll ? FETCH_ALL : "delta", writer -> {
-            Listing entries = snapshot.delta().entries().without(view.hidden());
+            ApplicationList entries = snapshot.delta().entries().without(view.hidden());
             writer.applications(
                     entries.isEmpty() ? WITH_DELTAS : snapshot.delta().version(),
                     fetchAll ? FETCH_ALL : view.all().hash(),
@@ -144,14 +144,16 @@ final class ListRoutes {
         // After an error, clients would keep their list and ask for the delta again.
         return delta != null
                 ? delta
-                : view.document("no delta", writer -> writer.applications(WITH_DELTAS, FETCH_ALL, Listing.EMPTY));
+                : view.document(
+                        "no delta", writer -> writer.applications(WITH_DELTAS, FETCH_ALL, ApplicationList.EMPTY));
     }
 
     private Response vip(HttpCall call, boolean secure) {
         View view = view(call);
         String vip = call.variable(VIP);
         return view.document((secure ? "svips/" : "vips/") + vip, writer -> {
-            Listing chosen = Listing.of(view.all().instances().filter(each -> each.hasVip(vip, secure)));
+            ApplicationList chosen =
+                    ApplicationList.of(view.all().instances().filter(each -> each.hasVip(vip, secure)));
             writer.applications(WITHOUT_DELTAS, chosen.hash(), chosen);
         });
     }
@@ -235,7 +237,7 @@ final class ListRoutes {
                     .getIfItFits(new Documents.Key(question, hidden, encoding), snapshot.version(), content);
         }
 
-        Listing all() {
+        ApplicationList all() {
             return snapshot.all().without(hidden);
         }
     }

@@ -138,7 +138,7 @@ final class ScopeWatch {
     private Snapshot next(Snapshot before, boolean changed, long nowNanos) {
         boolean expired = changes.expire(nowNanos);
         if (changed) {
-            Listing all = all();
+            ApplicationList all = all();
             changes.record(before.all(), all, nowNanos);
             return snapshot(all, before.version() + 1, nowNanos);
         }
@@ -154,7 +154,7 @@ final class ScopeWatch {
                 documents);
     }
 
-    private Snapshot snapshot(Listing all, long version, long nowNanos) {
+    private Snapshot snapshot(ApplicationList all, long version, long nowNanos) {
         Delta delta = changes.delta(all);
         Set<ServiceKey> keys = new HashSet<>(services.keySet());
         delta.entries().instances().forEach(each -> keys.add(each.service()));
@@ -162,7 +162,7 @@ final class ScopeWatch {
         return new Snapshot(all, delta, keys, changes.isComplete(nowNanos), version, documents);
     }
 
-    private Listing all() {
+    private ApplicationList all() {
         Map<String, Map<String, ListedInstance>> byId = new HashMap<>();
         services.forEach((key, service) -> {
             Map<String, ListedInstance> application =
@@ -171,6 +171,6 @@ final class ScopeWatch {
         });
         SortedMap<String, List<ListedInstance>> applications = new TreeMap<>();
         byId.forEach((name, instances) -> applications.put(name, List.copyOf(instances.values())));
-        return new Listing(applications);
+        return new ApplicationList(applications);
     }
 }

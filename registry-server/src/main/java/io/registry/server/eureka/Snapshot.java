@@ -12,9 +12,14 @@ import java.util.Set;
  * @param documents those of the scope
  */
 record Snapshot(
-        Listing all, Delta delta, Set<ServiceKey> services, boolean complete, long version, Documents documents) {
+        ApplicationList all,
+        Delta delta,
+        Set<ServiceKey> services,
+        boolean complete,
+        long version,
+        Documents documents) {
 
     static Snapshot empty(Documents documents) {
-        return new Snapshot(Listing.EMPTY, Delta.EMPTY, Set.of(), true, 0, documents);
+        return new Snapshot(ApplicationList.EMPTY, Delta.EMPTY, Set.of(), true, 0, documents);
     }
 }

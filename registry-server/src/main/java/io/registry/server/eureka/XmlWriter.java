@@ -20,12 +20,12 @@ final class XmlWriter implements BodyWriter {
     }
 
     @Override
-    public void applications(String version, String hash, Listing listing) {
+    public void applications(String version, String hash, ApplicationList listing) {
         xml.append("<applications>");
         element("versions__delta", version);
         element("apps__hashcode", hash);
         flush();
-        for (Listing section : listing.sections()) {
+        for (ApplicationList section : listing.sections()) {
             body.section(section, () -> section.applications().forEach(this::application));
         }
         end("applications");

@@ -37,7 +37,7 @@ public final class GrpcFeature implements Feature {
                         node.core().subscriberWait(),
                         node.discovery(),
                         batchMax),
-                new ConfigRequests(node.configuration(), node.core().configuration(), authorizer),
+                new ConfigRequests(node.configuration(), node.core().configListeners(), authorizer),
                 counters,
                 pushes,
                 node.loop(),

@@ -95,7 +95,7 @@ final class Mirror {
     private final NamespaceMirror.Shared shared;
     private final GrpcConfig grpc;
     private final Login login;
-    private final Listing listing;
+    private final ServicePoller listing;
 
     private final Map<String, Link> links = new TreeMap<>();
 
@@ -134,7 +134,7 @@ final class Mirror {
                 config.usesTls() ? new TlsContexts(new TlsFiles(config.trustCertificate(), null, null)) : null;
         this.grpc = GrpcRemote.config(config.grpcPortOffset(), tls);
         this.login = new Login(runtime, config, new ServerList(config.servers(), loop.random()), tls);
-        this.listing = new Listing(login, config.namespaces());
+        this.listing = new ServicePoller(login, config.namespaces());
     }
 
     MirrorConfig config() {
@@ -235,8 +235,8 @@ final class Mirror {
         if (link != null || closed) {
             return link;
         }
-        if (links.size() >= Listing.NAMESPACES_MAX) {
-            if (beyondLimit.size() < Listing.NAMESPACES_MAX) {
+        if (links.size() >= ServicePoller.NAMESPACES_MAX) {
+            if (beyondLimit.size() < ServicePoller.NAMESPACES_MAX) {
                 beyondLimit.add(namespace);
             }
             return null;
@@ -355,7 +355,7 @@ final class Mirror {
                 link.remote().close();
             }
         }
-        if (!beyondLimit.isEmpty() && links.size() < Listing.NAMESPACES_MAX) {
+        if (!beyondLimit.isEmpty() && links.size() < ServicePoller.NAMESPACES_MAX) {
             beyondLimit.clear();
             changedAll();
         }
@@ -420,7 +420,8 @@ final class Mirror {
                 null,
                 config.exports(),
                 MirrorStatus.Reason.LIMIT,
-                "more than " + Listing.NAMESPACES_MAX + " namespaces; choose some with registry.mirror.namespaces")));
+                "more than " + ServicePoller.NAMESPACES_MAX
+                        + " namespaces; choose some with registry.mirror.namespaces")));
         List<MirrorStatus.Link> all = links.values().stream()
                 .map(link -> link.mirror()
                         .status(link.remote().server(), link.remote().trouble(), collect))

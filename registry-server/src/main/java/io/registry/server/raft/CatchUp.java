@@ -224,7 +224,7 @@ final class CatchUp {
         }
         try {
             return group.commitIndex(leader, exact);
-        } catch (PeerClient.Refused e) {
+        } catch (RaftPortClient.Refused e) {
             // An older member lacks the request, and reports its index in any role.
             return OptionalLong.of(group.hello(leader).committed());
         }

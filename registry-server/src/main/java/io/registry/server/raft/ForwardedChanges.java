@@ -5,7 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.ClusterChanges;
 import io.registry.server.core.member.MemberAddress;
-import io.registry.server.raft.PeerMessages.Outcome;
+import io.registry.server.raft.RaftPortMessages.Outcome;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -60,12 +60,12 @@ final class ForwardedChanges implements ClusterChanges {
         } catch (IllegalArgumentException e) {
             throw new RegistryException(ErrorCode.INVALID_PARAMETER, "address: " + e.getMessage());
         }
-        run(PeerMessages.ADD, address);
+        run(RaftPortMessages.ADD, address);
     }
 
     @Override
     public void remove(String node) {
-        run(PeerMessages.REMOVE, node);
+        run(RaftPortMessages.REMOVE, node);
     }
 
     private void run(int kind, String node) {
@@ -117,7 +117,7 @@ final class ForwardedChanges implements ClusterChanges {
         Outcome outcome;
         try {
             outcome = tryOnce(request);
-        } catch (PeerClient.Unreached | PeerClient.Refused e) {
+        } catch (RaftPortClient.Unreached | RaftPortClient.Refused e) {
             outcome = null;
         } catch (IOException | RuntimeException e) {
             outcome = Outcome.refused(Refusal.unknown());

@@ -4,7 +4,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.raft.PeerMessages.Outcome;
+import io.registry.server.raft.RaftPortMessages.Outcome;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -181,7 +181,7 @@ final class Forwarding {
                 return;
             }
             outcomes = group.propose(leader, batch.stream().map(Proposal::entry).toList());
-        } catch (PeerClient.Unreached | PeerClient.Refused e) {
+        } catch (RaftPortClient.Unreached | RaftPortClient.Refused e) {
             batch.forEach(this::retryLater);
             return;
         } catch (IOException | RuntimeException e) {

@@ -3,9 +3,9 @@ package io.registry.server.raft;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.raft.GroupMembership.Known;
-import io.registry.server.raft.PeerMessages.Hello;
-import io.registry.server.raft.PeerMessages.Outcome;
-import io.registry.server.raft.PeerMessages.Status;
+import io.registry.server.raft.RaftPortMessages.Hello;
+import io.registry.server.raft.RaftPortMessages.Outcome;
+import io.registry.server.raft.RaftPortMessages.Status;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ final class Group implements Closeable {
     private static final int CHANGE_MILLIS = 40_000;
 
     final Strangers strangers;
-    final PeerClients clients;
+    final RaftPortClients clients;
 
     private final ClusterMember self;
     private final String cluster;
@@ -57,7 +57,7 @@ final class Group implements Closeable {
         this.group = group;
         this.membership = membership;
         this.strangers = new Strangers(self, membership::known, nanos);
-        this.clients = new PeerClients(group.secret(), group.tls(), strangers);
+        this.clients = new RaftPortClients(group.secret(), group.tls(), strangers);
     }
 
     /** Returns the addresses with which this node would form a group. Thread-safe. */
@@ -190,7 +190,7 @@ final class Group implements Closeable {
                     members++;
                     membership.learn(hello.known().index(), hello.known().members());
                 }
-            } catch (PeerClient.Stranger e) {
+            } catch (RaftPortClient.Stranger e) {
                 others++;
             } catch (IOException e) {
                 allAnswered = false;
@@ -202,10 +202,10 @@ final class Group implements Closeable {
 
     /** Asks each member in turn to admit this node or update its addresses; returns whether the leader did. */
     boolean join() {
-        byte[] request = PeerMessages.encode(self);
+        byte[] request = RaftPortMessages.encode(self);
         for (String address : addresses()) {
             try {
-                clients.to(address).call(PeerMessages.JOIN, request, CHANGE_MILLIS);
+                clients.to(address).call(RaftPortMessages.JOIN, request, CHANGE_MILLIS);
                 return true;
             } catch (IOException e) {
                 LOG.debug("join request failed at {}", address, e);
@@ -228,19 +228,19 @@ final class Group implements Closeable {
     }
 
     Hello hello(String address) throws IOException {
-        byte[] request = PeerMessages.encode(self);
-        return PeerMessages.hello(clients.to(address).call(PeerMessages.HELLO, request, HELLO_MILLIS));
+        byte[] request = RaftPortMessages.encode(self);
+        return RaftPortMessages.hello(clients.to(address).call(RaftPortMessages.HELLO, request, HELLO_MILLIS));
     }
 
     /**
      * Returns a member's commit index; empty unless it leads a majority.
      *
      * @param exact see {@link RaftMember#leaderCommit}
-     * @throws PeerClient.Refused if the member is too old for the request
+     * @throws RaftPortClient.Refused if the member is too old for the request
      */
     OptionalLong commitIndex(String address, boolean exact) throws IOException {
-        Outcome outcome = PeerMessages.outcomes(
-                        clients.to(address).call(PeerMessages.COMMIT_INDEX, new byte[exact ? 1 : 0], HELLO_MILLIS))
+        Outcome outcome = RaftPortMessages.outcomes(
+                        clients.to(address).call(RaftPortMessages.COMMIT_INDEX, new byte[exact ? 1 : 0], HELLO_MILLIS))
                 .get(0);
         return outcome.code().isEmpty() ? OptionalLong.of(outcome.index()) : OptionalLong.empty();
     }
@@ -248,26 +248,27 @@ final class Group implements Closeable {
     /** Returns a node's status. One that is too old to report it is presumed to have room. */
     Status status(String address) throws IOException {
         try {
-            return PeerMessages.status(clients.to(address).call(PeerMessages.STATUS, new byte[0], HELLO_MILLIS));
-        } catch (PeerClient.Refused older) {
+            return RaftPortMessages.status(
+                    clients.to(address).call(RaftPortMessages.STATUS, new byte[0], HELLO_MILLIS));
+        } catch (RaftPortClient.Refused older) {
             try {
                 // This request came with the release that stores configuration and drains.
                 var unused = commitIndex(address, false);
                 return new Status(FeatureLevel.CONFIGURATION, true, Long.MAX_VALUE);
-            } catch (PeerClient.Refused oldest) {
+            } catch (RaftPortClient.Refused oldest) {
                 return new Status(FeatureLevel.BASE, true, Long.MAX_VALUE);
             }
         }
     }
 
     List<Outcome> propose(String leader, List<byte[]> entries) throws IOException {
-        return PeerMessages.outcomes(
-                clients.to(leader).callOnce(PeerMessages.PROPOSE, PeerMessages.encodeEntries(entries), PROPOSE_MILLIS));
+        return RaftPortMessages.outcomes(clients.to(leader)
+                .callOnce(RaftPortMessages.PROPOSE, RaftPortMessages.encodeEntries(entries), PROPOSE_MILLIS));
     }
 
     /** Sends a membership change to the leader. */
     Outcome change(String leader, int kind, byte[] request) throws IOException {
-        return PeerMessages.outcomes(clients.to(leader).callOnce(kind, request, CHANGE_MILLIS))
+        return RaftPortMessages.outcomes(clients.to(leader).callOnce(kind, request, CHANGE_MILLIS))
                 .get(0);
     }
 

@@ -4,8 +4,8 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.distro.model.NodeId;
 import io.registry.server.core.member.ClusterMember;
-import io.registry.server.raft.PeerMessages.Hello;
-import io.registry.server.raft.PeerMessages.Outcome;
+import io.registry.server.raft.RaftPortMessages.Hello;
+import io.registry.server.raft.RaftPortMessages.Outcome;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,13 +43,13 @@ final class GroupChanges {
     /**
      * Adds or removes a member.
      *
-     * @param kind {@link PeerMessages#ADD} or {@link PeerMessages#REMOVE}
+     * @param kind {@link RaftPortMessages#ADD} or {@link RaftPortMessages#REMOVE}
      * @param node an HTTP address; a removal also accepts an id
      */
     Outcome outcome(RaftMember leader, int kind, String node) {
         try {
             exclusively(leader, () -> {
-                if (kind == PeerMessages.ADD) {
+                if (kind == RaftPortMessages.ADD) {
                     add(leader, node);
                 } else {
                     remove(leader, node);
@@ -176,7 +176,7 @@ final class GroupChanges {
         Hello hello;
         try {
             hello = group.hello(raft);
-        } catch (PeerClient.Stranger e) {
+        } catch (RaftPortClient.Stranger e) {
             throw illegal("address: " + http + ", which belongs to another cluster (expected: a node with an empty"
                     + " data directory)");
         } catch (IOException e) {

@@ -20,7 +20,7 @@ record GroupParts(
         Joining joining,
         GroupChanges asLeader,
         ClusterChanges changes,
-        PeerServer port,
+        RaftPortServer port,
         InetSocketAddress listen)
         implements Closeable {
 
@@ -53,7 +53,7 @@ record GroupParts(
                 new Joining(config.self(), group, membership, changes),
                 changes,
                 new ForwardedChanges(group, changes, local::member, loop, threads),
-                new PeerServer(
+                new RaftPortServer(
                         groupConfig.secret(),
                         groupConfig.tls(),
                         group.strangers,

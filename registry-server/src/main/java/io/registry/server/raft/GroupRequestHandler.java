@@ -4,8 +4,8 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.persistent.FeatureLevel;
-import io.registry.server.raft.PeerMessages.Hello;
-import io.registry.server.raft.PeerMessages.Outcome;
+import io.registry.server.raft.RaftPortMessages.Hello;
+import io.registry.server.raft.RaftPortMessages.Outcome;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading</b>: thread-safe; a request may block its thread.
  */
-final class GroupRequestHandler implements PeerServer.Handler {
+final class GroupRequestHandler implements RaftPortServer.Handler {
 
     /** The timeout for a whole batch of entries; the caller does not wait longer. */
     private static final int PROPOSE_MILLIS = 3_000;
@@ -67,18 +67,18 @@ final class GroupRequestHandler implements PeerServer.Handler {
     @Override
     public byte[] answer(int kind, byte[] request) throws IOException {
         RaftMember open = member.get();
-        if (kind == PeerMessages.HELLO) {
-            return PeerMessages.encode(hello(open, PeerMessages.member(request)));
+        if (kind == RaftPortMessages.HELLO) {
+            return RaftPortMessages.encode(hello(open, RaftPortMessages.member(request)));
         }
-        if (kind == PeerMessages.STATUS) {
-            return PeerMessages.encode(new PeerMessages.Status(
+        if (kind == RaftPortMessages.STATUS) {
+            return RaftPortMessages.encode(new RaftPortMessages.Status(
                     FeatureLevel.SUPPORTED,
                     open != null && admission.disk().hasRoom(),
                     admission.disk().lastingHistoryMax()));
         }
-        if (kind == PeerMessages.COMMIT_INDEX) {
+        if (kind == RaftPortMessages.COMMIT_INDEX) {
             OptionalLong committed = open == null ? OptionalLong.empty() : open.leaderCommit(request.length > 0);
-            return PeerMessages.encodeOutcomes(List.of(
+            return RaftPortMessages.encodeOutcomes(List.of(
                     committed.isPresent()
                             ? Outcome.done(committed.getAsLong())
                             : Outcome.refused(new RegistryException(
@@ -88,33 +88,34 @@ final class GroupRequestHandler implements PeerServer.Handler {
             throw new IOException("the log of this member is not open");
         }
         return switch (kind) {
-            case PeerMessages.VOTE -> {
+            case RaftPortMessages.VOTE -> {
                 var vote = RequestVoteRequestProto.parseFrom(request);
                 checkAddressee(vote.getServerRequest());
                 yield kept(open, open.server().requestVote(vote).toByteArray());
             }
-            case PeerMessages.APPEND -> {
+            case RaftPortMessages.APPEND -> {
                 var append = AppendEntriesRequestProto.parseFrom(request);
                 checkAddressee(append.getServerRequest());
                 yield kept(open, open.append(append).toByteArray());
             }
-            case PeerMessages.INSTALL_SNAPSHOT -> {
+            case RaftPortMessages.INSTALL_SNAPSHOT -> {
                 var install = InstallSnapshotRequestProto.parseFrom(request);
                 checkAddressee(install.getServerRequest());
                 yield kept(open, install(open, install));
             }
-            case PeerMessages.START_ELECTION -> {
+            case RaftPortMessages.START_ELECTION -> {
                 var election = StartLeaderElectionRequestProto.parseFrom(request);
                 checkAddressee(election.getServerRequest());
                 yield open.server().startLeaderElection(election).toByteArray();
             }
-            case PeerMessages.PROPOSE -> PeerMessages.encodeOutcomes(submitAll(open, PeerMessages.entries(request)));
-            case PeerMessages.JOIN -> {
-                changes.join(open, PeerMessages.member(request));
+            case RaftPortMessages.PROPOSE ->
+                RaftPortMessages.encodeOutcomes(submitAll(open, RaftPortMessages.entries(request)));
+            case RaftPortMessages.JOIN -> {
+                changes.join(open, RaftPortMessages.member(request));
                 yield new byte[0];
             }
-            case PeerMessages.ADD, PeerMessages.REMOVE ->
-                PeerMessages.encodeOutcomes(
+            case RaftPortMessages.ADD, RaftPortMessages.REMOVE ->
+                RaftPortMessages.encodeOutcomes(
                         List.of(changes.outcome(open, kind, new String(request, StandardCharsets.UTF_8))));
             default -> throw new IOException("request type: " + kind + " (expected: one that this member knows)");
         };
@@ -127,10 +128,10 @@ final class GroupRequestHandler implements PeerServer.Handler {
      */
     @Override
     public void checkAnonymous(int kind) throws IOException {
-        boolean needsMember = kind == PeerMessages.COMMIT_INDEX
-                || kind == PeerMessages.PROPOSE
-                || kind == PeerMessages.ADD
-                || kind == PeerMessages.REMOVE;
+        boolean needsMember = kind == RaftPortMessages.COMMIT_INDEX
+                || kind == RaftPortMessages.PROPOSE
+                || kind == RaftPortMessages.ADD
+                || kind == RaftPortMessages.REMOVE;
         if (needsMember && FeatureLevel.of(admission.store().state()) > LAST_ANONYMOUS_LEVEL) {
             throw new IOException("caller: a server without cluster ids (expected: the version of this cluster)");
         }

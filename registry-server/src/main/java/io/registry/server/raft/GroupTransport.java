@@ -38,14 +38,14 @@ final class GroupTransport implements RaftServerRpc {
 
     private static final int RESPONSE_MILLIS = 3_000;
 
-    private final PeerClients clients;
+    private final RaftPortClients clients;
     private final InetSocketAddress own;
     private final Map<RaftPeerId, String> addresses = new ConcurrentHashMap<>();
     private final Set<RaftPeerId> unreachable = ConcurrentHashMap.newKeySet();
     private final Map<RaftPeerId, FollowerAppender> appenders = new ConcurrentHashMap<>();
     private volatile @Nullable VoteFile vote;
 
-    GroupTransport(PeerClients clients, InetSocketAddress own) {
+    GroupTransport(RaftPortClients clients, InetSocketAddress own) {
         this.clients = clients;
         this.own = own;
     }
@@ -86,26 +86,26 @@ final class GroupTransport implements RaftServerRpc {
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         Objects.requireNonNull(vote).keep();
         return RequestVoteReplyProto.parseFrom(
-                call(request.getServerRequest(), PeerMessages.VOTE, request.toByteArray()));
+                call(request.getServerRequest(), RaftPortMessages.VOTE, request.toByteArray()));
     }
 
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
         return AppendEntriesReplyProto.parseFrom(
-                call(request.getServerRequest(), PeerMessages.APPEND, request.toByteArray()));
+                call(request.getServerRequest(), RaftPortMessages.APPEND, request.toByteArray()));
     }
 
     @Override
     public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
         return InstallSnapshotReplyProto.parseFrom(
-                call(request.getServerRequest(), PeerMessages.INSTALL_SNAPSHOT, request.toByteArray()));
+                call(request.getServerRequest(), RaftPortMessages.INSTALL_SNAPSHOT, request.toByteArray()));
     }
 
     @Override
     public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
             throws IOException {
         return StartLeaderElectionReplyProto.parseFrom(
-                call(request.getServerRequest(), PeerMessages.START_ELECTION, request.toByteArray()));
+                call(request.getServerRequest(), RaftPortMessages.START_ELECTION, request.toByteArray()));
     }
 
     private byte[] call(RaftRpcRequestProto header, int kind, byte[] request) throws IOException {

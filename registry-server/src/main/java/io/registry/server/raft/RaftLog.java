@@ -206,7 +206,7 @@ public final class RaftLog implements PersistentLog {
                 ? null
                 : new GroupTransport(
                         group.group().clients,
-                        PeerClients.socketAddress(config.self().raft()));
+                        RaftPortClients.socketAddress(config.self().raft()));
         if (transport != null) {
             transport.addMembers(members);
         }

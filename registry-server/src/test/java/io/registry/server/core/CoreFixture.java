@@ -131,7 +131,7 @@ public final class CoreFixture {
         clients = core.clients();
         pushes = core.pushes();
         watches = core.watches();
-        configListeners = core.configuration();
+        configListeners = core.configListeners();
         readiness = local.readiness();
         discovery = core.discovery();
         operators = core.operators();

@@ -256,13 +256,13 @@ class ListsTest {
         List<ListedInstance> instances = IntStream.range(0, 2_000)
                 .mapToObj(each -> ListedInstance.of(service("app-" + each % 200), Instance.of("web", each), true))
                 .toList();
-        List<Listing> written = new ArrayList<>();
+        List<ApplicationList> written = new ArrayList<>();
         Body.Edition edition = Body.Edition.NONE;
         for (int removed = 0; removed < 2; removed++) {
             written.clear();
             try (Body body = new Body(new Encoding(true, true), Long.MAX_VALUE, edition)) {
-                for (Listing section :
-                        Listing.of(instances.stream().skip(removed)).sections()) {
+                for (ApplicationList section :
+                        ApplicationList.of(instances.stream().skip(removed)).sections()) {
                     body.section(section, () -> written.add(section));
                 }
                 edition = body.finish();

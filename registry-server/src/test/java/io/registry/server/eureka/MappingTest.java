@@ -95,7 +95,7 @@ class MappingTest {
                     .metadata(metadata)
                     .build();
             ServiceKey service = Scope.DEFAULT.service("x" + RandomText.whole(random));
-            Listing listing = Listing.of(Stream.of(
+            ApplicationList listing = ApplicationList.of(Stream.of(
                     random.nextBoolean()
                             ? ListedInstance.of(service, instance, random.nextBoolean())
                             : ListedInstance.ofEureka(service, instance, metadata, random.nextBoolean())));
@@ -120,7 +120,7 @@ class MappingTest {
         }
     }
 
-    private static String encode(Listing listing, boolean json) {
+    private static String encode(ApplicationList listing, boolean json) {
         Encoding encoding = new Encoding(json, false);
         try (Body body = new Body(encoding, Long.MAX_VALUE, Body.Edition.NONE)) {
             encoding.writer(body).applications("1", listing.hash(), listing);

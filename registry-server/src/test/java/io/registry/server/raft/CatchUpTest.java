@@ -31,7 +31,7 @@ class CatchUpTest {
     void aMemberIsCaughtUpOnlyWhileALeaderConfirmsIt() throws IOException {
         var opening = CompletableFuture.supplyAsync(() -> open(all.get(1)));
         try (LogFixture stays = open(all.get(0));
-                PeerClients clients = new PeerClients(SECRET, null, GroupFixture.blankNode())) {
+                RaftPortClients clients = new RaftPortClients(SECRET, null, GroupFixture.blankNode())) {
             try (LogFixture leaves = opening.join()) {
                 Await.until(
                         "both have caught up",
@@ -40,9 +40,9 @@ class CatchUpTest {
                                 && leaves.log.staleness().isCurrent());
             }
             Await.until("stale", SOON, () -> !stays.log.staleness().isCurrent());
-            byte[] response =
-                    clients.to(all.get(0).raft()).call(PeerMessages.COMMIT_INDEX, new byte[0], (int) SOON.toMillis());
-            assertThat(PeerMessages.outcomes(response).get(0).code()).isEqualTo("NO_LEADER");
+            byte[] response = clients.to(all.get(0).raft())
+                    .call(RaftPortMessages.COMMIT_INDEX, new byte[0], (int) SOON.toMillis());
+            assertThat(RaftPortMessages.outcomes(response).get(0).code()).isEqualTo("NO_LEADER");
 
             try (LogFixture back = open(all.get(1))) {
                 Await.until(
@@ -57,7 +57,7 @@ class CatchUpTest {
     private LogFixture open(ClusterMember self) {
         var listen = new InetSocketAddress(
                 InetAddress.getLoopbackAddress(),
-                PeerClients.socketAddress(self.raft()).getPort());
+                RaftPortClients.socketAddress(self.raft()).getPort());
         var group = new GroupConfig(
                 new ListedMembers(all.stream().map(ClusterMember::http).toList()), -1_000, listen, SECRET, null);
         // The list of members is stored beside the log's directory.

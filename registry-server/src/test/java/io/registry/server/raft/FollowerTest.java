@@ -119,13 +119,14 @@ class FollowerTest {
         }
         AtomicInteger requests = new AtomicInteger();
         ExecutorService threads = Executors.newCachedThreadPool();
-        PeerServer.Handler refusing = (kind, request) -> {
-            if (kind == PeerMessages.APPEND || kind == PeerMessages.INSTALL_SNAPSHOT) {
+        RaftPortServer.Handler refusing = (kind, request) -> {
+            if (kind == RaftPortMessages.APPEND || kind == RaftPortMessages.INSTALL_SNAPSHOT) {
                 requests.incrementAndGet();
             }
             throw new IOException("not now");
         };
-        try (PeerServer port = new PeerServer(GroupFixture.SECRET, null, GroupFixture.blankNode(), refusing, threads)) {
+        try (RaftPortServer port =
+                new RaftPortServer(GroupFixture.SECRET, null, GroupFixture.blankNode(), refusing, threads)) {
             long begin = System.nanoTime();
             port.open(follower.listen());
             Await.until("retries", SOON, () -> requests.get() > 10);

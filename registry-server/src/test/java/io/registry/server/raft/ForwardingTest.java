@@ -53,7 +53,7 @@ class ForwardingTest {
 
     private final ClusterMember self = member("self", Ports.free());
     private final ClusterMember other = member("other", Ports.free());
-    private final PeerServer silent = new PeerServer(
+    private final RaftPortServer silent = new RaftPortServer(
             SECRET,
             null,
             GroupFixture.blankNode(),
@@ -68,7 +68,7 @@ class ForwardingTest {
 
     @BeforeEach
     void open() throws IOException {
-        int port = PeerClients.socketAddress(other.raft()).getPort();
+        int port = RaftPortClients.socketAddress(other.raft()).getPort();
         silent.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         GroupConfig several = new GroupConfig(
                 new ListedMembers(List.of(self.http(), other.http())),
@@ -85,7 +85,7 @@ class ForwardingTest {
                 change -> {},
                 new NoOpEvents(),
                 new DiskBudget(config.directory(), 0, () -> 0));
-        GroupTransport transport = new GroupTransport(group.clients, PeerClients.socketAddress(self.raft()));
+        GroupTransport transport = new GroupTransport(group.clients, RaftPortClients.socketAddress(self.raft()));
         transport.addMembers(List.of(self, other));
         member = RaftMember.open(config, machine, List.of(self, other), transport);
         threads.execute(() -> {

@@ -10,7 +10,7 @@ import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.ListedMembers;
 import io.registry.server.net.PeerSecret;
 import io.registry.server.raft.GroupMembership.Known;
-import io.registry.server.raft.PeerMessages.Hello;
+import io.registry.server.raft.RaftPortMessages.Hello;
 import io.registry.server.testkit.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -42,12 +42,16 @@ class GroupChangesTest {
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final ClusterMember other = member("other", Ports.free());
-    private final List<PeerServer> nodes = new ArrayList<>();
+    private final List<RaftPortServer> nodes = new ArrayList<>();
 
     @BeforeAll
     static void open(@TempDir Path directory) {
         GroupConfig group = new GroupConfig(
-                new ListedMembers(List.of(SELF.http())), -1_000, PeerClients.socketAddress(SELF.raft()), SECRET, null);
+                new ListedMembers(List.of(SELF.http())),
+                -1_000,
+                RaftPortClients.socketAddress(SELF.raft()),
+                SECRET,
+                null);
         InetSocketAddress listen = new InetSocketAddress(
                 InetAddress.getLoopbackAddress(), group.listen().getPort());
         fixture = LogFixture.open(new RaftConfig(
@@ -66,7 +70,7 @@ class GroupChangesTest {
 
     @AfterEach
     void close() throws IOException {
-        for (PeerServer node : nodes) {
+        for (RaftPortServer node : nodes) {
             node.close();
         }
         threads.shutdownNow();
@@ -172,13 +176,13 @@ class GroupChangesTest {
     }
 
     private void saying(ClusterMember node, Known known) throws IOException {
-        answering(node, (kind, question) -> PeerMessages.encode(new Hello(node, known, 0, List.of())));
+        answering(node, (kind, question) -> RaftPortMessages.encode(new Hello(node, known, 0, List.of())));
     }
 
-    private void answering(ClusterMember node, PeerServer.Handler answers) throws IOException {
-        PeerServer server = new PeerServer(SECRET, null, GroupFixture.blankNode(), answers, threads);
+    private void answering(ClusterMember node, RaftPortServer.Handler answers) throws IOException {
+        RaftPortServer server = new RaftPortServer(SECRET, null, GroupFixture.blankNode(), answers, threads);
         nodes.add(server);
-        int port = PeerClients.socketAddress(node.raft()).getPort();
+        int port = RaftPortClients.socketAddress(node.raft()).getPort();
         server.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     }
 

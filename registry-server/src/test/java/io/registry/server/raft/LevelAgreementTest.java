@@ -65,7 +65,7 @@ class LevelAgreementTest {
                     .hasMessageContaining(
                             "needs feature level 1, and member " + old.member.http() + " has not confirmed");
 
-            try (PeerServer port = olderServer(old, Known.NOTHING)) {
+            try (RaftPortServer port = olderServer(old, Known.NOTHING)) {
                 port.open(old.listen());
                 leader.insist(DRAIN);
                 assertThatThrownBy(() ->
@@ -89,7 +89,7 @@ class LevelAgreementTest {
             List<Node> nodes = group.start();
             Node old = nodes.get(2);
             old.stop();
-            try (PeerServer port = olderServer(old, Known.NOTHING)) {
+            try (RaftPortServer port = olderServer(old, Known.NOTHING)) {
                 port.open(old.listen());
 
                 Await.until("lowered", SOON, () -> nodes.get(0).log().featureLevel() == FeatureLevel.CONFIGURATION);
@@ -102,7 +102,7 @@ class LevelAgreementTest {
         try (GroupFixture group = new GroupFixture(directory, 1, 0)) {
             Node only = group.start().get(0);
             Node old = group.add();
-            try (PeerServer port = olderServer(old, new Known(0, List.of(only.member), false))) {
+            try (RaftPortServer port = olderServer(old, new Known(0, List.of(only.member), false))) {
                 port.open(old.listen());
 
                 assertThatThrownBy(() -> only.log().changes().add(old.member.http()))
@@ -113,16 +113,16 @@ class LevelAgreementTest {
     }
 
     /** Knows the requests of the release before feature levels, and stores nothing. */
-    private PeerServer olderServer(Node node, Known known) throws IOException {
-        return new PeerServer(
+    private RaftPortServer olderServer(Node node, Known known) throws IOException {
+        return new RaftPortServer(
                 GroupFixture.SECRET,
                 null,
                 GroupFixture.blankNode(),
                 (kind, request) -> switch (kind) {
-                    case PeerMessages.HELLO ->
-                        PeerMessages.encode(new PeerMessages.Hello(node.member, known, 0, List.of()));
-                    case PeerMessages.COMMIT_INDEX ->
-                        PeerMessages.encodeOutcomes(List.of(PeerMessages.Outcome.refused(Refusal.noLeader())));
+                    case RaftPortMessages.HELLO ->
+                        RaftPortMessages.encode(new RaftPortMessages.Hello(node.member, known, 0, List.of()));
+                    case RaftPortMessages.COMMIT_INDEX ->
+                        RaftPortMessages.encodeOutcomes(List.of(RaftPortMessages.Outcome.refused(Refusal.noLeader())));
                     default -> throw new IOException("request type: " + kind);
                 },
                 threads);

@@ -51,7 +51,7 @@ class RaftTlsTest {
     private static boolean warm;
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private final List<PeerServer> servers = new ArrayList<>();
+    private final List<RaftPortServer> servers = new ArrayList<>();
 
     @BeforeAll
     static void issue() throws IOException {
@@ -80,7 +80,7 @@ class RaftTlsTest {
 
     @AfterEach
     void stop() throws IOException {
-        for (PeerServer server : servers) {
+        for (RaftPortServer server : servers) {
             server.close();
         }
         threads.shutdownNow();
@@ -116,7 +116,7 @@ class RaftTlsTest {
         SocketTls required = tls(Step.REQUIRED, own);
         InetSocketAddress address = serve(required);
 
-        assertThatThrownBy(() -> ask(address, tls(Step.OPTIONAL, own))).isInstanceOf(PeerClient.Unreached.class);
+        assertThatThrownBy(() -> ask(address, tls(Step.OPTIONAL, own))).isInstanceOf(RaftPortClient.Unreached.class);
 
         assertThat(count(required, "refused")).isEqualTo(1);
     }
@@ -126,7 +126,7 @@ class RaftTlsTest {
         InetSocketAddress address = serve(null);
 
         assertThatThrownBy(() -> ask(address, tls(Step.PREFERRED, own)))
-                .isInstanceOf(PeerClient.Unreached.class)
+                .isInstanceOf(RaftPortClient.Unreached.class)
                 .hasMessageContaining("expected: a member that speaks TLS");
     }
 
@@ -136,10 +136,10 @@ class RaftTlsTest {
         InetSocketAddress address = serve(called);
         SocketTls caller = tls(Step.REQUIRED, foreign);
 
-        assertThatThrownBy(() -> ask(address, caller)).isInstanceOf(PeerClient.Unreached.class);
+        assertThatThrownBy(() -> ask(address, caller)).isInstanceOf(RaftPortClient.Unreached.class);
         // Trusts who is called, and shows what that one does not trust.
         caller.use(foreign.getKeyManagerFactory(), own.getTrustManagerFactory());
-        assertThatThrownBy(() -> ask(address, caller)).isInstanceOf(PeerClient.Unreached.class);
+        assertThatThrownBy(() -> ask(address, caller)).isInstanceOf(RaftPortClient.Unreached.class);
 
         caller.use(own.getKeyManagerFactory(), own.getTrustManagerFactory());
         assertThat(ask(address, caller)).isEqualTo(QUESTION);
@@ -152,7 +152,7 @@ class RaftTlsTest {
         InetSocketAddress address = serve(elsewhere, tls(Step.REQUIRED, own), SECRET);
 
         assertThatThrownBy(() -> ask(address, tls(Step.REQUIRED, own)))
-                .isInstanceOf(PeerClient.Unreached.class)
+                .isInstanceOf(RaftPortClient.Unreached.class)
                 .hasMessageContaining("127.0.0.2");
     }
 
@@ -163,7 +163,7 @@ class RaftTlsTest {
                 InetAddress.getLoopbackAddress(), tls(Step.REQUIRED, own), new PeerSecret("test", "another secret"));
 
         assertThatThrownBy(() -> ask(address, tls(Step.REQUIRED, own)))
-                .isInstanceOf(PeerClient.Unreached.class)
+                .isInstanceOf(RaftPortClient.Unreached.class)
                 .hasMessageContaining("closed the connection during the handshake");
     }
 
@@ -184,10 +184,10 @@ class RaftTlsTest {
     void aFrameOfTheGreatestLengthGoesThroughAndTheNextOneToo() throws IOException {
         SocketTls tls = tls(Step.REQUIRED, own);
         InetSocketAddress address = serve(tls);
-        byte[] question = new byte[PeerSocket.FRAME_BYTES_MAX];
+        byte[] question = new byte[RaftPortSocket.FRAME_BYTES_MAX];
         question[question.length - 1] = 1;
 
-        try (PeerClient client = new PeerClient(address, SECRET, tls, GroupFixture.blankNode())) {
+        try (RaftPortClient client = new RaftPortClient(address, SECRET, tls, GroupFixture.blankNode())) {
             assertThat(client.call(1, question, PATIENCE_MILLIS)).isEqualTo(question);
             assertThat(client.callOnce(1, question, PATIENCE_MILLIS)).isEqualTo(question);
         }
@@ -239,11 +239,11 @@ class RaftTlsTest {
     void aPortClosesThoughMembersAreConnected() throws IOException {
         SocketTls tls = tls(Step.REQUIRED, own);
         InetSocketAddress address = serve(tls);
-        try (PeerClient client = new PeerClient(address, SECRET, tls, GroupFixture.blankNode())) {
+        try (RaftPortClient client = new RaftPortClient(address, SECRET, tls, GroupFixture.blankNode())) {
             client.call(1, QUESTION.getBytes(StandardCharsets.US_ASCII), PATIENCE_MILLIS);
 
             // If this test runs first, the server of the warm-up shares its threads.
-            for (PeerServer server : servers) {
+            for (RaftPortServer server : servers) {
                 server.close();
             }
 
@@ -270,15 +270,15 @@ class RaftTlsTest {
         try (ServerSocket free = new ServerSocket(0, 1, host)) {
             address = new InetSocketAddress(host.getHostAddress(), free.getLocalPort());
         }
-        PeerServer server =
-                new PeerServer(secret, tls, GroupFixture.blankNode(), (kind, question) -> question, threads);
+        RaftPortServer server =
+                new RaftPortServer(secret, tls, GroupFixture.blankNode(), (kind, question) -> question, threads);
         servers.add(server);
         server.open(address);
         return address;
     }
 
     private static String ask(InetSocketAddress address, @Nullable SocketTls tls) throws IOException {
-        try (PeerClient client = new PeerClient(address, SECRET, tls, GroupFixture.blankNode())) {
+        try (RaftPortClient client = new RaftPortClient(address, SECRET, tls, GroupFixture.blankNode())) {
             return new String(
                     client.call(1, QUESTION.getBytes(StandardCharsets.US_ASCII), PATIENCE_MILLIS),
                     StandardCharsets.US_ASCII);

@@ -52,23 +52,23 @@ class StrangersTest {
     @ParameterizedTest(name = "the caller joins last: {0}")
     @ValueSource(booleans = {true, false})
     void anOpenConnectionServesNoRequestOnceItsEndsBelongToDifferentClusters(boolean callerLast) throws IOException {
-        PeerServer.Handler handler = (kind, request) -> {
+        RaftPortServer.Handler handler = (kind, request) -> {
             handled.add(kind);
             return request;
         };
-        try (PeerServer server = new PeerServer(SECRET, null, callee, handler, threads);
-                PeerClient client = new PeerClient(address(b), SECRET, null, caller)) {
+        try (RaftPortServer server = new RaftPortServer(SECRET, null, callee, handler, threads);
+                RaftPortClient client = new RaftPortClient(address(b), SECRET, null, caller)) {
             server.open(address(b));
             (callerLast ? calleeKnows : callerKnows).set(new Known(0, List.of(a, b), false, "one"));
-            client.call(PeerMessages.STATUS, new byte[0], PATIENCE_MILLIS);
+            client.call(RaftPortMessages.STATUS, new byte[0], PATIENCE_MILLIS);
 
             (callerLast ? callerKnows : calleeKnows).set(new Known(0, List.of(a, b), false, "another"));
 
-            assertThatThrownBy(() -> client.callOnce(PeerMessages.PROPOSE, new byte[0], PATIENCE_MILLIS))
-                    .isInstanceOf(PeerClient.Stranger.class);
-            assertThatThrownBy(() -> client.call(PeerMessages.COMMIT_INDEX, new byte[0], PATIENCE_MILLIS))
-                    .isInstanceOf(PeerClient.Stranger.class);
-            assertThat(handled).containsExactly(PeerMessages.STATUS);
+            assertThatThrownBy(() -> client.callOnce(RaftPortMessages.PROPOSE, new byte[0], PATIENCE_MILLIS))
+                    .isInstanceOf(RaftPortClient.Stranger.class);
+            assertThatThrownBy(() -> client.call(RaftPortMessages.COMMIT_INDEX, new byte[0], PATIENCE_MILLIS))
+                    .isInstanceOf(RaftPortClient.Stranger.class);
+            assertThat(handled).containsExactly(RaftPortMessages.STATUS);
             assertThat(caller.addresses()).containsExactly(b.http());
             assertThat(callee.addresses()).containsExactly(a.http());
 
@@ -82,17 +82,17 @@ class StrangersTest {
     void anOlderCalleeIsRecognizedByItsMembers(boolean shares) throws IOException {
         callerKnows.set(new Known(0, List.of(a, c), false, "one"));
         try (ServerSocket port = new ServerSocket();
-                PeerClient client = new PeerClient(address(b), SECRET, null, caller)) {
+                RaftPortClient client = new RaftPortClient(address(b), SECRET, null, caller)) {
             port.bind(address(b));
             var unused = threads.submit(() -> serveAsOlder(port, shares ? List.of(b, c) : List.of(b)));
 
             if (shares) {
-                client.call(PeerMessages.STATUS, new byte[0], PATIENCE_MILLIS);
-                assertThat(handled).endsWith(PeerMessages.STATUS);
+                client.call(RaftPortMessages.STATUS, new byte[0], PATIENCE_MILLIS);
+                assertThat(handled).endsWith(RaftPortMessages.STATUS);
             } else {
-                assertThatThrownBy(() -> client.call(PeerMessages.STATUS, new byte[0], PATIENCE_MILLIS))
-                        .isInstanceOf(PeerClient.Stranger.class);
-                assertThat(handled).doesNotContain(PeerMessages.STATUS);
+                assertThatThrownBy(() -> client.call(RaftPortMessages.STATUS, new byte[0], PATIENCE_MILLIS))
+                        .isInstanceOf(RaftPortClient.Stranger.class);
+                assertThat(handled).doesNotContain(RaftPortMessages.STATUS);
             }
         }
     }
@@ -103,11 +103,11 @@ class StrangersTest {
             GroupFixture.Node member = group.start().get(0);
             Await.until("upgraded", GroupFixture.SOON, () -> member.log().featureLevel() == FeatureLevel.SUPPORTED);
 
-            try (PeerSocket older = PeerSocket.connect(member.listen(), SECRET, null)) {
-                older.send(new PeerSocket.Frame(PeerMessages.COMMIT_INDEX, new byte[0]));
-                assertThat(older.receive(PATIENCE_MILLIS).kind()).isEqualTo(PeerServer.REFUSED);
-                older.send(new PeerSocket.Frame(PeerMessages.HELLO, PeerMessages.encode(a)));
-                assertThat(older.receive(PATIENCE_MILLIS).kind()).isEqualTo(PeerServer.ANSWERED);
+            try (RaftPortSocket older = RaftPortSocket.connect(member.listen(), SECRET, null)) {
+                older.send(new RaftPortSocket.Frame(RaftPortMessages.COMMIT_INDEX, new byte[0]));
+                assertThat(older.receive(PATIENCE_MILLIS).kind()).isEqualTo(RaftPortServer.REFUSED);
+                older.send(new RaftPortSocket.Frame(RaftPortMessages.HELLO, RaftPortMessages.encode(a)));
+                assertThat(older.receive(PATIENCE_MILLIS).kind()).isEqualTo(RaftPortServer.ANSWERED);
             }
         }
     }
@@ -126,16 +126,17 @@ class StrangersTest {
 
     /** Serves one connection, like a member from before introductions. */
     private void serveAsOlder(ServerSocket port, List<ClusterMember> members) {
-        byte[] hello = PeerMessages.encode(new PeerMessages.Hello(b, new Known(0, members, false), 0, List.of()));
+        byte[] hello =
+                RaftPortMessages.encode(new RaftPortMessages.Hello(b, new Known(0, members, false), 0, List.of()));
         try (Socket socket = port.accept()) {
-            PeerSocket peer = PeerSocket.accept(socket, SECRET, null);
+            RaftPortSocket peer = RaftPortSocket.accept(socket, SECRET, null);
             while (!socket.isClosed()) {
                 int kind = peer.receive(PATIENCE_MILLIS).kind();
                 handled.add(kind);
                 peer.send(
-                        kind == PeerMessages.INTRODUCE
-                                ? new PeerSocket.Frame(PeerServer.REFUSED, new byte[0])
-                                : new PeerSocket.Frame(PeerServer.ANSWERED, hello));
+                        kind == RaftPortMessages.INTRODUCE
+                                ? new RaftPortSocket.Frame(RaftPortServer.REFUSED, new byte[0])
+                                : new RaftPortSocket.Frame(RaftPortServer.ANSWERED, hello));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -145,6 +146,6 @@ class StrangersTest {
     private static InetSocketAddress address(ClusterMember member) {
         return new InetSocketAddress(
                 InetAddress.getLoopbackAddress(),
-                PeerClients.socketAddress(member.raft()).getPort());
+                RaftPortClients.socketAddress(member.raft()).getPort());
     }
 }

@@ -141,7 +141,7 @@ class SubmissionTest {
     }
 
     private static boolean carriesCommand(int kind, byte[] request) throws IOException {
-        return kind == PeerMessages.APPEND
+        return kind == RaftPortMessages.APPEND
                 && AppendEntriesRequestProto.parseFrom(request).getEntriesList().stream()
                         .anyMatch(LogEntryProto::hasStateMachineLogEntry);
     }
@@ -157,7 +157,7 @@ class SubmissionTest {
     private RaftMember open(ClusterMember self, List<ClusterMember> all) throws IOException {
         InetSocketAddress address = new InetSocketAddress(
                 InetAddress.getLoopbackAddress(),
-                PeerClients.socketAddress(self.raft()).getPort());
+                RaftPortClients.socketAddress(self.raft()).getPort());
         GroupConfig several = new GroupConfig(
                 new ListedMembers(all.stream().map(ClusterMember::http).toList()), -1_000, address, SECRET, null);
         RaftConfig config = new RaftConfig(directory.resolve(self.id().value()), "test", self, 0, 20_000, several);
@@ -183,7 +183,7 @@ class SubmissionTest {
                 new GroupChanges(group, () -> 0),
                 new Admission(new DiskBudget(config.directory(), 0, () -> 0), new PersistentStore()),
                 () -> member);
-        PeerServer server = new PeerServer(
+        RaftPortServer server = new RaftPortServer(
                 SECRET,
                 null,
                 GroupFixture.blankNode(),

@@ -18,7 +18,7 @@ public final class ConfigFeature implements Feature {
         this.node = node;
         polls = new ConfigPolls(node.configuration(), node.policy(), node.loop(), heldMax, requestBytesMax);
         listeners = new ListenerQueries(
-                node.configuration(), node.core().configuration(), polls, node.members(), node.policy());
+                node.configuration(), node.core().configListeners(), polls, node.members(), node.policy());
     }
 
     public ConfigListeners.Polls polls() {

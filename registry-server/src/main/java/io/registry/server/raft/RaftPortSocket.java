@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threading</b>: one thread at a time.
  */
-final class PeerSocket implements Closeable {
+final class RaftPortSocket implements Closeable {
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Frame(int kind, byte[] content) {}
@@ -40,7 +40,7 @@ final class PeerSocket implements Closeable {
     /** Holds a batch that ends with the largest entry. Members that know only small entries accept 8 MB. */
     static final int FRAME_BYTES_MAX = 16 << 20;
 
-    private static final Logger LOG = LoggerFactory.getLogger(PeerSocket.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RaftPortSocket.class);
 
     private static final byte[] MAGIC = "registry-raft-1\n".getBytes(StandardCharsets.US_ASCII);
     private static final int CONNECT_MILLIS = 1_000;
@@ -62,7 +62,7 @@ final class PeerSocket implements Closeable {
     private final FrameMac sending;
     private final FrameMac receiving;
 
-    private PeerSocket(Socket socket, Streams streams, byte[] sendKey, byte[] receiveKey) {
+    private RaftPortSocket(Socket socket, Streams streams, byte[] sendKey, byte[] receiveKey) {
         this.socket = socket;
         this.in = new DataInputStream(new BufferedInputStream(streams.in(), 1 << 16));
         this.out = new DataOutputStream(new BufferedOutputStream(streams.out(), 1 << 16));
@@ -71,7 +71,7 @@ final class PeerSocket implements Closeable {
     }
 
     /** Connects to a member and authenticates it. {@code tls} is null for plain text. */
-    static PeerSocket connect(InetSocketAddress address, PeerSecret secret, @Nullable SocketTls tls)
+    static RaftPortSocket connect(InetSocketAddress address, PeerSecret secret, @Nullable SocketTls tls)
             throws IOException {
         String host = address.getHostString();
         Socket socket = new Socket();
@@ -90,7 +90,7 @@ final class PeerSocket implements Closeable {
     }
 
     /** Authenticates an incoming connection. */
-    static PeerSocket accept(Socket socket, PeerSecret secret, @Nullable SocketTls tls) throws IOException {
+    static RaftPortSocket accept(Socket socket, PeerSecret secret, @Nullable SocketTls tls) throws IOException {
         return withTimeout(
                 socket,
                 HANDSHAKE_MILLIS,
@@ -134,7 +134,7 @@ final class PeerSocket implements Closeable {
         }
     }
 
-    private static PeerSocket handshake(Socket socket, Streams streams, PeerSecret secret, boolean calling)
+    private static RaftPortSocket handshake(Socket socket, Streams streams, PeerSecret secret, boolean calling)
             throws IOException {
         socket.setTcpNoDelay(true);
         byte[] mine = PeerSecret.nonce();
@@ -159,7 +159,7 @@ final class PeerSocket implements Closeable {
         if (calling) {
             checkProof(streams, secret.proof(CALLED, caller, called));
         }
-        return new PeerSocket(
+        return new RaftPortSocket(
                 socket,
                 streams,
                 secret.proof("key of the " + (calling ? CALLER : CALLED), caller, called),

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The messages of {@code peer.proto}, which share the Raft port with those of Ratis. Unknown fields are rejected. */
-final class PeerMessages {
+final class RaftPortMessages {
 
     /** Request types; the first four carry Ratis messages. */
     static final int VOTE = 1;
@@ -96,7 +96,7 @@ final class PeerMessages {
         }
     }
 
-    private PeerMessages() {}
+    private RaftPortMessages() {}
 
     static byte[] encode(ClusterMember member) {
         return toMessage(member).toByteArray();
@@ -110,7 +110,7 @@ final class PeerMessages {
         return PeerProto.Hello.newBuilder()
                 .setSelf(toMessage(hello.self()))
                 .addAllMembers(hello.known().members().stream()
-                        .map(PeerMessages::toMessage)
+                        .map(RaftPortMessages::toMessage)
                         .toList())
                 .setCommitted(hello.committed())
                 .setMembersIndex(hello.known().index())

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class PeerServerTest {
+class RaftPortServerTest {
 
     private static final PeerSecret SECRET = new PeerSecret("test", "a secret of the tests");
     private static final String MARK = "registry-raft-1\n";
@@ -37,14 +37,14 @@ class PeerServerTest {
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private InetSocketAddress address;
-    private PeerServer server;
+    private RaftPortServer server;
 
     @BeforeEach
     void start() throws IOException {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             address = new InetSocketAddress(InetAddress.getLoopbackAddress(), free.getLocalPort());
         }
-        server = new PeerServer(SECRET, null, GroupFixture.blankNode(), (kind, question) -> question, threads);
+        server = new RaftPortServer(SECRET, null, GroupFixture.blankNode(), (kind, question) -> question, threads);
         server.open(address);
     }
 
@@ -64,7 +64,7 @@ class PeerServerTest {
         for (int i = 0; i < 20; i++) {
             assertThat(ask(SECRET)).isEqualTo(QUESTION);
             server.close();
-            server = new PeerServer(SECRET, null, GroupFixture.blankNode(), (kind, question) -> question, threads);
+            server = new RaftPortServer(SECRET, null, GroupFixture.blankNode(), (kind, question) -> question, threads);
             server.open(address);
         }
     }
@@ -74,7 +74,7 @@ class PeerServerTest {
     void whoKnowsAnotherOneIsNot(String other) {
         PeerSecret wrong = other.isEmpty() ? new PeerSecret("another", SECRET.secret()) : new PeerSecret("test", other);
 
-        assertThatThrownBy(() -> ask(wrong)).isInstanceOf(PeerClient.Unreached.class);
+        assertThatThrownBy(() -> ask(wrong)).isInstanceOf(RaftPortClient.Unreached.class);
     }
 
     @ParameterizedTest
@@ -148,7 +148,7 @@ class PeerServerTest {
     void aHandshakeThatIsRepeatedIsRefused() throws IOException {
         byte[] said;
         try (Tap tap = new Tap(address, threads)) {
-            try (PeerClient client = new PeerClient(tap.address(), SECRET, null, GroupFixture.blankNode())) {
+            try (RaftPortClient client = new RaftPortClient(tap.address(), SECRET, null, GroupFixture.blankNode())) {
                 assertThat(client.call(1, QUESTION, PATIENCE_MILLIS)).isEqualTo(QUESTION);
             }
             said = tap.captured();
@@ -169,17 +169,17 @@ class PeerServerTest {
     @Tag("long")
     void aMemberThatStopsReadingBlocksNoCallerForMinutes() throws IOException {
         CountDownLatch over = new CountDownLatch(1);
-        PeerServer deaf =
-                new PeerServer(SECRET, null, GroupFixture.blankNode(), (kind, question) -> await(over), threads);
+        RaftPortServer deaf =
+                new RaftPortServer(SECRET, null, GroupFixture.blankNode(), (kind, question) -> await(over), threads);
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             address = (InetSocketAddress) free.getLocalSocketAddress();
         }
         deaf.open(address);
-        try (PeerSocket socket = PeerSocket.connect(address, SECRET, null)) {
-            byte[] question = new byte[PeerSocket.FRAME_BYTES_MAX];
+        try (RaftPortSocket socket = RaftPortSocket.connect(address, SECRET, null)) {
+            byte[] question = new byte[RaftPortSocket.FRAME_BYTES_MAX];
             assertThatThrownBy(() -> {
                         for (int i = 0; i < 10; i++) {
-                            socket.send(new PeerSocket.Frame(1, question));
+                            socket.send(new RaftPortSocket.Frame(1, question));
                         }
                     })
                     .isInstanceOf(SocketTimeoutException.class)
@@ -200,7 +200,7 @@ class PeerServerTest {
     }
 
     private byte[] ask(PeerSecret secret) throws IOException {
-        try (PeerClient client = new PeerClient(address, secret, null, GroupFixture.blankNode())) {
+        try (RaftPortClient client = new RaftPortClient(address, secret, null, GroupFixture.blankNode())) {
             return client.call(1, QUESTION, PATIENCE_MILLIS);
         }
     }

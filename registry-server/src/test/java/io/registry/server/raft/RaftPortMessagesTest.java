@@ -11,28 +11,28 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class PeerMessagesTest {
+class RaftPortMessagesTest {
     private static final ClusterMember MEMBER =
             new ClusterMember(new NodeId("n1"), "127.0.0.1:8848", "127.0.0.1:9849", "127.0.0.1:7848");
 
     @Test
     void frameKindsKeepTheirNumbers() {
         assertThat(List.of(
-                        PeerMessages.VOTE,
-                        PeerMessages.APPEND,
-                        PeerMessages.INSTALL_SNAPSHOT,
-                        PeerMessages.START_ELECTION,
-                        PeerMessages.HELLO,
-                        PeerMessages.PROPOSE,
-                        PeerMessages.JOIN,
-                        PeerMessages.ADD,
-                        PeerMessages.REMOVE))
+                        RaftPortMessages.VOTE,
+                        RaftPortMessages.APPEND,
+                        RaftPortMessages.INSTALL_SNAPSHOT,
+                        RaftPortMessages.START_ELECTION,
+                        RaftPortMessages.HELLO,
+                        RaftPortMessages.PROPOSE,
+                        RaftPortMessages.JOIN,
+                        RaftPortMessages.ADD,
+                        RaftPortMessages.REMOVE))
                 .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9);
     }
 
     @Test
     void aMemberKeepsItsBytes() throws IOException {
-        assertThat(PeerMessages.member(Golden.verified("raft.member", PeerMessages.encode(MEMBER))))
+        assertThat(RaftPortMessages.member(Golden.verified("raft.member", RaftPortMessages.encode(MEMBER))))
                 .isEqualTo(MEMBER);
     }
 
@@ -41,9 +41,9 @@ class PeerMessagesTest {
     @ValueSource(longs = {-1, 0, 200})
     void aHelloKeepsItsBytes(long index) throws IOException {
         var known = new GroupMembership.Known(index, index < 0 ? List.of() : List.of(MEMBER), index > 0);
-        var hello = new PeerMessages.Hello(MEMBER, known, index + 1, List.of("127.0.0.2:8848"));
+        var hello = new RaftPortMessages.Hello(MEMBER, known, index + 1, List.of("127.0.0.2:8848"));
 
-        assertThat(PeerMessages.hello(Golden.verified("raft.hello." + index, PeerMessages.encode(hello))))
+        assertThat(RaftPortMessages.hello(Golden.verified("raft.hello." + index, RaftPortMessages.encode(hello))))
                 .isEqualTo(hello);
     }
 
@@ -51,16 +51,17 @@ class PeerMessagesTest {
     void entriesKeepTheirBytes() throws IOException {
         List<byte[]> entries = List.of(new byte[] {1, 2}, new byte[0]);
 
-        assertThat(PeerMessages.entries(Golden.verified("raft.entries", PeerMessages.encodeEntries(entries))))
+        assertThat(RaftPortMessages.entries(Golden.verified("raft.entries", RaftPortMessages.encodeEntries(entries))))
                 .containsExactlyElementsOf(entries);
     }
 
     @Test
     void outcomesKeepTheirBytes() throws IOException {
-        var outcomes =
-                List.of(PeerMessages.Outcome.done(300), new PeerMessages.Outcome(0, "NO_LEADER", "no leader", true));
+        var outcomes = List.of(
+                RaftPortMessages.Outcome.done(300), new RaftPortMessages.Outcome(0, "NO_LEADER", "no leader", true));
 
-        assertThat(PeerMessages.outcomes(Golden.verified("raft.outcomes", PeerMessages.encodeOutcomes(outcomes))))
+        assertThat(RaftPortMessages.outcomes(
+                        Golden.verified("raft.outcomes", RaftPortMessages.encodeOutcomes(outcomes))))
                 .isEqualTo(outcomes);
     }
 }

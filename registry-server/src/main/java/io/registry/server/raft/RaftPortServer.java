@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threading</b>: one acceptor thread and one thread per connection.
  */
-final class PeerServer implements Closeable {
+final class RaftPortServer implements Closeable {
 
     interface Handler {
 
@@ -47,7 +47,7 @@ final class PeerServer implements Closeable {
     static final int ANSWERED = 253;
     static final int STRANGER = 252;
 
-    private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RaftPortServer.class);
 
     /** Idle connections are closed; an active member sends several requests a second. */
     private static final int IDLE_MILLIS = 60_000;
@@ -72,7 +72,7 @@ final class PeerServer implements Closeable {
     private final RateLimitedLog refusals = new RateLimitedLog(System::nanoTime);
 
     /** Does not bind the port. {@code tls} is null for plain text. */
-    PeerServer(
+    RaftPortServer(
             PeerSecret secret, @Nullable SocketTls tls, Strangers strangers, Handler handler, ExecutorService threads)
             throws IOException {
         this.secret = secret;
@@ -135,12 +135,12 @@ final class PeerServer implements Closeable {
 
     private void serve(Socket accepted) {
         try (Socket socket = accepted) {
-            PeerSocket peer = admit(socket);
+            RaftPortSocket peer = admit(socket);
             Introduction caller = null;
             while (peer != null) {
-                PeerSocket.Frame request = peer.receive(IDLE_MILLIS);
-                if (request.kind() == PeerMessages.INTRODUCE) {
-                    caller = PeerMessages.introduction(request.content());
+                RaftPortSocket.Frame request = peer.receive(IDLE_MILLIS);
+                if (request.kind() == RaftPortMessages.INTRODUCE) {
+                    caller = RaftPortMessages.introduction(request.content());
                 }
                 peer.send(answer(caller, request));
             }
@@ -153,9 +153,9 @@ final class PeerServer implements Closeable {
     }
 
     /** Returns null if authentication fails or the connection limit is reached. */
-    private @Nullable PeerSocket admit(Socket socket) {
+    private @Nullable RaftPortSocket admit(Socket socket) {
         try {
-            PeerSocket peer = PeerSocket.accept(socket, secret, tls);
+            RaftPortSocket peer = RaftPortSocket.accept(socket, secret, tls);
             members.add(socket);
             unauthenticated.remove(socket);
             if (server.isClosed()) {
@@ -178,24 +178,24 @@ final class PeerServer implements Closeable {
         }
     }
 
-    private PeerSocket.Frame answer(@Nullable Introduction caller, PeerSocket.Frame request) {
+    private RaftPortSocket.Frame answer(@Nullable Introduction caller, RaftPortSocket.Frame request) {
         if (request.kind() == PROBE) {
-            return new PeerSocket.Frame(PROBE, new byte[0]);
+            return new RaftPortSocket.Frame(PROBE, new byte[0]);
         }
         if (caller != null && strangers.recognize(caller)) {
-            return new PeerSocket.Frame(STRANGER, PeerMessages.encode(strangers.own()));
+            return new RaftPortSocket.Frame(STRANGER, RaftPortMessages.encode(strangers.own()));
         }
-        if (request.kind() == PeerMessages.INTRODUCE) {
-            return new PeerSocket.Frame(ANSWERED, PeerMessages.encode(strangers.own()));
+        if (request.kind() == RaftPortMessages.INTRODUCE) {
+            return new RaftPortSocket.Frame(ANSWERED, RaftPortMessages.encode(strangers.own()));
         }
         try {
             if (caller == null) {
                 handler.checkAnonymous(request.kind());
             }
-            return new PeerSocket.Frame(ANSWERED, handler.answer(request.kind(), request.content()));
+            return new RaftPortSocket.Frame(ANSWERED, handler.answer(request.kind(), request.content()));
         } catch (IOException | RuntimeException e) {
             String message = e.getMessage() == null ? e.toString() : e.getMessage();
-            return new PeerSocket.Frame(REFUSED, message.getBytes(StandardCharsets.UTF_8));
+            return new RaftPortSocket.Frame(REFUSED, message.getBytes(StandardCharsets.UTF_8));
         }
     }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * since then. If a restart or a gap lies in between, it reads on to the start before that time instead, where the
  * member had no instances.
  */
-final class Rewind implements Predicate<AuditEntry> {
+final class PastRegistrations implements Predicate<AuditEntry> {
     /** {@code healthy} is null where the log does not show it. */
     record Row(
             String ip,
@@ -41,7 +41,7 @@ final class Rewind implements Predicate<AuditEntry> {
     private boolean done;
     private long reachedMillis;
 
-    Rewind(ServiceName service, long atMillis, List<ClientCatalog.Published> now) {
+    PastRegistrations(ServiceName service, long atMillis, List<ClientCatalog.Published> now) {
         this.service = service;
         this.atMillis = atMillis;
         for (ClientCatalog.Published each : now) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading</b>: thread-safe; calls block.
  */
-final class PeerClient implements Closeable {
+final class RaftPortClient implements Closeable {
 
     /** The member responded with an error. */
     static final class Refused extends IOException {
@@ -57,7 +57,8 @@ final class PeerClient implements Closeable {
      *
      * @param introduced what this node has said of itself, if the callee was no stranger then
      */
-    private record Connection(PeerSocket socket, @Nullable Introduction introduced) {}
+    private record Connection(
+            RaftPortSocket socket, @Nullable Introduction introduced) {}
 
     private final InetSocketAddress address;
     private final PeerSecret secret;
@@ -67,7 +68,7 @@ final class PeerClient implements Closeable {
     private volatile boolean closed;
 
     /** Connects lazily. {@code tls} is null for plain text. */
-    PeerClient(InetSocketAddress address, PeerSecret secret, @Nullable SocketTls tls, Strangers strangers) {
+    RaftPortClient(InetSocketAddress address, PeerSecret secret, @Nullable SocketTls tls, Strangers strangers) {
         this.address = address;
         this.secret = secret;
         this.tls = tls;
@@ -103,7 +104,7 @@ final class PeerClient implements Closeable {
         Connection connection = idle.pollFirst();
         if (connection != null) {
             try {
-                var unused = roundTrip(connection.socket, PeerServer.PROBE, new byte[0], millis);
+                var unused = roundTrip(connection.socket, RaftPortServer.PROBE, new byte[0], millis);
                 connection = introduced(connection, millis);
             } catch (Stranger e) {
                 throw e;
@@ -116,7 +117,7 @@ final class PeerClient implements Closeable {
 
     private Connection connect(int millis) throws Unreached {
         try {
-            return introduced(new Connection(PeerSocket.connect(address, secret, tls), null), millis);
+            return introduced(new Connection(RaftPortSocket.connect(address, secret, tls), null), millis);
         } catch (Stranger e) {
             throw e;
         } catch (IOException e) {
@@ -130,13 +131,14 @@ final class PeerClient implements Closeable {
         if (own.equals(connection.introduced)) {
             return connection;
         }
-        PeerSocket socket = connection.socket;
+        RaftPortSocket socket = connection.socket;
         Introduction callee;
         try {
-            PeerSocket.Frame response = roundTrip(socket, PeerMessages.INTRODUCE, PeerMessages.encode(own), millis);
-            callee = response.kind() == PeerServer.REFUSED
+            RaftPortSocket.Frame response =
+                    roundTrip(socket, RaftPortMessages.INTRODUCE, RaftPortMessages.encode(own), millis);
+            callee = response.kind() == RaftPortServer.REFUSED
                     ? olderMember(socket, millis)
-                    : PeerMessages.introduction(response.content());
+                    : RaftPortMessages.introduction(response.content());
         } catch (IOException e) {
             socket.close();
             throw e;
@@ -149,36 +151,36 @@ final class PeerClient implements Closeable {
     }
 
     /** An older member knows no introductions and checks no caller, but it names its members. */
-    private Introduction olderMember(PeerSocket socket, int millis) throws IOException {
-        PeerSocket.Frame response =
-                roundTrip(socket, PeerMessages.HELLO, PeerMessages.encode(strangers.self()), millis);
-        if (response.kind() == PeerServer.REFUSED) {
+    private Introduction olderMember(RaftPortSocket socket, int millis) throws IOException {
+        RaftPortSocket.Frame response =
+                roundTrip(socket, RaftPortMessages.HELLO, RaftPortMessages.encode(strangers.self()), millis);
+        if (response.kind() == RaftPortServer.REFUSED) {
             throw new IOException(new String(response.content(), StandardCharsets.UTF_8));
         }
-        PeerMessages.Hello hello = PeerMessages.hello(response.content());
+        RaftPortMessages.Hello hello = RaftPortMessages.hello(response.content());
         return Introduction.of(hello.self(), hello.known());
     }
 
     private byte[] exchange(Connection connection, int kind, byte[] request, int millis) throws IOException {
-        PeerSocket.Frame response = roundTrip(connection.socket, kind, request, millis);
-        if (response.kind() == PeerServer.STRANGER) {
+        RaftPortSocket.Frame response = roundTrip(connection.socket, kind, request, millis);
+        if (response.kind() == RaftPortServer.STRANGER) {
             // The callee has joined another cluster since the introduction, which the next call repeats.
             release(new Connection(connection.socket, null));
             throw new Stranger();
         }
         release(connection);
-        if (response.kind() == PeerServer.REFUSED) {
+        if (response.kind() == RaftPortServer.REFUSED) {
             throw new Refused(new String(response.content(), StandardCharsets.UTF_8));
         }
         return response.content();
     }
 
     /** Closes the socket if it fails. */
-    private static PeerSocket.Frame roundTrip(PeerSocket socket, int kind, byte[] request, int millis)
+    private static RaftPortSocket.Frame roundTrip(RaftPortSocket socket, int kind, byte[] request, int millis)
             throws IOException {
-        PeerSocket.@Nullable Frame response = null;
+        RaftPortSocket.@Nullable Frame response = null;
         try {
-            socket.send(new PeerSocket.Frame(kind, request));
+            socket.send(new RaftPortSocket.Frame(kind, request));
             response = socket.receive(millis);
             return response;
         } finally {

@@ -17,21 +17,21 @@ import java.util.stream.Stream;
  *
  * @param sort a column, with a leading minus for descending order; empty for the list's own order
  */
-record Listing(SearchTerms search, String sort, int pageNo, int pageSize) {
-    static final Listing FIRST = new Listing(SearchTerms.NONE, "", 1, 50);
+record ListQuery(SearchTerms search, String sort, int pageNo, int pageSize) {
+    static final ListQuery FIRST = new ListQuery(SearchTerms.NONE, "", 1, 50);
 
     /** For a page of a merged list, each member sends all its rows up to the end of that page. */
     private static final int MERGED_ROWS_MAX = 2_000;
 
     /** Returns the parameters of a list with these columns. */
-    static ParamGroup<Listing> params(Map<String, ?> columns) {
+    static ParamGroup<ListQuery> params(Map<String, ?> columns) {
         Param.Given<String> sort = SortOrder.param(columns);
         ParamGroup<Paging> paging = PageParams.positive(FIRST.pageSize);
         return ParamGroup.of(
                 params -> {
                     SearchTerms search = params.get(SearchTerms.PARAM);
                     Paging page = params.get(paging);
-                    return new Listing(search, params.get(sort), page.number(), page.size());
+                    return new ListQuery(search, params.get(sort), page.number(), page.size());
                 },
                 SearchTerms.PARAM,
                 sort,
@@ -47,9 +47,9 @@ record Listing(SearchTerms search, String sort, int pageNo, int pageSize) {
      * Returns what to ask of each member: one page with all rows up to the end of this one. Members of every version accept
      * its size. Rejects a page that is too far back.
      */
-    Listing head() {
+    ListQuery head() {
         checkDepth((long) pageNo * Math.min(pageSize, Paging.SIZE_MAX));
-        return new Listing(search, sort, 1, depth());
+        return new ListQuery(search, sort, 1, depth());
     }
 
     /** Returns how many rows a member sends. */

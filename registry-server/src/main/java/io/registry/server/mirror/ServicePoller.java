@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading</b>: on the client loop.
  */
-final class Listing {
+final class ServicePoller {
 
     /** Each namespace takes a connection. */
     static final int NAMESPACES_MAX = 200;
@@ -100,7 +100,7 @@ final class Listing {
     /** The responses of the last round, by the namespace that was asked for. Most rounds get the same again. */
     private Map<String, Decoded> last = Map.of();
 
-    Listing(Login login, List<String> configured) {
+    ServicePoller(Login login, List<String> configured) {
         this.login = login;
         this.configured = configured;
     }

@@ -18,16 +18,16 @@ import java.util.stream.Stream;
  *
  * <p><b>Threading</b>: never changed once it is built.
  */
-record Listing(SortedMap<String, List<ListedInstance>> applications) {
+record ApplicationList(SortedMap<String, List<ListedInstance>> applications) {
 
-    static final Listing EMPTY = new Listing(Collections.emptySortedMap());
+    static final ApplicationList EMPTY = new ApplicationList(Collections.emptySortedMap());
 
     /** Smaller sections compress worse, and larger ones make a change more expensive. */
     private static final int SECTION_INSTANCES = 128;
 
     /** Groups instances, and keeps their order within each application. */
-    static Listing of(Stream<ListedInstance> instances) {
-        return new Listing(instances.collect(Collectors.groupingBy(
+    static ApplicationList of(Stream<ListedInstance> instances) {
+        return new ApplicationList(instances.collect(Collectors.groupingBy(
                 each -> Scope.application(each.service().name()), TreeMap::new, Collectors.toList())));
     }
 
@@ -43,7 +43,7 @@ record Listing(SortedMap<String, List<ListedInstance>> applications) {
         return applications.getOrDefault(name, List.of());
     }
 
-    Listing without(Set<ServiceKey> hidden) {
+    ApplicationList without(Set<ServiceKey> hidden) {
         return hidden.isEmpty() ? this : of(instances().filter(each -> !hidden.contains(each.service())));
     }
 
@@ -51,15 +51,15 @@ record Listing(SortedMap<String, List<ListedInstance>> applications) {
      * Divides the applications into runs of roughly {@link #SECTION_INSTANCES}. Whether a run ends with an application
      * depends on that one alone, so a change leaves the other runs as they are.
      */
-    List<Listing> sections() {
-        List<Listing> sections = new ArrayList<>();
+    List<ApplicationList> sections() {
+        List<ApplicationList> sections = new ArrayList<>();
         SortedMap<String, List<ListedInstance>> run = new TreeMap<>();
         for (Map.Entry<String, List<ListedInstance>> each : applications.entrySet()) {
             run.put(each.getKey(), each.getValue());
             // The generator spreads the hashes of similar names.
             int draw = new SplittableRandom(each.getKey().hashCode()).nextInt(SECTION_INSTANCES);
             if (draw < each.getValue().size() || each.getKey().equals(applications.lastKey())) {
-                sections.add(new Listing(run));
+                sections.add(new ApplicationList(run));
                 run = new TreeMap<>();
             }
         }

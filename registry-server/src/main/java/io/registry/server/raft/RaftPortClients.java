@@ -15,22 +15,23 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading</b>: thread-safe.
  */
-final class PeerClients implements Closeable {
+final class RaftPortClients implements Closeable {
 
     private final PeerSecret secret;
     private final @Nullable SocketTls tls;
     private final Strangers strangers;
-    private final Map<String, PeerClient> byAddress = new ConcurrentHashMap<>();
+    private final Map<String, RaftPortClient> byAddress = new ConcurrentHashMap<>();
 
-    PeerClients(PeerSecret secret, @Nullable SocketTls tls, Strangers strangers) {
+    RaftPortClients(PeerSecret secret, @Nullable SocketTls tls, Strangers strangers) {
         this.secret = secret;
         this.tls = tls;
         this.strangers = strangers;
     }
 
     /** Returns the client to {@code host:port}. */
-    PeerClient to(String address) {
-        return byAddress.computeIfAbsent(address, each -> new PeerClient(socketAddress(each), secret, tls, strangers));
+    RaftPortClient to(String address) {
+        return byAddress.computeIfAbsent(
+                address, each -> new RaftPortClient(socketAddress(each), secret, tls, strangers));
     }
 
     static InetSocketAddress socketAddress(String address) {
@@ -40,7 +41,7 @@ final class PeerClients implements Closeable {
 
     @Override
     public void close() throws IOException {
-        for (PeerClient client : byAddress.values()) {
+        for (RaftPortClient client : byAddress.values()) {
             client.close();
         }
     }
