@@ -1,0 +1,276 @@
+package io.registry.server.e2e.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Status;
+import io.registry.server.testkit.ConfigClient;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.TestServer;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Every way of being denied is counted, and reported or audited, whichever protocol or route it takes. */
+class AccessDecisionsTest {
+    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final String PASSWORD = "not-a-real-password";
+    private static final String POLL = "POST /v1/cs/configs/listener";
+    private static final List<String> SERVICE_PAGES = List.of(
+            "/v1/ns/service",
+            "/v1/ns/catalog/service",
+            "/v2/ns/service",
+            "/v3/admin/ns/service",
+            "/v3/console/ns/service");
+
+    private static TestServer required;
+    private static TestServer reporting;
+
+    @BeforeAll
+    static void start() {
+        required = TestServer.start("--registry.access.mode=required");
+        reporting = TestServer.start("--registry.access.mode=report");
+    }
+
+    @AfterAll
+    static void stop() {
+        required.close();
+        reporting.close();
+    }
+
+    @Test
+    void reportListsEachEntryOfALongPollThatWouldBeDenied() {
+        String token = user(reporting, "poller", "*:g:config/a.yaml", "r");
+
+        HttpResponse<String> poll = poll(reporting, token, "a.yaml", "b.yaml");
+
+        assertThat(poll.body()).contains("a.yaml", "b.yaml");
+        assertThat(json(new Http(reporting).send("GET", "/v3/admin/core/access/report"))
+                        .findValue("refusals"))
+                .filteredOn(line -> line.path("user").asString().equals("poller"))
+                .extracting(line -> line.path("resource").asString() + " " + line.path("count"))
+                .containsExactly("public:g:config/b.yaml 1");
+    }
+
+    @Test
+    void deniedEntryOfALongPollIsAuditedAndCountedOnce() {
+        String token = user(required, "partial", "*:g:config/a.yaml", "r");
+        long before = refusedCount();
+
+        HttpResponse<String> poll = poll(required, token, "a.yaml", "b.yaml");
+
+        assertThat(poll.body()).contains("a.yaml").doesNotContain("b.yaml");
+        assertThat(denials("partial")).containsExactly(POLL);
+        assertThat(refusedCount()).isEqualTo(before + 1);
+
+        assertThat(poll(required, token, "b.yaml").statusCode()).isEqualTo(403);
+        assertThat(refusedCount()).isEqualTo(before + 2);
+    }
+
+    @Test
+    void denialsOutsideOfPermissionsAreAuditedAndCounted() {
+        String token = user(required, "curious", "*:*:*", "r");
+        long before = refusedCount();
+
+        assertThat(List.of(
+                        send(
+                                required,
+                                "PUT",
+                                "/v3/auth/user?username=nacos&newPassword=" + PASSWORD,
+                                "accessToken",
+                                token),
+                        send(required, "POST", "/v3/auth/user/login?username=curious&password=wrong", "x", "y"),
+                        send(
+                                required,
+                                "OPTIONS",
+                                "/v1/ns/instance",
+                                "Origin",
+                                "http://other.test",
+                                "Access-Control-Request-Method",
+                                "POST")))
+                .extracting(HttpResponse::statusCode)
+                .containsOnly(403);
+
+        assertThat(denials("curious")).containsExactlyInAnyOrder("PUT /v3/auth/user", "POST /v3/auth/user/login");
+        assertThat(denials("")).contains("OPTIONS /v1/ns/instance");
+        assertThat(refusedCount()).isEqualTo(before + 3);
+    }
+
+    @Test
+    void configurationListenerIsDisconnectedWhenItsUserOrPermissionGoes() {
+        Http admin = new Http(required);
+        try (ConfigClient kept = listener("kept");
+                ConfigClient deleted = listener("deleted");
+                ConfigClient revoked = listener("revoked")) {
+            admin.send("DELETE", "/v3/auth/user", "username", "deleted");
+            admin.send("DELETE", "/v3/auth/permission", "role", "revoked", "resource", "*:L:config/*", "action", "r");
+
+            assertThat(List.of(deleted, revoked))
+                    .extracting(client -> client.connection().awaitEnd(SOON).getCode())
+                    .containsOnly(Status.Code.PERMISSION_DENIED);
+            assertThat(denials("deleted")).containsExactly("listener");
+            admin.send("POST", "/v1/cs/configs", "dataId", "a", "group", "L", "content", "x");
+            assertThat(kept.awaitChange().text("dataId")).isEqualTo("a");
+        }
+    }
+
+    @Test
+    void versionsAreShownAndRolledBackOnlyUnderTheNameOfTheirEntry() {
+        Http admin = new Http(required);
+        admin.send("POST", "/v1/cs/configs?dataId=mine&group=H&content=own");
+        admin.send("POST", "/v1/cs/configs?dataId=theirs&group=H&content=s3cret");
+        String nid = json(admin.send("GET", "/v2/cs/history/list?dataId=theirs&group=H"))
+                .findValue("id")
+                .asString();
+        String id = json(admin.send("GET", "/v3/admin/cs/config?dataId=theirs&group=H"))
+                .findValue("id")
+                .asString();
+        String token = user(required, "historian", "public:H:config/mine", "rw");
+        String ids = "&group=H&nid=" + nid + "&id=" + id;
+
+        for (String base : List.of("/v1", "/v2", "/v3/admin", "/v3/console")) {
+            for (String call :
+                    List.of("?dataId=mine", "?dataId=theirs", "/detail?dataId=mine", "/previous?dataId=mine")) {
+                assertThat(send(required, "GET", base + "/cs/history" + call + ids, "accessToken", token)
+                                .body())
+                        .as(base + call)
+                        .doesNotContain("s3cret", "\"md5\"");
+            }
+        }
+        String history = "/v3/admin/cs/history";
+        assertThat(List.of(
+                        send(required, "GET", history + "/list?dataId=mine&group=H", "accessToken", token),
+                        send(required, "POST", history + "/rollback?dataId=mine" + ids, "accessToken", token),
+                        send(required, "POST", history + "/rollback?dataId=theirs" + ids, "accessToken", token),
+                        send(required, "GET", history + "/deleted?dataId=mine&group=H", "accessToken", token),
+                        send(
+                                required,
+                                "POST",
+                                history + "/rewind?namespaceId=public&atMillis=0&dataId=mine&group=H",
+                                "accessToken",
+                                token)))
+                .extracting(HttpResponse::statusCode)
+                .containsExactly(200, 404, 403, 403, 403);
+        assertThat(admin.send("GET", "/v1/cs/configs?dataId=mine&group=H")).isEqualTo("own");
+        assertThat(admin.send("GET", "/v2/cs/history/list?dataId=mine&group=H")).contains("\"srcUser\":\"nacos\"");
+    }
+
+    private static ConfigClient listener(String name) {
+        String token = user(required, name, "*:L:config/*", "r");
+        ConfigClient client = new ConfigClient(ConfigClient.on(required, "L").connection(), "L", token);
+        assertThat(client.listen("", "a").resultCode()).isEqualTo(200);
+        return client;
+    }
+
+    @Test
+    void headerValuesOfACheckAreShownOnlyToThoseWhoMaySetThem() {
+        for (TestServer server : List.of(required, reporting)) {
+            addCheckedService(server);
+            String consumer = user(server, "consumer", "*:*:naming/db", "r,register");
+            String operator = user(server, "operator", "*:*:naming/db", "rw");
+
+            for (String page : SERVICE_PAGES) {
+                String path = page + "?serviceName=db";
+                assertThat(send(server, "GET", path, "accessToken", consumer).body())
+                        .as(page)
+                        .contains("\"headers\":\"Authorization:***|***|Cookie:***\"");
+                assertThat(send(server, "GET", path, "accessToken", operator).body())
+                        .as(page)
+                        .contains("\"headers\":\"Authorization:Bearer s3cret|s3cret|Cookie:a:s3cret\"");
+            }
+        }
+        assertThat(denials("consumer")).isEmpty();
+    }
+
+    /** Mode {@code open} does not otherwise check the password of a read. */
+    @Test
+    void headerValuesOfACheckNeedALoginInModeOpen() {
+        try (TestServer open = TestServer.start("--registry.access.mode=open")) {
+            addCheckedService(open);
+            String path = "/v1/ns/service?serviceName=db";
+
+            assertThat(send(open, "GET", path, "x", "y").body()).contains("Authorization:***");
+            for (int i = 0; i < 12; i++) {
+                // The last ones exceed the limit of logins.
+                assertThat(send(open, "GET", path, "username", "nacos", "password", "wrong" + i)
+                                .body())
+                        .contains("Authorization:***");
+            }
+            Http admin = new Http(open);
+            assertThat(admin.send("GET", path)).contains("Bearer s3cret");
+            assertThat(admin.send("GET", "/v3/admin/core/ops/flight", "kind", "refused", "user", "nacos"))
+                    .contains("GET /v1/ns/service");
+        }
+    }
+
+    /** The instance is ephemeral, so no probe is sent. */
+    private static void addCheckedService(TestServer server) {
+        Http admin = new Http(server);
+        admin.send("POST", "/v1/ns/instance?serviceName=db&ip=127.0.0.9&port=1");
+        admin.send(
+                "PUT",
+                "/v1/ns/cluster",
+                "serviceName",
+                "db",
+                "clusterName",
+                "DEFAULT",
+                "checkPort",
+                1,
+                "useInstancePort4Check",
+                true,
+                "healthChecker",
+                "{\"type\":\"HTTP\",\"path\":\"/\",\"headers\":\"Authorization:Bearer s3cret|s3cret|Cookie:a:s3cret\"}");
+    }
+
+    /** Creates a user with one permission, and returns a token. */
+    private static String user(TestServer server, String name, String resource, String action) {
+        Http admin = new Http(server);
+        admin.send("POST", "/v3/auth/user", "username", name, "password", PASSWORD);
+        admin.send("POST", "/v3/auth/role", "role", name, "username", name);
+        admin.send("POST", "/v3/auth/permission", "role", name, "resource", resource, "action", action);
+        return json(admin.send("POST", "/v3/auth/user/login", "username", name, "password", PASSWORD))
+                .path("accessToken")
+                .asString();
+    }
+
+    /** Polls with a stale copy of each entry. */
+    private static HttpResponse<String> poll(TestServer server, String token, String... dataIds) {
+        StringBuilder path = new StringBuilder("/v1/cs/configs/listener?Listening-Configs=");
+        for (String dataId : dataIds) {
+            path.append(dataId).append("%02g%02stale%01");
+        }
+        return send(server, "POST", path.toString(), "accessToken", token);
+    }
+
+    private static HttpResponse<String> send(TestServer server, String method, String path, String... headers) {
+        return new Http(server)
+                .anonymous(HttpRequest.newBuilder(server.url(path))
+                        .headers(headers)
+                        .method(method, HttpRequest.BodyPublishers.noBody()));
+    }
+
+    /** Returns the denied actions of a user in the audit log; of all users if the name is empty. */
+    private static List<String> denials(String user) {
+        return json(new Http(required).send("GET", "/v3/admin/core/ops/flight", "kind", "refused", "user", user))
+                .findValuesAsString("detail");
+    }
+
+    private static long refusedCount() {
+        String name = "registry_access_refused_total ";
+        return new Http(required)
+                .send("GET", "/actuator/prometheus")
+                .lines()
+                .filter(line -> line.startsWith(name))
+                .mapToLong(line -> (long) Double.parseDouble(line.substring(name.length())))
+                .sum();
+    }
+
+    private static JsonNode json(String text) {
+        return JsonMapper.shared().readTree(text);
+    }
+}

@@ -1,0 +1,48 @@
+package io.registry.server.e2e.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.TestServer;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A starting node may not have loaded its users yet. Callers give up on a 403, so it must answer 503. */
+class LoginAtStartTest {
+
+    @Test
+    void aCorrectPasswordIsNeverDenied() {
+        try (TestServer server = TestServer.start("--registry.access.mode=required")) {
+            Http http = new Http(server);
+            server.stop();
+            server.deleteData();
+
+            server.launch();
+
+            Await.until("logged in", Duration.ofMinutes(2), () -> {
+                List<Integer> statuses = statuses(http);
+                assertThat(statuses).isSubsetOf(200, 503);
+                return statuses.equals(List.of(200, 200, 200));
+            });
+        }
+    }
+
+    /** Returns no status while the port is closed. */
+    private static List<Integer> statuses(Http http) {
+        try {
+            return List.of(
+                    http.exchange("GET", "/v3/auth/user/list").statusCode(),
+                    http.exchange("GET", "/v1/console/namespaces").statusCode(),
+                    http.exchange("POST", "/v1/auth/login", "username", "nacos", "password", Administrator.PASSWORD)
+                            .statusCode());
+        } catch (UncheckedIOException e) {
+            assertThat(e).hasCauseInstanceOf(ConnectException.class);
+            return List.of();
+        }
+    }
+}

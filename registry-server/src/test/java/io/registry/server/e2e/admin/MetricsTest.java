@@ -1,0 +1,53 @@
+package io.registry.server.e2e.admin;
+
+import static io.registry.server.testkit.WireAssert.ok;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Naming;
+import io.registry.server.testkit.TestServer;
+import org.junit.jupiter.api.Test;
+
+/** What a node tells of itself, and that discovery for Prometheus can be switched off. */
+class MetricsTest {
+
+    @Test
+    void figuresFollowWhatClientsDoAndDiscoveryIsOffWhereItIsSetSo() {
+        try (TestServer server = TestServer.start("--registry.prometheus-sd.enabled=false");
+                Naming client = Naming.on(server.port())) {
+            Http http = new Http(server);
+            ok("InstanceResponse", client.register("orders", "192.0.2.7", 80));
+            client.connection().request(new byte[] {0x1a, 0x00});
+
+            assertThat(http.send("GET", "/actuator/prometheus").lines())
+                    .contains(
+                            "registry_grpc_requests_total{type=\"InstanceRequest\"} 1.0",
+                            "registry_grpc_rejections_total{reason=\"unknown-type\"} 1.0",
+                            "registry_grpc_events_total{event=\"setup\"} 1.0",
+                            "# HELP registry_health_checks targets of active health checks",
+                            "registry_instances 1.0",
+                            "registry_connections 1.0",
+                            "nacos_monitor{module=\"naming\",name=\"ipCount\"} 1.0");
+            assertThat(http.exchange("GET", "/prometheus").statusCode()).isEqualTo(404);
+        }
+    }
+
+    @Test
+    void configurationEntriesAndDrainsAreCountedUntilRemoved() {
+        try (TestServer server = TestServer.start()) {
+            Http http = new Http(server);
+
+            http.send("POST", "/v1/cs/configs", "group", "G", "dataId", "orders", "content", "a=1");
+            assertThat(http.send("GET", "/actuator/prometheus").lines()).contains("registry_configuration_entries 1.0");
+
+            http.send("DELETE", "/v1/cs/configs", "group", "G", "dataId", "orders");
+            assertThat(http.send("GET", "/actuator/prometheus").lines()).contains("registry_configuration_entries 0.0");
+
+            http.send("PUT", "/v3/admin/ns/drain", "ip", "127.0.0.7");
+            assertThat(http.send("GET", "/actuator/prometheus").lines()).contains("registry_drains 1.0");
+
+            http.send("DELETE", "/v3/admin/ns/drain", "ip", "127.0.0.7");
+            assertThat(http.send("GET", "/actuator/prometheus").lines()).contains("registry_drains 0.0");
+        }
+    }
+}

@@ -1,0 +1,181 @@
+package io.registry.server.e2e.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.core.persistent.Permission;
+import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.storage.BackupFile;
+import io.registry.server.storage.BackupSource;
+import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestServer;
+import io.registry.server.testkit.Unique;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A write sees the one that another member has just acknowledged. Each round changes the member. */
+class AnyMemberWritesTest {
+
+    private static final int ROUNDS = 30;
+    private static final Duration SOON = Duration.ofSeconds(60);
+
+    private static final String USERS = "/v3/auth/user/list?pageNo=1&pageSize=1";
+
+    private static TestCluster cluster;
+    private static List<Http> members;
+
+    @BeforeAll
+    static void start() {
+        cluster = TestCluster.start(3);
+        members = cluster.nodes().stream().map(Http::new).toList();
+        for (Http member : members) {
+            Await.until(
+                    "the administrator",
+                    SOON,
+                    () -> member.exchange("GET", USERS).statusCode() == 200);
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static Http at(int round) {
+        return members.get(round % members.size());
+    }
+
+    @Test
+    void anInstanceIsRegisteredDisabledEnabledAndRemoved() {
+        for (int round = 0; round < ROUNDS; round++) {
+            String service = "serviceName=" + Unique.name("orders");
+            String instance = "/v1/ns/instance?" + service + "&ip=127.0.0.9&port=9";
+            at(round).send("POST", instance + "&ephemeral=false");
+            at(round + 1).send("PUT", instance + "&ephemeral=false&enabled=false");
+            at(round + 2).send("PUT", instance + "&ephemeral=false&enabled=true");
+            assertThat(at(round + 2).send("GET", "/v3/admin/ns/override/list?" + service))
+                    .doesNotContain("\"enabled\":false");
+
+            at(round).send("DELETE", instance);
+            at(round + 1).send("DELETE", "/v1/ns/service?" + service);
+        }
+    }
+
+    @Test
+    void aDeletedServiceIsGoneFromEveryMember() {
+        for (int round = 0; round < ROUNDS; round++) {
+            String service = "/v1/ns/service?serviceName=" + Unique.name("orders");
+            at(round).send("POST", service);
+            assertThat(at(round + 1).exchange("POST", service).body()).contains("already exists");
+            at(round + 2).send("DELETE", service);
+
+            for (Http member : members) {
+                assertThat(member.exchange("PUT", service + "&protectThreshold=0.5")
+                                .body())
+                        .contains("not found");
+                assertThat(member.exchange("GET", service).body()).contains("not found");
+            }
+        }
+    }
+
+    @Test
+    void aDrainIsRemovedOnce() {
+        String drain = "/v3/admin/ns/drain?ip=127.0.0.8";
+        for (int round = 0; round < ROUNDS; round++) {
+            at(round).send("PUT", drain);
+
+            assertThat(at(round + 1).send("DELETE", drain)).contains("\"data\":true");
+            assertThat(at(round + 2).send("DELETE", drain)).contains("\"data\":false");
+        }
+    }
+
+    @Test
+    void ofConcurrentCreationsOfANamespaceOneSucceeds() {
+        ExecutorService callers = Executors.newCachedThreadPool();
+        try {
+            for (int round = 0; round < ROUNDS; round++) {
+                String id = "space-" + round;
+                List<CompletableFuture<String>> answers = members.stream()
+                        .map(member -> CompletableFuture.supplyAsync(
+                                () -> member.send(
+                                        "POST", "/v1/console/namespaces", "customNamespaceId", id, "namespaceName", id),
+                                callers))
+                        .toList();
+                assertThat(answers.stream().map(CompletableFuture::join))
+                        .containsExactlyInAnyOrder("true", "false", "false");
+
+                at(round).send("DELETE", "/v1/console/namespaces", "namespaceId", id);
+                at(round + 1).send("PUT", "/v1/console/namespaces", "namespace", id, "namespaceShowName", "late");
+                assertThat(at(round + 1).send("GET", "/v1/console/namespaces")).doesNotContain(id);
+            }
+        } finally {
+            callers.shutdownNow();
+        }
+    }
+
+    @Test
+    void aUserGetsARoleAndAPermissionAndIsDeleted() {
+        for (int round = 0; round < 6; round++) {
+            String name = "leaver" + round;
+            at(round).send("POST", "/v3/auth/user", "username", name, "password", "not a real password");
+            at(round + 1).send("POST", "/v3/auth/role", "role", name, "username", name);
+            at(round + 2).send("POST", "/v3/auth/permission", "role", name, "resource", "dev:*:*", "action", "r");
+            at(round).send("DELETE", "/v3/auth/user", "username", name);
+
+            assertThat(at(round + 1)
+                            .exchange("POST", "/v3/auth/role", "role", name, "username", name)
+                            .body())
+                    .contains("not found");
+        }
+    }
+
+    @Test
+    void aRestoreThroughAnyMemberBringsAllRolesAndPermissions(@TempDir Path directory) throws IOException {
+        PersistentStore saved = new PersistentStore();
+        for (int i = 0; i < 40; i++) {
+            saved.apply(new PersistentCommand.PutUser("user" + i, "hash", ""));
+            saved.apply(new PersistentCommand.BindRole("role" + i, "user" + i));
+            saved.apply(new PersistentCommand.Grant(new Permission("role" + i, "dev:*:*", "r")));
+        }
+        Path file = directory.resolve("accounts.backup");
+        try (OutputStream out = Files.newOutputStream(file)) {
+            BackupFile.write(new BackupSource(1, "c", "n"), saved.state(), BackupFile.stateBytes(saved.state()), out);
+        }
+        try (TestCluster fresh = TestCluster.start(3)) {
+            for (TestServer node : fresh.nodes()) {
+                Http http = new Http(node);
+                Await.until(
+                        "the administrator",
+                        SOON,
+                        () -> http.exchange("GET", USERS).statusCode() == 200);
+
+                HttpResponse<String> response =
+                        http.anonymous(Administrator.request(node.url("/v3/admin/core/ops/restore"))
+                                .POST(HttpRequest.BodyPublishers.ofFile(file)));
+
+                assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+                assertThat(http.send("GET", "/v3/auth/permission/list?pageNo=1&pageSize=1"))
+                        .contains("\"totalCount\":40");
+                for (int i = 0; i < 40; i++) {
+                    http.send("DELETE", "/v3/auth/user", "username", "user" + i);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.registry.server.e2e.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestServer;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.util.FileSystemUtils;
+
+/** The manual's procedure, step by step, with the jar's command. */
+class LostMajorityIT {
+
+    private static final Duration SOON = Duration.ofSeconds(90);
+    private static final String MEMBERS = "/v3/admin/core/cluster/member";
+    private static final String ENTRY = "/v1/cs/configs?group=g&dataId=";
+
+    private record Run(int status, String output) {}
+
+    @Test
+    void aSurvivorBecomesTheOnlyMemberAndTheOthersAreAddedAgain() throws IOException, InterruptedException {
+        try (TestCluster cluster = TestCluster.fork(3)) {
+            TestServer survivor = cluster.node(1);
+            List<TestServer> lost = List.of(cluster.node(0), cluster.node(2));
+            Http http = new Http(survivor);
+            Await.until(
+                    "the administrator",
+                    SOON,
+                    () -> http.exchange("GET", "/v3/auth/user/list?pageNo=1&pageSize=1")
+                                    .statusCode()
+                            == 200);
+            http.send("POST", "/v3/auth/user", "username", "zoe", "password", "not a real password");
+            http.send("POST", "/v1/ns/instance?serviceName=db&ip=127.0.0.9&port=9&ephemeral=false");
+            http.send("POST", ENTRY + "before&content=kept");
+            lost.forEach(TestServer::kill);
+            for (TestServer node : lost) {
+                node.deleteData();
+                // As a supervisor would.
+                node.launch();
+            }
+            String data = survivor.dataDirectory().toString();
+            assertThat(force("--yes", data).output()).contains("is in use by another process");
+            survivor.kill();
+
+            Path copy = survivor.dataDirectory().resolveSibling("copy");
+            FileSystemUtils.copyRecursively(survivor.dataDirectory(), copy);
+            Run preview = force(copy.toString());
+            assertThat(preview.status()).isZero();
+            assertThat(preview.output())
+                    .startsWith("survivor " + survivor.address() + ": term ")
+                    .contains(
+                            "1 services, 1 configuration entries, 0 namespaces, 2 users",
+                            "MAY BE LOST",
+                            "Nothing was changed");
+            Run forced = force("--yes", data);
+            assertThat(forced.status()).as(forced.output()).isZero();
+            survivor.restart();
+
+            assertThat(http.send("GET", ENTRY + "before")).isEqualTo("kept");
+            http.send("POST", ENTRY + "after&content=new");
+            for (TestServer node : lost) {
+                Await.until(
+                        "added",
+                        SOON,
+                        () -> http.exchange("POST", MEMBERS, "address", node.address())
+                                        .statusCode()
+                                == 200);
+                node.awaitReady();
+            }
+            survivor.kill();
+            for (TestServer node : lost) {
+                Http joined = new Http(node);
+                Await.until(
+                        "a new leader",
+                        SOON,
+                        () -> joined.exchange("POST", ENTRY + "last&content=x").statusCode() == 200);
+                assertThat(joined.send("GET", ENTRY + "before")).isEqualTo("kept");
+                assertThat(joined.send("GET", ENTRY + "after")).isEqualTo("new");
+                assertThat(joined.send("GET", "/v3/auth/user/list?pageNo=1&pageSize=9"))
+                        .contains("zoe");
+                assertThat(joined.send("GET", "/v1/ns/instance/list?serviceName=db"))
+                        .contains("127.0.0.9");
+            }
+        }
+    }
+
+    @Test
+    void whatIsNoMembersDirectoryIsRefused(@TempDir Path empty) throws IOException, InterruptedException {
+        assertThat(force().status()).isEqualTo(2);
+        Run run = force("--yes", empty.toString());
+
+        assertThat(run.status()).isEqualTo(1);
+        assertThat(run.output()).contains("has no Raft log");
+        assertThat(empty).isEmptyDirectory();
+    }
+
+    private static Run force(String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(TestServer.java(128));
+        command.add("force-new-cluster");
+        command.addAll(List.of(arguments));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new Run(process.waitFor(), output);
+    }
+}

@@ -1,0 +1,127 @@
+package io.registry.server.e2e.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.SdkConnection;
+import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestServer;
+import java.io.IOException;
+import java.net.http.HttpRequest;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** One call and one command say what is wrong in a cluster, whichever member is asked. */
+class ProblemsIT {
+
+    private static final String PROBLEMS = "/v3/admin/core/state/problems";
+
+    /** A push waits 10 s for its acknowledgement, and a subscriber may be behind for another 10 s. */
+    private static final Duration SOON = Duration.ofSeconds(60);
+
+    private static TestCluster cluster;
+
+    @BeforeAll
+    static void start() {
+        cluster = TestCluster.start(
+                3, "--registry.distro.owner-lease=8s", "--registry.health-check.networks=127.0.0.0/8");
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void allMembersReportMisbehavingCallersAndUnhealthyServices() {
+        Http asked = new Http(cluster.node(0));
+        Http other = new Http(cluster.node(1));
+        try (SdkConnection deaf = SdkConnection.register(cluster.node(2).port())) {
+            other.send(
+                    "POST", "/v1/ns/instance", "serviceName", "ill", "ip", "127.0.0.9", "port", 9, "ephemeral", false);
+            deaf.acks(SdkConnection.Acks.NONE);
+            deaf.request("SubscribeServiceRequest", """
+                    {"headers":{},"namespace":"public","serviceName":"ill","groupName":"DEFAULT_GROUP",\
+                    "subscribe":true,"clusters":"","module":"naming"}""");
+            HttpRequest.Builder users = HttpRequest.newBuilder(cluster.node(1).url("/v3/auth/user/list"));
+            assertThat(other.anonymous(users).statusCode()).isEqualTo(403);
+
+            for (String text : List.of(
+                    "The only instance of public@@DEFAULT_GROUP@@ill is unhealthy: 127.0.0.9:9.",
+                    "does not acknowledge changes of public@@DEFAULT_GROUP@@ill.",
+                    "Denied 1 call from 127.0.0.1, most recently GET /v3/auth/user/list: ")) {
+                Await.until(text, SOON, () -> asked.send("GET", PROBLEMS).contains(text));
+            }
+            assertThat(asked.send("GET", PROBLEMS))
+                    .as("who sees it")
+                    .contains("\"kind\":\"unhealthy\"", "\"" + cluster.node(1).address() + "\"");
+            assertThat(cluster.nodes().stream()
+                            .map(TestServer::log)
+                            .anyMatch(log -> log.contains("instance unhealthy: service=public@@DEFAULT_GROUP@@ill")))
+                    .isTrue();
+            assertThat(asked.send("GET", "/actuator/prometheus"))
+                    .contains("registry_problems{kind=\"unhealthy\"} 1.0", "registry_instances_unhealthy 1.0");
+        }
+
+        other.send("DELETE", "/v1/ns/instance", "serviceName", "ill", "ip", "127.0.0.9", "port", 9, "ephemeral", false);
+
+        Await.until("it is gone", SOON, () -> !asked.send("GET", PROBLEMS).contains("@@ill"));
+    }
+
+    @Test
+    @Tag("long")
+    void membersThatAreDownAreNamedByTheCommandTheWorstFirst() throws IOException, InterruptedException {
+        Ended before = status(cluster.node(0).address());
+        assertThat(before.output()).doesNotContain("CRITICAL", "WARNING  member");
+
+        cluster.node(2).stop();
+        String third = "Member " + cluster.node(2).address() + " is unreachable.";
+        Await.until(
+                "the third is missed",
+                SOON,
+                () -> new Http(cluster.node(0)).send("GET", PROBLEMS).contains(third));
+        cluster.node(1).stop();
+        Await.until(
+                "the majority is missed",
+                SOON,
+                () -> new Http(cluster.node(0)).send("GET", PROBLEMS).contains("\"no-majority\""));
+
+        Ended ended = status(cluster.node(0).address());
+        assertThat(ended.status()).isEqualTo(1);
+        assertThat(ended.output())
+                .startsWith("CRITICAL since ")
+                .contains("This member reaches fewer than 2 of the 3 members", third);
+        assertThat(status(cluster.node(1).address()).status())
+                .as("of who does not answer")
+                .isEqualTo(2);
+
+        cluster.node(1).launch();
+        cluster.node(2).launch();
+        cluster.node(1).awaitReady();
+        cluster.node(2).awaitReady();
+        Await.until(
+                "nobody is missed",
+                SOON,
+                () -> !new Http(cluster.node(0)).send("GET", PROBLEMS).matches(".*(member-down|no-majority).*"));
+    }
+
+    private record Ended(int status, String output) {}
+
+    private static Ended status(String server) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(TestServer.java(256));
+        command.addAll(List.of("status", "--server=" + server));
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().put("REGISTRY_ACCESS_ADMIN_PASSWORD", Administrator.PASSWORD);
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new Ended(process.waitFor(), output);
+    }
+}

@@ -1,0 +1,127 @@
+package io.registry.server.e2e.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.TestServer;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Opens files that the jars of released commits wrote: a data directory, a backup of the same state, and that server's
+ * responses. Those of f81950e are in {@code src/test/resources/upgrade}, those of later commits in a directory below
+ * it. Never regenerate them with a newer server.
+ *
+ * <p>The namespace and user "snapshot" exist only in the Raft snapshot, because their log segment was compacted. Those
+ * named "tail" exist only in the log after it, which also removes one instance of the snapshot. From 85e8ea5d on, each
+ * of the two parts also has configuration entries and a drain without expiry, and the log removes an entry of the
+ * snapshot. From dd614fd5 on, each part has versions, descriptions, tags, a rollback and a rewind, and the log fills the
+ * history, so that its replay must drop the same versions as that server did.
+ */
+class UpgradeTest {
+    private static final String NO_EXPIRY = "--registry.config.history.age=3650d";
+    private static final String RELEASED_LOGIN = "Basic "
+            + Base64.getEncoder().encodeToString("nacos:password of the release".getBytes(StandardCharsets.UTF_8));
+
+    static List<String> releases() {
+        return List.of("/upgrade", "/upgrade/85e8ea5d", "/upgrade/dd614fd5");
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void aReleasedDataDirectoryOpensWhole(String release) throws IOException {
+        try (TestServer server = TestServer.start("--registry.data-dir-moved=true", NO_EXPIRY)) {
+            server.stop();
+            server.deleteData();
+            unzip(resource(release, "data.zip"), server.dataDirectory());
+
+            server.restart();
+
+            assertReleasedState(server, release);
+            assertThat(get(server, "/v3/admin/core/ops/flight?kind=gone"))
+                    .as("audit log")
+                    .contains("127.0.1.4");
+            new Http(server)
+                    .anonymous(HttpRequest.newBuilder(server.url("/v1/ns/service?serviceName=upgraded"))
+                            .header("Authorization", RELEASED_LOGIN)
+                            .POST(HttpRequest.BodyPublishers.noBody()));
+            assertThat(get(server, "/v1/ns/service?serviceName=upgraded")).contains("\"name\":\"upgraded\"");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void aReleasedBackupIsRestoredWhole(String release) throws IOException {
+        try (TestServer server = TestServer.start(NO_EXPIRY)) {
+            HttpResponse<String> restored = new Http(server)
+                    .anonymous(Administrator.request(server.url("/v3/admin/core/ops/restore"))
+                            .POST(HttpRequest.BodyPublishers.ofByteArray(resource(release, "state.backup"))));
+
+            assertThat(restored.statusCode()).as(restored.body()).isEqualTo(200);
+            assertReleasedState(server, release);
+        }
+    }
+
+    private static void assertReleasedState(TestServer server, String release) throws IOException {
+        assertThat(new String(resource(release, "responses.txt"), StandardCharsets.UTF_8).lines())
+                .isNotEmpty()
+                .allSatisfy(line -> {
+                    String[] pathAndBody = line.split(" ", 2);
+                    assertThat(withoutTime(get(server, pathAndBody[0])))
+                            .isEqualTo(withoutTime(withEntryCounts(release, pathAndBody[1])));
+                });
+        for (String user : List.of("snapshot", "tail")) {
+            assertThat(new Http(server)
+                            .post("/v1/auth/login", "username=" + user + "&password=password+of+" + user)
+                            .body())
+                    .contains("accessToken");
+        }
+    }
+
+    /** 85e8ea5d wrongly showed every namespace without configuration entries. */
+    private static String withEntryCounts(String release, String body) {
+        return release.endsWith("85e8ea5d")
+                ? body.replaceAll("(about snapshot[^}]*configCount.:)0", "$12")
+                        .replaceAll("(about tail[^}]*configCount.:)0", "$13")
+                : body;
+    }
+
+    private static String withoutTime(String body) {
+        return body.strip().replaceAll("\"lastRefTime\":\\d+", "");
+    }
+
+    private static String get(TestServer server, String path) {
+        return new Http(server)
+                .anonymous(HttpRequest.newBuilder(server.url(path)).header("Authorization", RELEASED_LOGIN))
+                .body();
+    }
+
+    private static void unzip(byte[] archive, Path directory) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(archive))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                Path file = directory.resolve(entry.getName());
+                Files.createDirectories(file.getParent());
+                Files.copy(zip, file);
+            }
+        }
+    }
+
+    private static byte[] resource(String release, String name) throws IOException {
+        try (InputStream in = UpgradeTest.class.getResourceAsStream(release + "/" + name)) {
+            return in.readAllBytes();
+        }
+    }
+}
