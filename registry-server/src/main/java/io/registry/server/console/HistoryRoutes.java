@@ -39,12 +39,12 @@ final class HistoryRoutes {
     private static final int REWIND_SCANS_MAX = 16;
 
     private static final Pattern CURSOR = Pattern.compile("(.{1,300})~(\\d{1,18})");
-    private static final Comparator<PastRegistrations.Row> BY_ADDRESS = Comparator.comparing(PastRegistrations.Row::ip)
-            .thenComparingInt(PastRegistrations.Row::port)
-            .thenComparing(PastRegistrations.Row::clusterName)
-            .thenComparing(PastRegistrations.Row::clientId);
+    private static final Comparator<RewindRow> BY_ADDRESS = Comparator.comparing(RewindRow::ip)
+            .thenComparingInt(RewindRow::port)
+            .thenComparing(RewindRow::clusterName)
+            .thenComparing(RewindRow::clientId);
 
-    private static final Map<String, Comparator<PastRegistrations.Row>> COLUMNS = Map.of("address", BY_ADDRESS);
+    private static final Map<String, Comparator<RewindRow>> COLUMNS = Map.of("address", BY_ADDRESS);
 
     private static final ParamGroup<ListQuery> LISTING = ListQuery.params(COLUMNS);
     private static final Param<String> IP = Param.text("ip", "Only entries about this address.");
@@ -69,7 +69,7 @@ final class HistoryRoutes {
     private record History(
             List<HistoryMerge.Row> entries, @Nullable String next) {}
 
-    private record Past(boolean complete, Page<PastRegistrations.Row> instances) {}
+    private record Past(boolean complete, Page<RewindRow> instances) {}
 
     private final AuditLog log;
     private final ClientCatalog clients;
@@ -156,7 +156,7 @@ final class HistoryRoutes {
         Params params = call.params();
         ServiceKey service = params.get(ServiceNames.SERVICE);
         ListQuery listing = params.get(LISTING);
-        Comparator<PastRegistrations.Row> order = listing.order(COLUMNS, BY_ADDRESS);
+        Comparator<RewindRow> order = listing.order(COLUMNS, BY_ADDRESS);
         long atMillis = params.get(AT);
         // The present comes first: undoing a change that it lacks is harmless, missing one that it has is not.
         PastRegistrations rewind =
@@ -166,7 +166,7 @@ final class HistoryRoutes {
         for (int i = 0; i < REWIND_SCANS_MAX && before > 0 && !rewind.isDone(); i++) {
             before = log.scan(before, rewind);
         }
-        List<PastRegistrations.Row> rows = rewind.rows().stream()
+        List<RewindRow> rows = rewind.rows().stream()
                 .filter(row -> listing.search().match(row.ip() + ":" + row.port(), row.clusterName()))
                 .toList();
         return RecordJson.success(new Past(rewind.isComplete(), listing.page(rows, order, rows.size())));

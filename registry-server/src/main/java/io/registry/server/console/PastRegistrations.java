@@ -16,13 +16,6 @@ import org.jspecify.annotations.Nullable;
  * member had no instances.
  */
 final class PastRegistrations implements Predicate<AuditEntry> {
-    /** {@code healthy} is null where the log does not show it. */
-    record Row(
-            String ip,
-            int port,
-            String clusterName,
-            String clientId,
-            @Nullable Boolean healthy) {}
 
     private record Registration(InstanceKey instance, String client) {}
 
@@ -30,7 +23,7 @@ final class PastRegistrations implements Predicate<AuditEntry> {
     private final long atMillis;
 
     /** Empty for a registration that is known to have been absent. */
-    private final Map<Registration, Optional<Row>> state = new HashMap<>();
+    private final Map<Registration, Optional<RewindRow>> state = new HashMap<>();
 
     private boolean unbroken = true;
     private boolean complete;
@@ -63,7 +56,7 @@ final class PastRegistrations implements Predicate<AuditEntry> {
             } else if (concerns(entry)) {
                 Registration key = key(entry);
                 Boolean later = state.getOrDefault(key, Optional.empty())
-                        .map(Row::healthy)
+                        .map(RewindRow::healthy)
                         .orElse(null);
                 Boolean changedTo = healthAfter(entry);
                 state.put(
@@ -99,8 +92,8 @@ final class PastRegistrations implements Predicate<AuditEntry> {
         return entry.detail().startsWith("healthy: ") ? entry.detail().startsWith("healthy: false to true") : null;
     }
 
-    private static Optional<Row> present(Registration key, @Nullable Boolean healthy) {
-        return Optional.of(new Row(
+    private static Optional<RewindRow> present(Registration key, @Nullable Boolean healthy) {
+        return Optional.of(new RewindRow(
                 key.instance().ip(), key.instance().port(), key.instance().cluster(), key.client(), healthy));
     }
 
@@ -114,7 +107,7 @@ final class PastRegistrations implements Predicate<AuditEntry> {
     }
 
     /** Returns the registrations; none if the log does not reach back to the time. */
-    List<Row> rows() {
+    List<RewindRow> rows() {
         return reachedMillis > atMillis
                 ? List.of()
                 : state.values().stream().flatMap(Optional::stream).toList();
