@@ -36,6 +36,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,6 +111,16 @@ class ArchitectureTest {
             .distinct()
             .toList();
 
+    /** The top-level folders, from the lowest layer to the highest. */
+    private static final List<List<String>> LAYERS = List.of(
+            List.of("codec", "net", "schema"),
+            List.of("core"),
+            List.of("audit", "auth", "diagnostics", "metrics", "storage", "syntax"),
+            List.of("http", "peer", "raft", "remote"),
+            List.of("feature"),
+            FEATURES.stream().map(ArchitectureTest::folderOf).toList(),
+            List.of("boot", "cli", "settings"));
+
     private static final JavaClasses OFFENDERS = new ClassFileImporter()
             .importPackages(
                     SERVER + "core.offence",
@@ -149,22 +160,52 @@ class ArchitectureTest {
                 protobuf(CODECS),
                 onlyIn("org.springframework..", "boot..", "settings", "auth.."),
                 onlyIn("io.grpc..", "grpc..", "health..", "peer..", "net.."),
-                onlyIn("jakarta.servlet..", "http..", "peer.http..", "boot.."),
+                onlyIn("jakarta.servlet..", "http..", "api..", "console", "peer.http..", "boot.."),
                 onlyIn("tools.jackson..", "http..", "api..", "console", "cli..", "remote", "syntax"),
                 onlyIn("io.micrometer..", "metrics..", "boot.."),
                 onlyIn("org.apache.ratis..", "raft.."),
-                onlyIn(SERVER + "raft..", "raft..", "boot..", "cli.."),
+                onlyIn(SERVER + "raft..", "raft..", "boot..", "settings", "cli.."),
                 onlyIn(SERVER + "boot..", "boot.."),
-                onlyIn(SERVER + "peer..", "peer..", "boot.."),
-                onlyIn(SERVER + "http..", with(FEATURES, "http..", "feature", "boot..")),
+                onlyIn(SERVER + "peer..", "peer..", "boot..", "settings"),
+                onlyIn(SERVER + "http..", with(FEATURES, "http..", "feature", "boot..", "settings")),
+                noClasses().should(nameAHigherLayer()).as("no folder names one of a higher layer"),
+                slices().matching("io.registry.server.(*)..").should().beFreeOfCycles(),
                 slices().matching("io.registry.server.(**)").should().beFreeOfCycles());
+    }
+
+    private static ArchCondition<JavaClass> nameAHigherLayer() {
+        return new ArchCondition<>("name a class of a higher layer") {
+            @Override
+            public void check(JavaClass type, ConditionEvents events) {
+                int layer = layerOf(type);
+                for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
+                    JavaClass target = dependency.getTargetClass();
+                    if (target.getPackageName().startsWith(SERVER) && layerOf(target) > layer) {
+                        events.add(SimpleConditionEvent.satisfied(dependency, dependency.getDescription()));
+                    }
+                }
+            }
+        };
+    }
+
+    private static int layerOf(JavaClass type) {
+        String folder = folderOf(type.getPackageName().substring(SERVER.length()));
+        return IntStream.range(0, LAYERS.size())
+                .filter(layer -> LAYERS.get(layer).contains(folder))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("the folder " + folder + " is in no layer"));
+    }
+
+    private static String folderOf(String subpackage) {
+        int dot = subpackage.indexOf('.');
+        return dot < 0 ? subpackage : subpackage.substring(0, dot);
     }
 
     private static Stream<ArchRule> features() {
         return Stream.of(
                 noClasses()
                         .that()
-                        .resideOutsideOfPackage(SERVER + "boot..")
+                        .resideOutsideOfPackages(SERVER + "boot..", SERVER + "settings")
                         .should(nameAnotherFeature())
                         .as("only the assembly names a feature"),
                 noClasses()
