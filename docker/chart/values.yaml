@@ -68,7 +68,7 @@ alerts:
   enabled: false
   labels: {}
 
-# Any other setting of docs/settings.md, such as registry.limits.connections: 20000
+# Any other setting of docs/reference/settings.md, such as registry.limits.connections: 20000
 settings: {}
 # Variables in the form of Kubernetes, for settings that are secret.
 env: []

@@ -30,9 +30,9 @@ class ManualIT {
                 "docs/security.md",
                 "README.md",
                 "README.zh.md",
-                "docs/api.md",
+                "docs/reference/http.md",
                 "docs/configuration.md",
-                "docs/nacos.md",
+                "docs/reference/nacos.md",
                 "docs/operations.md"
             })
     void theExamplesPrintWhatThePageShows(String page, @TempDir Path directory) throws Exception {

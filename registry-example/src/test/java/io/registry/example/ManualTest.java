@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -17,20 +16,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What can be checked of the manual without a server: Java examples, by the rules of {@link JavaBlock}, and links. */
 class ManualTest {
 
-    private static final Set<String> FOR_CONTRIBUTORS =
-            Set.of("docs/contributing.md", "docs/architecture.md", "docs/replication.md", "docs/decisions.md");
-
     /** The example of the architecture page is part of the server, whose tests compile it. */
     static List<JavaBlock> examples() throws IOException {
         return Page.all().stream()
-                .filter(page -> !page.name().equals("docs/architecture.md"))
+                .filter(page -> !page.name().equals("docs/internals/architecture.md"))
                 .flatMap(page -> JavaBlock.in(page).stream())
                 .toList();
     }
 
     static List<Page> pagesForUsers() throws IOException {
         return Page.all().stream()
-                .filter(page -> !FOR_CONTRIBUTORS.contains(page.name()))
+                .filter(page -> !page.name().startsWith("docs/internals/"))
                 .toList();
     }
 
@@ -65,13 +61,13 @@ class ManualTest {
     void aBrokenLinkIsReported() {
         Page page = new Page("docs/page.md", """
                 ## From 0.1 to `1.0`
-                [a](#from-01-to-10) [b](#comment) [c](api.md#heartbeats) [d](api.md#absent) [e](absent.md)
+                [a](#from-01-to-10) [b](#comment) [c](reference/http.md#heartbeats) [d](reference/http.md#absent) [e](absent.md)
                 ```properties
                 # Comment
                 ```
                 """);
 
-        assertThat(page.brokenLinks()).containsExactly("#comment", "api.md#absent", "absent.md");
+        assertThat(page.brokenLinks()).containsExactly("#comment", "reference/http.md#absent", "absent.md");
     }
 
     @ParameterizedTest

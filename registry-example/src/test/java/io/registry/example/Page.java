@@ -36,7 +36,7 @@ record Page(String name, String text) {
     static List<Page> all() throws IOException {
         Path root = Repository.root();
         List<Page> pages = new ArrayList<>();
-        for (String directory : List.of("", "docs/")) {
+        for (String directory : List.of("", "docs/", "docs/reference/", "docs/internals/")) {
             try (Stream<Path> files = Files.list(root.resolve(directory))) {
                 files.map(file -> directory + file.getFileName())
                         .filter(name -> name.endsWith(".md"))

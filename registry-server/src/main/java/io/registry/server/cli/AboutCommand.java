@@ -19,8 +19,8 @@ public final class AboutCommand {
               --registry.data-dir=./data    what the node keeps
               --registry.cluster.members=   host:port,host:port,... of all members of a cluster
 
-            docs/settings.md lists all settings. Each may be an environment variable, too (SERVER_PORT=8848), or a line of
-            application.properties in the working directory.
+            docs/reference/settings.md lists all settings. Each may be an environment variable, too (SERVER_PORT=8848),
+            or a line of application.properties in the working directory.
 
             """;
 

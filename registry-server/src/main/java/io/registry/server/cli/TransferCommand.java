@@ -108,7 +108,7 @@ public final class TransferCommand {
         String named = arguments.option(remoteOption, "");
         if (imports && DUMP.matcher(named).find()) {
             throw new UsageError("--from: a file (expected: a running registry; for a SQL dump see"
-                    + " docs/import.md#from-a-database-dump)");
+                    + " docs/reference/import.md#from-a-database-dump)");
         }
         Options options = options(arguments, imports ? parts(arguments) : Set.of(Part.ENTRIES));
         Duration interval = interval(arguments);

@@ -56,7 +56,7 @@ final class NacosSettings {
             new Row(
                     "NACOS_(AUTH|AI|CORE|CONSOLE|NAMING|CONFIG|REMOTE|SECURITY)_.*|FUNCTION_MODE|TOMCAT_ACCESSLOG_ENABLED"
                             + "|NACOS_(DEBUG|DEPLOYMENT_TYPE|EXT_PLUGIN_DIRS)|JVM_MM?S",
-                    "none, or a setting from docs/settings.md"));
+                    "none, or a setting from docs/reference/settings.md"));
 
     /** Other products use these variables too, so they count only beside one that is certainly meant for Nacos. */
     private static final Pattern AMBIGUOUS =

@@ -49,7 +49,7 @@ public final class SpringSettings {
         }
     }
 
-    private static final String OURS = "none, or a setting from docs/settings.md";
+    private static final String OURS = "none, or a setting from docs/reference/settings.md";
 
     /** The first match counts. */
     private static final List<Rule> RULES = List.of(

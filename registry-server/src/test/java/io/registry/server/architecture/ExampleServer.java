@@ -17,7 +17,7 @@ import javax.tools.ToolProvider;
 /** The server with the example of the architecture page: its class, and its lines in the assembly. */
 final class ExampleServer extends ClassLoader {
 
-    private static final Path PAGE = Path.of("../docs/architecture.md");
+    private static final Path PAGE = Path.of("../docs/internals/architecture.md");
     private static final Path SOURCES = Path.of("src/main/java/io/registry/server");
 
     private final Path classes;

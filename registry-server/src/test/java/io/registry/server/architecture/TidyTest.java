@@ -32,7 +32,7 @@ class TidyTest {
     @Test
     void theFilesAreSeen() {
         assertThat(TEXTS.stream().map(TidyTest::shown))
-                .contains("README.md", "pom.xml", "docs/settings.md")
+                .contains("README.md", "pom.xml", "docs/reference/settings.md")
                 .anyMatch(name -> name.startsWith("registry-api/src/main/java/"))
                 .anyMatch(name -> name.startsWith("registry-server/src/test/resources/"));
         assertThat(TEXTS).hasSizeGreaterThan(300);

@@ -39,7 +39,7 @@ class VersionTest {
     @Test
     void theManualSpellsNoOther() throws IOException {
         List<String> spelled = new ArrayList<>();
-        for (String directory : List.of(".", "docs")) {
+        for (String directory : List.of(".", "docs", "docs/reference", "docs/internals")) {
             try (Stream<Path> files = Files.list(ROOT.resolve(directory))) {
                 files.filter(file -> file.toString().endsWith(".md"))
                         .forEach(page -> SPELLED.matcher(read(page))

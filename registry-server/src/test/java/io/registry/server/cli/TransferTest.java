@@ -468,7 +468,7 @@ class TransferTest {
     @CsvSource(delimiter = '|', textBlock = """
             import                                   | --from: missing
             import --from=nacos:hush@a:1             | --from: contains a login (expected: the user in --remote-user
-            import --from=db/config.sql              | for a SQL dump see docs/import.md#from-a-database-dump
+            import --from=db/config.sql              | for a SQL dump see docs/reference/import.md#from-a-database-dump
             import --from=a:1 --password=hush        | --password: unknown option
             import --from=127.0.0.1:8848             | --from: the same as --server
             import --from=a:1 --only=entry           | --only: 'entry' (expected: entries, services or users)

@@ -168,7 +168,7 @@ class OpenApiTest {
     @Test
     void theCallsOfTheManualFitTheirParameters() throws IOException {
         List<Call> calls = new ArrayList<>(Call.in(Path.of("../README.md")));
-        try (Stream<Path> files = Files.list(Path.of("../docs"))) {
+        try (Stream<Path> files = Files.walk(Path.of("../docs"))) {
             for (Path page :
                     files.filter(file -> file.toString().endsWith(".md")).toList()) {
                 calls.addAll(Call.in(page));

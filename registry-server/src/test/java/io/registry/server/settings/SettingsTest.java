@@ -192,10 +192,10 @@ class SettingsTest {
             PREFER_HOST_MODE                      | registry.cluster.advertise
             NACOS_APPLICATION_PORT                | server.port
             SPRING_DATASOURCE_PLATFORM            | registry.data-dir
-            NACOS_AUTH_CACHE_ENABLE               | docs/settings.md
+            NACOS_AUTH_CACHE_ENABLE               | docs/reference/settings.md
             nacos.core.auth.enabled               | registry.access.mode
             nacos.core.auth.server.identity.value | registry.cluster.secret
-            nacos.cmdb.loadDataAtStart            | docs/settings.md
+            nacos.cmdb.loadDataAtStart            | docs/reference/settings.md
             nacos.naming.push.pushTaskDelay       | registry.push.gather
             db.url.0                              | registry.data-dir
             """)

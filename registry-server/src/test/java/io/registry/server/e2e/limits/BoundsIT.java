@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Walks through the table of bounds in {@code docs/settings.md}, on a server with a small heap. Each row there has one
+ * Walks through the table of bounds in {@code docs/reference/settings.md}, on a server with a small heap. Each row there has one
  * here: either calls that go beyond the bound again and again, or the test that shows it. A bound that is not in the table, and
  * one that is there only, fail {@link #theTableHasTheseRows}.
  */
@@ -171,7 +171,7 @@ class BoundsIT {
 
     @Test
     void theTableHasTheseRows() throws IOException {
-        List<String> lines = Files.readAllLines(Path.of("..", "docs", "settings.md"));
+        List<String> lines = Files.readAllLines(Path.of("..", "docs", "reference", "settings.md"));
         List<String> bounds = lines.subList(lines.indexOf("## Bounds"), lines.size()).stream()
                 .dropWhile(line -> !line.startsWith("|---"))
                 .skip(1)
