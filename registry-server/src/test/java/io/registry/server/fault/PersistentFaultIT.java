@@ -15,6 +15,10 @@ import org.junit.jupiter.api.Test;
  * Writes to the persistent state through all members are linearizable under faults, and all members end with the same
  * state. Reads may be stale by design, so only the results of writes and the final state count. A seed fixes the faults
  * and each writer's choices, but not the timing.
+ *
+ * <p>The faults delay, freeze, kill, add and remove members, fill their disks, delete a log, bring back the disk of an
+ * earlier cluster, and send texts of a megabyte. A failure prints the history that no order explains. To cover another
+ * kind of persistent data, add a constant to {@code Stored}.
  */
 class PersistentFaultIT {
 
