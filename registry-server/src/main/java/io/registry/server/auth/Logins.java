@@ -2,7 +2,7 @@ package io.registry.server.auth;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.persistent.Account;
 import io.registry.server.core.persistent.PersistentStore;
 import java.time.Duration;
@@ -145,7 +145,7 @@ public final class Logins implements Authenticator {
             loggedFailures.put(source.both(), true);
             LOG.warn(
                     "login refused, unknown user or wrong password: user={} address={}",
-                    LogSanitizer.sanitize(user),
+                    UntrustedText.sanitize(user),
                     address);
         }
     }

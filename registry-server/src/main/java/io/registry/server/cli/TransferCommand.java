@@ -3,6 +3,7 @@ package io.registry.server.cli;
 import io.registry.server.cli.transfer.Options;
 import io.registry.server.cli.transfer.Options.Part;
 import io.registry.server.cli.transfer.Transfer;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import io.registry.server.remote.RemoteServer.Product;
@@ -237,7 +238,7 @@ public final class TransferCommand {
     }
 
     private void print(String line) {
-        String start = line.length() <= LINE_MAX ? line : line.substring(0, LINE_MAX) + "...";
+        String start = UntrustedText.truncate(line, LINE_MAX);
         out.println(UNPRINTABLE.matcher(start).replaceAll("?"));
     }
 }

@@ -1,6 +1,5 @@
 /**
- * Encodings that several packages share: Protocol Buffers, SHA-256, and text files in any common
- * encoding.
+ * Encodings that several packages share: Protocol Buffers, SHA-256, and the shortening of untrusted text.
  */
 @NullMarked
 package io.registry.server.codec;

@@ -1,7 +1,7 @@
 package io.registry.server.diagnostics;
 
 import io.registry.distro.port.DistroClock;
-import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.member.Problem;
 import io.registry.server.core.member.Problem.Kind;
@@ -65,13 +65,13 @@ public final class DeniedCalls implements Consumer<RegistryEvent>, ProblemSource
                             Severity.NOTICE,
                             caller,
                             "Denied " + last.count() + (last.count() == 1 ? " call" : " calls") + " from " + caller
-                                    + ", most recently " + LogSanitizer.sanitize(last.action()) + ": " + last.reason(),
+                                    + ", most recently " + UntrustedText.sanitize(last.action()) + ": " + last.reason(),
                             "As an administrator, find the user with GET /nacos/v3/admin/core/ops/flight?kind=refused. Then"
                                     + " correct the application's credentials, or grant the missing permission.",
                             last.sinceMillis())
                     .because("denied")
                     .with("count", last.count())
-                    .with("action", LogSanitizer.sanitize(last.action()))
+                    .with("action", UntrustedText.sanitize(last.action()))
                     .with("cause", last.reason()));
         });
     }

@@ -2,9 +2,9 @@ package io.registry.server.diagnostics;
 
 import io.registry.distro.model.ClientId;
 import io.registry.distro.port.DistroClock;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.client.ClientManager;
 import io.registry.server.core.client.ConnectionDetails;
-import io.registry.server.core.event.LogSanitizer;
 import io.registry.server.core.member.Problem;
 import io.registry.server.core.member.Problem.Kind;
 import io.registry.server.core.member.Problem.Severity;
@@ -62,6 +62,6 @@ public final class SubscriberProblems implements ProblemSource {
         ConnectionDetails details = clients.details(client);
         return details == null
                 ? client.value()
-                : LogSanitizer.sanitize(details.appName()) + " at " + details.remoteIp() + ":" + details.remotePort();
+                : UntrustedText.sanitize(details.appName()) + " at " + details.remoteIp() + ":" + details.remotePort();
     }
 }

@@ -3,10 +3,10 @@ package io.registry.server.eureka;
 import io.registry.api.check.Names;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.http.Access;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Input;
-import io.registry.server.http.MetadataText;
 import io.registry.server.http.Param;
 import io.registry.server.http.RouteGroup;
 import io.registry.server.http.Routes;
@@ -56,6 +56,6 @@ final class EurekaPaths {
 
     static RegistryException unknownInstance(HttpCall call) {
         return new RegistryException(
-                ErrorCode.INSTANCE_NOT_FOUND, "no such instance: " + MetadataText.abbreviate(call.variable(ID)));
+                ErrorCode.INSTANCE_NOT_FOUND, "no such instance: " + UntrustedText.truncate(call.variable(ID)));
     }
 }

@@ -7,12 +7,12 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.auth.Rule;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Input;
-import io.registry.server.http.MetadataText;
 import io.registry.server.http.Operation;
 import io.registry.server.http.Param;
 import io.registry.server.http.Response;
@@ -167,7 +167,7 @@ final class ListRoutes {
                 instances,
                 view.hidden(),
                 () -> new RegistryException(
-                        ErrorCode.NOT_FOUND, "no such application: " + MetadataText.abbreviate(name)));
+                        ErrorCode.NOT_FOUND, "no such application: " + UntrustedText.truncate(name)));
         return view.document("apps/" + name, writer -> writer.application(name, shown));
     }
 

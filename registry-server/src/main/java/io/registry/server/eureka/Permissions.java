@@ -8,8 +8,8 @@ import io.registry.server.auth.Attempt;
 import io.registry.server.auth.Credentials;
 import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.http.HttpCall;
-import io.registry.server.http.MetadataText;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -48,7 +48,7 @@ record Permissions(AccessPolicy policy) {
             if (refusal != null) {
                 throw new RegistryException(
                         ErrorCode.FORBIDDEN,
-                        refusal + " vip: " + MetadataText.abbreviate(vip)
+                        refusal + " vip: " + UntrustedText.truncate(vip)
                                 + " (expected: a name that the user may register)");
             }
         });

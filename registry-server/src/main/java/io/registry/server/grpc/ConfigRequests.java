@@ -12,9 +12,9 @@ import io.registry.server.audit.WriteOutcomes;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.event.LogSanitizer;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.ConfigEntry;
@@ -216,7 +216,7 @@ public final class ConfigRequests {
             default ->
                 throw new RegistryException(
                         ErrorCode.INVALID_PARAMETER,
-                        "watchType: " + LogSanitizer.sanitize(watch.watchType())
+                        "watchType: " + UntrustedText.sanitize(watch.watchType())
                                 + " (expected: WATCH or CANCEL_WATCH)");
         };
     }

@@ -3,11 +3,11 @@ package io.registry.server.grpc;
 import io.grpc.Status;
 import io.registry.distro.model.ClientId;
 import io.registry.proto.codec.Pushes;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.client.ClientResets;
 import io.registry.server.core.client.ConnectionDetails;
 import io.registry.server.core.client.ConnectionIds;
 import io.registry.server.core.command.ConnectionOperator;
-import io.registry.server.core.event.LogSanitizer;
 import io.registry.server.core.push.Pusher;
 import io.registry.server.grpc.Connection.State;
 import io.registry.server.net.RateLimitedLog;
@@ -247,7 +247,7 @@ public final class ConnectionManager implements ClientResets {
             refusal = over("connections from " + ip, ofAddress - 1, limits.perAddress());
         } else if (ofApplication > limits.perApplication()) {
             refusal = over(
-                    "connections of application " + LogSanitizer.sanitize(application),
+                    "connections of application " + UntrustedText.sanitize(application),
                     ofApplication - 1,
                     limits.perApplication());
         }

@@ -7,6 +7,7 @@ import io.registry.server.auth.Attempt;
 import io.registry.server.auth.Credentials;
 import io.registry.server.auth.Principal;
 import io.registry.server.auth.Rule;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.RegistryEvent;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,7 +136,7 @@ public final class AuditFilter implements CallListener {
         for (String name : RECORDED) {
             String value = params.text(name);
             if (value != null) {
-                parts.add(name + "=" + (value.length() <= VALUE_MAX ? value : value.substring(0, VALUE_MAX) + "..."));
+                parts.add(name + "=" + UntrustedText.truncate(value, VALUE_MAX));
             }
         }
         return String.join(" ", parts);

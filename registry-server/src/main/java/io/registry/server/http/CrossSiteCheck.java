@@ -2,6 +2,7 @@ package io.registry.server.http;
 
 import io.registry.server.auth.Rule;
 import io.registry.server.auth.Verb;
+import io.registry.server.codec.UntrustedText;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -58,7 +59,7 @@ public final class CrossSiteCheck {
     }
 
     private static String refusal(String header, String value) {
-        return header + ": " + MetadataText.abbreviate(value)
+        return header + ": " + UntrustedText.truncate(value)
                 + " (expected: a page of this host; those of others change nothing)";
     }
 
@@ -89,7 +90,7 @@ public final class CrossSiteCheck {
         }
         return isTrusted(host)
                 ? null
-                : "Host: " + MetadataText.abbreviate(host)
+                : "Host: " + UntrustedText.truncate(host)
                         + " (expected of a browser that has not logged in: an IP address,"
                         + " localhost, or a name in registry.access.hosts)";
     }

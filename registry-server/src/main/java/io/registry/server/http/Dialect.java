@@ -1,6 +1,7 @@
 package io.registry.server.http;
 
 import io.registry.api.error.ErrorCode;
+import io.registry.server.codec.UntrustedText;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,13 +42,13 @@ public interface Dialect {
     /** Returns the response for a request without a route; {@code allowed} has the methods of its path. */
     default Response unknown(String method, String uri, Set<String> allowed) {
         if (allowed.isEmpty()) {
-            return error(ErrorCode.NOT_FOUND, "no such path: " + MetadataText.abbreviate(uri));
+            return error(ErrorCode.NOT_FOUND, "no such path: " + UntrustedText.truncate(uri));
         }
         String methods = String.join(", ", allowed);
         return error(
                         405,
                         ErrorCode.UNSUPPORTED,
-                        "method: " + MetadataText.abbreviate(method) + " (expected: " + methods + ")")
+                        "method: " + UntrustedText.truncate(method) + " (expected: " + methods + ")")
                 .with(Map.of("Allow", methods));
     }
 
@@ -76,7 +77,7 @@ public interface Dialect {
         return error(
                 415,
                 ErrorCode.INVALID_PARAMETER,
-                "Content-Type: " + MetadataText.abbreviate(type) + " (expected: " + String.join(" or ", bodyTypes())
+                "Content-Type: " + UntrustedText.truncate(type) + " (expected: " + String.join(" or ", bodyTypes())
                         + ")");
     }
 

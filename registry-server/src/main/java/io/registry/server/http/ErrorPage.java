@@ -1,6 +1,7 @@
 package io.registry.server.http;
 
 import io.registry.proto.json.Utf8Json;
+import io.registry.server.codec.UntrustedText;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -19,8 +20,8 @@ public final class ErrorPage {
                 .field("timestamp", TIMESTAMP.format(OffsetDateTime.now(ZoneOffset.UTC)))
                 .field("status", status)
                 .field("error", reason(status))
-                .field("message", MetadataText.abbreviate(message))
-                .field("path", MetadataText.abbreviate(uri))
+                .field("message", UntrustedText.truncate(message))
+                .field("path", UntrustedText.truncate(uri))
                 .endObject();
         return Response.json(status, page.toBytes());
     }

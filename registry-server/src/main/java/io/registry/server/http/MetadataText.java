@@ -3,6 +3,7 @@ package io.registry.server.http;
 import io.registry.api.check.Names;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.codec.UntrustedText;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,9 +13,6 @@ import org.jspecify.annotations.Nullable;
  * string, because not every protocol can carry null.
  */
 public final class MetadataText {
-
-    /** How many characters of the input an error message echoes. */
-    private static final int ECHO_MAX = 256;
 
     private MetadataText() {}
 
@@ -40,7 +38,7 @@ public final class MetadataText {
         if (read instanceof Map<?, ?> object) {
             for (Map.Entry<?, ?> entry : object.entrySet()) {
                 if (entry.getValue() != null && !(entry.getValue() instanceof String)) {
-                    return "a text as the value of " + abbreviate((String) entry.getKey())
+                    return "a text as the value of " + UntrustedText.truncate((String) entry.getKey())
                             + "; an object or a list can be one, in quotes";
                 }
             }
@@ -67,7 +65,7 @@ public final class MetadataText {
     private static RegistryException malformed(String text, @Nullable Object read) {
         return new RegistryException(
                 ErrorCode.METADATA,
-                "metadata format incorrect:" + abbreviate(text) + " (expected: " + expected(read) + ")");
+                "metadata format incorrect:" + UntrustedText.truncate(text) + " (expected: " + expected(read) + ")");
     }
 
     private static Map<String, String> checked(Map<String, String> metadata) {
@@ -113,10 +111,5 @@ public final class MetadataText {
             start = end + 1;
         }
         return metadata;
-    }
-
-    /** Truncates input for an error message. */
-    public static String abbreviate(String text) {
-        return text.length() <= ECHO_MAX ? text : text.substring(0, ECHO_MAX) + "...";
     }
 }

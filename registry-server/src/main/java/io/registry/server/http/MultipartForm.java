@@ -2,7 +2,7 @@ package io.registry.server.http;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.codec.UntrustedText;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -44,7 +44,7 @@ public final class MultipartForm {
             if (name.find() && parts.put(name.group(1), ByteBuffer.wrap(body, start, end - start)) != null) {
                 throw new RegistryException(
                         ErrorCode.INVALID_PARAMETER,
-                        LogSanitizer.sanitize(name.group(1)) + ": given twice (expected: once)");
+                        UntrustedText.sanitize(name.group(1)) + ": given twice (expected: once)");
             }
             at = end + 2;
         }

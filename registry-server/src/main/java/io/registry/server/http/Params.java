@@ -2,7 +2,7 @@ package io.registry.server.http;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.codec.UntrustedText;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -132,7 +132,7 @@ public final class Params {
     public static RegistryException refusal(String name, String value, String expected) {
         return new RegistryException(
                 ErrorCode.INVALID_PARAMETER,
-                "Parameter '" + MetadataText.abbreviate(name) + "': " + MetadataText.abbreviate(value) + " (expected: "
+                "Parameter '" + UntrustedText.truncate(name) + "': " + UntrustedText.truncate(value) + " (expected: "
                         + expected + ")");
     }
 
@@ -240,7 +240,7 @@ public final class Params {
                 if (escape < 0) {
                     // Without the value: it may hold secrets, and proxies and logs may store the response.
                     throw refusal(
-                            LogSanitizer.sanitize(name),
+                            UntrustedText.sanitize(name),
                             "unreadable at byte " + (i - 1 - from),
                             "two hex digits after each percent sign");
                 }

@@ -1,7 +1,7 @@
 package io.registry.server.http;
 
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.codec.UntrustedText;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +22,7 @@ public final class Utf8Text {
             return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
         } catch (CharacterCodingException e) {
             throw Params.refusal(
-                    LogSanitizer.sanitize(name), "unreadable at byte " + bytes.position(), "text in UTF-8");
+                    UntrustedText.sanitize(name), "unreadable at byte " + bytes.position(), "text in UTF-8");
         }
     }
 }

@@ -7,7 +7,7 @@ import io.registry.client.runtime.ClientRuntime;
 import io.registry.client.runtime.Network;
 import io.registry.client.server.ServerList;
 import io.registry.client.tls.TlsContexts;
-import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.codec.UntrustedText;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -71,6 +71,6 @@ final class Login {
         for (String token : tokens.parameters().values()) {
             text = text.replace(token, "***");
         }
-        return LogSanitizer.sanitize(text, MESSAGE_MAX).strip();
+        return UntrustedText.sanitize(text, MESSAGE_MAX).strip();
     }
 }

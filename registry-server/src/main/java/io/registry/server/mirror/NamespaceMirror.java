@@ -4,7 +4,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.payload.WireService;
-import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.service.MassLossConfig;
 import io.registry.server.mirror.MirrorStatus.Refusal;
 import io.registry.server.mirror.MirrorStatus.State;
@@ -272,7 +272,7 @@ final class NamespaceMirror implements Remote.Listener {
             Refusal first = refused.get(0);
             LOG.warn(
                     "not everything is mirrored, retrying; the mirror's report lists it: service={} direction={} cause={}",
-                    LogSanitizer.sanitize(first.service().fullName()),
+                    UntrustedText.sanitize(first.service().fullName()),
                     first.export() ? "export" : "import",
                     first.message());
         }

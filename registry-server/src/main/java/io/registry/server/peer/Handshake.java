@@ -2,6 +2,7 @@ package io.registry.server.peer;
 
 import io.registry.distro.model.NodeId;
 import io.registry.server.codec.DecodeException;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.net.PeerSecret;
 import io.registry.server.peer.StreamCodecs.Challenge;
 import io.registry.server.peer.StreamCodecs.Hello;
@@ -184,7 +185,7 @@ final class Handshake {
     }
 
     static String sanitize(String text, int max) {
-        String start = text.length() > max ? text.substring(0, max) + "..." : text;
+        String start = UntrustedText.truncate(text, max);
         return start.replaceAll("[^\\x20-\\x7e]", "?");
     }
 }

@@ -1,5 +1,6 @@
 package io.registry.server.remote;
 
+import io.registry.server.codec.UntrustedText;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -251,7 +252,7 @@ public final class RemoteServer {
         for (String secret : List.of(token, login == null ? "" : login.password())) {
             text = secret.isEmpty() ? text : text.replace(secret, "***");
         }
-        return text.length() <= REASON_MAX ? text : text.substring(0, REASON_MAX) + "...";
+        return UntrustedText.truncate(text, REASON_MAX);
     }
 
     /** Reads the rows of a list. */

@@ -4,6 +4,7 @@ import io.registry.api.text.HiddenName;
 import io.registry.api.text.SavedText;
 import io.registry.api.text.TypedText;
 import io.registry.server.cli.TransferCommand;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.net.IpNetworks;
 import java.io.File;
 import java.net.InetAddress;
@@ -186,7 +187,7 @@ public final class Settings {
     /** Returns a value for a log line: shortened, and without control characters. */
     static String shown(String value) {
         String line = TypedText.visible(value.replaceAll("\\p{Cntrl}", " "));
-        return line.length() <= SHOWN_MAX ? line : line.substring(0, SHOWN_MAX) + "...";
+        return UntrustedText.truncate(line, SHOWN_MAX);
     }
 
     private void add(Given given, boolean variable) {

@@ -1,12 +1,14 @@
 package io.registry.server.syntax;
 
+import io.registry.server.codec.UntrustedText;
+
 /** Where a text is malformed, and how. Lines and columns count from 1; the message is one short line. */
 public record SyntaxError(int line, int column, String message) {
     /** Parsers quote the text, whose words can have any length. */
     private static final int MESSAGE_MAX = 240;
 
     public SyntaxError {
-        String start = message.length() <= MESSAGE_MAX ? message : message.substring(0, MESSAGE_MAX) + "...";
+        String start = UntrustedText.truncate(message, MESSAGE_MAX);
         message = start.replaceAll("[\\p{Cc}\\p{Cs}\\p{Zl}\\p{Zp}]", " ").strip();
     }
 

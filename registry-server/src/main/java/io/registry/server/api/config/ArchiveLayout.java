@@ -1,6 +1,6 @@
 package io.registry.server.api.config;
 
-import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.codec.UntrustedText;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
@@ -64,7 +64,7 @@ final class ArchiveLayout {
             if (!other.startsWith(root)) {
                 throw ConfigArchive.invalid(
                         "file",
-                        "exports in " + LogSanitizer.sanitize(root) + " and " + LogSanitizer.sanitize(other),
+                        "exports in " + UntrustedText.sanitize(root) + " and " + UntrustedText.sanitize(other),
                         "one export for each import");
             }
         }
@@ -88,7 +88,8 @@ final class ArchiveLayout {
                 if (directory(path).equals(inner) && CONFIGURATION.matcher(path).find()) {
                     throw ConfigArchive.invalid(
                             inner,
-                            "has both " + LogSanitizer.sanitize(path) + " and " + LogSanitizer.sanitize(deeper.get(0)),
+                            "has both " + UntrustedText.sanitize(path) + " and "
+                                    + UntrustedText.sanitize(deeper.get(0)),
                             "a group with its entries, or a directory of groups");
                 }
             }

@@ -1,7 +1,7 @@
 package io.registry.server.api.config;
 
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import java.io.StringReader;
@@ -87,7 +87,7 @@ enum ArchiveMetadata {
         text.lines().filter(line -> !line.isBlank()).forEach(line -> {
             String[] sides = line.split("=", 2);
             if (sides.length < 2) {
-                throw ConfigArchive.invalid(V1.file, LogSanitizer.sanitize(line), "group.dataId.app=name");
+                throw ConfigArchive.invalid(V1.file, UntrustedText.sanitize(line), "group.dataId.app=name");
             }
             applications.put(sides[0].strip(), sides[1].strip());
             ConfigArchive.checkEntries(applications.size());
@@ -120,10 +120,10 @@ enum ArchiveMetadata {
         } catch (MarkedYAMLException e) {
             throw ConfigArchive.invalid(
                     V2.file,
-                    "line " + (e.getProblemMark().getLine() + 1) + ": " + LogSanitizer.sanitize(e.getProblem()),
+                    "line " + (e.getProblemMark().getLine() + 1) + ": " + UntrustedText.sanitize(e.getProblem()),
                     "YAML");
         } catch (YAMLException | IllegalArgumentException e) {
-            throw ConfigArchive.invalid(V2.file, LogSanitizer.sanitize(String.valueOf(e.getMessage())), "YAML");
+            throw ConfigArchive.invalid(V2.file, UntrustedText.sanitize(String.valueOf(e.getMessage())), "YAML");
         }
         return items;
     }

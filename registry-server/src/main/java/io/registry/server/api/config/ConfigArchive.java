@@ -2,9 +2,9 @@ package io.registry.server.api.config;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.event.LogSanitizer;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.http.PageBody;
@@ -139,7 +139,7 @@ record ConfigArchive(
             } catch (RegistryException e) {
                 // Another failure, such as a busy syntax check, says nothing about the entry.
                 if (!isVerdict(e)) {
-                    throw new RegistryException(e.code(), LogSanitizer.sanitize(name) + ": " + e.getMessage());
+                    throw new RegistryException(e.code(), UntrustedText.sanitize(name) + ": " + e.getMessage());
                 }
                 if (!lenient) {
                     throw within(name, e);
@@ -263,7 +263,7 @@ record ConfigArchive(
 
     private static RegistryException within(String file, RegistryException refusal) {
         return new RegistryException(
-                ErrorCode.INVALID_PARAMETER, LogSanitizer.sanitize(file) + ": " + refusal.getMessage());
+                ErrorCode.INVALID_PARAMETER, UntrustedText.sanitize(file) + ": " + refusal.getMessage());
     }
 
     static void checkEntries(int count) {
@@ -287,6 +287,6 @@ record ConfigArchive(
     static RegistryException invalid(String what, String found, String expected) {
         return new RegistryException(
                 ErrorCode.INVALID_PARAMETER,
-                LogSanitizer.sanitize(what) + ": " + found + " (expected: " + expected + ")");
+                UntrustedText.sanitize(what) + ": " + found + " (expected: " + expected + ")");
     }
 }

@@ -5,9 +5,9 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.event.LogSanitizer;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.http.AccessGuard;
@@ -174,7 +174,7 @@ final class ConfigBatches {
         for (ConfigKey key : keys) {
             if (named && !key.namespace().equals(namespace)) {
                 throw Params.refusal(
-                        "ids", key.toString(), "entries of the namespace " + LogSanitizer.sanitize(namespace));
+                        "ids", key.toString(), "entries of the namespace " + UntrustedText.sanitize(namespace));
             }
         }
         for (int done = 0; done < keys.size(); done += PENDING_MAX) {

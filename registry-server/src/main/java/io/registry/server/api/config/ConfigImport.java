@@ -4,10 +4,10 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.auth.Resource;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.event.Failures;
-import io.registry.server.core.event.LogSanitizer;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosDialect;
@@ -100,7 +100,7 @@ final class ConfigImport {
                 .filter(policy -> policy.name().equalsIgnoreCase(text))
                 .findFirst()
                 .orElseThrow(() ->
-                        ConfigArchive.invalid(POLICY.name(), LogSanitizer.sanitize(text), "ABORT, SKIP or OVERWRITE"));
+                        ConfigArchive.invalid(POLICY.name(), UntrustedText.sanitize(text), "ABORT, SKIP or OVERWRITE"));
     }
 
     Report run() {
@@ -184,7 +184,7 @@ final class ConfigImport {
 
     private Report report(ConfigArchive archive, Collection<ConfigKey> failed, Collection<ConfigKey> skipped) {
         List<Unrecognized> files = Stream.concat(archive.unrecognized().stream(), archive.invalid().keySet().stream())
-                .map(name -> new Unrecognized(LogSanitizer.sanitize(name)))
+                .map(name -> new Unrecognized(UntrustedText.sanitize(name)))
                 .toList();
         return new Report(
                 written.size(),

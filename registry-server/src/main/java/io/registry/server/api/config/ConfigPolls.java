@@ -7,9 +7,9 @@ import io.registry.distro.port.DistroTimer;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.event.LogSanitizer;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.ConfigKey;
@@ -109,7 +109,7 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
 
         Poll(HttpCall call) {
             address = call.remoteAddress();
-            application = LogSanitizer.sanitize(Objects.requireNonNullElse(call.header(APPLICATION), ""));
+            application = UntrustedText.sanitize(Objects.requireNonNullElse(call.header(APPLICATION), ""));
         }
 
         ConfigListenerView view(ConfigKey key) {

@@ -1,7 +1,7 @@
 package io.registry.server.api.config;
 
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.event.LogSanitizer;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.http.Access;
@@ -52,7 +52,7 @@ final class HistoryImportRoutes {
                 case "I" -> ConfigVersion.Change.CREATED;
                 case "U" -> ConfigVersion.Change.UPDATED;
                 case "D" -> ConfigVersion.Change.DELETED;
-                default -> throw Params.refusal("opType", LogSanitizer.sanitize(opType), "I, U or D");
+                default -> throw Params.refusal("opType", UntrustedText.sanitize(opType), "I, U or D");
             };
             return new ConfigOperator.PastVersion(change, entry.draft(), srcUser, srcIp, modifyTime);
         }

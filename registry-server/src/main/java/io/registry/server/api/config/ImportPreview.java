@@ -1,7 +1,7 @@
 package io.registry.server.api.config;
 
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.event.LogSanitizer;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
@@ -64,9 +64,9 @@ record ImportPreview(
                 changed,
                 equal,
                 archive.invalid().entrySet().stream()
-                        .map(each -> new Invalid(LogSanitizer.sanitize(each.getKey()), each.getValue()))
+                        .map(each -> new Invalid(UntrustedText.sanitize(each.getKey()), each.getValue()))
                         .toList(),
-                archive.unrecognized().stream().map(LogSanitizer::sanitize).toList());
+                archive.unrecognized().stream().map(UntrustedText::sanitize).toList());
     }
 
     private static Imported imported(ConfigEntry entry, boolean withText) {

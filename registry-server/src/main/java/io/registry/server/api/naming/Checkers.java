@@ -3,7 +3,7 @@ package io.registry.server.api.naming;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.Rule;
-import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.persistent.HealthCheck;
 import io.registry.server.http.Access;
 import io.registry.server.http.JsonText;
@@ -68,7 +68,7 @@ final class Checkers {
                 LOG.warn(
                         "unknown healthChecker type is read as NONE, which disables checks: type={}"
                                 + " (expected: TCP, HTTP, MYSQL or NONE, in upper case)",
-                        LogSanitizer.sanitize(String.valueOf(type)));
+                        UntrustedText.sanitize(String.valueOf(type)));
             }
             return HealthCheck.NONE;
         }

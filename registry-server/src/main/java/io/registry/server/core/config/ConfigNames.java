@@ -2,6 +2,7 @@ package io.registry.server.core.config;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.persistent.ConfigKey;
 import java.util.regex.Pattern;
 
@@ -51,7 +52,7 @@ public final class ConfigNames {
                     start + "the param length should not exceed " + max + ". It has " + value.length() + ".");
         }
         if (!pattern.matcher(value).matches()) {
-            String shown = value.length() <= SHOWN_MAX ? value : value.substring(0, SHOWN_MAX) + "...";
+            String shown = UntrustedText.truncate(value, SHOWN_MAX);
             throw new RegistryException(
                     ErrorCode.INVALID_PARAMETER,
                     start + "illegal characters should not appear in the param. It is " + shown + " (expected: " + rule

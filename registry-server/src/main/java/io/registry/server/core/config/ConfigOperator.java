@@ -2,7 +2,7 @@ package io.registry.server.core.config;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigEdit;
@@ -256,8 +256,8 @@ public final class ConfigOperator {
                 .map(version -> new ImportedHistory.Version(
                         version.change(),
                         drafts.edit(version.content(), ""),
-                        LogSanitizer.sanitize(version.user()),
-                        LogSanitizer.sanitize(version.address()),
+                        UntrustedText.sanitize(version.user()),
+                        UntrustedText.sanitize(version.address()),
                         version.atMillis()))
                 .toList();
         return imported.create(key, edit, past, history.stamp(origin)).thenAccept(result -> {

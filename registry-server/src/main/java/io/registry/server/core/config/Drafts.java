@@ -2,7 +2,7 @@ package io.registry.server.core.config;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.persistent.ConfigEdit;
 import io.registry.server.core.persistent.PersistentStore;
 import java.nio.charset.StandardCharsets;
@@ -52,8 +52,8 @@ record Drafts(PersistentStore store, int textBytesMax) {
                 md5(bytes),
                 type == null || type.isBlank() ? null : Objects.requireNonNullElse(type(type), ConfigEdit.PLAIN_TEXT),
                 dataKey(draft.encryptedDataKey()),
-                application == null ? null : LogSanitizer.sanitize(application),
-                LogSanitizer.sanitize(defaultApplication),
+                application == null ? null : UntrustedText.sanitize(application),
+                UntrustedText.sanitize(defaultApplication),
                 description == null ? null : bounded("desc", description, ADDITION_MAX),
                 tags == null ? null : tags(tags));
     }
@@ -102,7 +102,7 @@ record Drafts(PersistentStore store, int textBytesMax) {
             if (bounded("config_tags", tag, TAG_MAX).isBlank() || tag.contains(",")) {
                 throw invalid(
                         "config_tags",
-                        "'" + LogSanitizer.sanitize(tag) + "'",
+                        "'" + UntrustedText.sanitize(tag) + "'",
                         "a tag that is not blank and has no comma");
             }
         }

@@ -2,7 +2,7 @@ package io.registry.server.core.config;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigEntry;
@@ -153,7 +153,7 @@ public final class HistoryOperator {
             if (token != null && !token.equals(plan.token())) {
                 throw new RegistryException(
                         ErrorCode.ILLEGAL_STATE,
-                        "token: " + LogSanitizer.sanitize(token)
+                        "token: " + UntrustedText.sanitize(token)
                                 + " (expected: that of a new preview, since the namespace has changed)");
             }
             if (!plan.isComplete() && !evenIfIncomplete) {

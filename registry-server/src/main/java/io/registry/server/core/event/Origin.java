@@ -1,6 +1,7 @@
 package io.registry.server.core.event;
 
 import io.registry.distro.model.NodeId;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.persistent.Account;
 import org.jspecify.annotations.Nullable;
 
@@ -19,9 +20,7 @@ public record Origin(
 
     /** Truncates a name that is longer than any account's. */
     public Origin {
-        if (user != null && user.length() > Account.NAME_MAX) {
-            user = user.substring(0, Account.NAME_MAX) + "...";
-        }
+        user = user == null ? null : UntrustedText.truncate(user, Account.NAME_MAX);
     }
 
     public enum Protocol {

@@ -2,6 +2,7 @@ package io.registry.server.core.member;
 
 import io.registry.api.text.Hosts;
 import io.registry.api.text.TypedText;
+import io.registry.server.codec.UntrustedText;
 import java.util.regex.Pattern;
 
 /** Validates member addresses. */
@@ -43,7 +44,7 @@ public final class MemberAddress {
                 return match.group("host") + ":" + number;
             }
         }
-        String truncated = text.length() > LENGTH_MAX ? text.substring(0, LENGTH_MAX) + "..." : text;
+        String truncated = UntrustedText.truncate(text, LENGTH_MAX);
         throw new IllegalArgumentException(TypedText.visible(truncated) + " (expected: " + expected + ")");
     }
 }

@@ -1,6 +1,6 @@
 package io.registry.server.core.push;
 
-import io.registry.server.core.event.LogSanitizer;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.Origin;
 
 /**
@@ -15,7 +15,7 @@ public record ConfigListenerView(String address, String application, Origin.Prot
 
     /** Bounds and sanitizes the strings that the client chose. */
     public ConfigListenerView {
-        application = LogSanitizer.sanitize(application);
-        md5 = LogSanitizer.sanitize(md5.length() > MD5_LENGTH ? md5.substring(0, MD5_LENGTH) + "..." : md5);
+        application = UntrustedText.sanitize(application);
+        md5 = UntrustedText.sanitize(md5, MD5_LENGTH);
     }
 }

@@ -4,6 +4,7 @@ import io.registry.api.check.Names;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.select.NamePattern;
+import io.registry.server.codec.UntrustedText;
 
 /**
  * A pattern of services or configuration entries: {@code namespace>>group>>name}. The namespace must match exactly. In group and name, a leading or
@@ -24,7 +25,7 @@ public record FuzzyPattern(String text, String namespace, String group, String n
         // A service name may contain the separator; namespaces and groups cannot.
         String[] parts = text.length() > LENGTH_MAX || !Names.isText(text) ? new String[0] : text.split(SEPARATOR, 3);
         if (parts.length != 3 || parts[0].isEmpty() || parts[1].isEmpty() || parts[2].isEmpty()) {
-            String shown = text.length() > LENGTH_MAX ? text.substring(0, 64) + "..." : text;
+            String shown = text.length() > LENGTH_MAX ? UntrustedText.truncate(text, 64) : text;
             throw new RegistryException(
                     ErrorCode.INVALID_PARAMETER,
                     "groupKeyPattern: " + shown + " (expected: namespace>>group>>service, at most " + LENGTH_MAX

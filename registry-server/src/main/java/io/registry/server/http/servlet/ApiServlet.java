@@ -3,13 +3,13 @@ package io.registry.server.http.servlet;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.AccessPolicy;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.http.AuthFilter;
 import io.registry.server.http.CallListener;
 import io.registry.server.http.Dialect;
 import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.LongPollHandler;
-import io.registry.server.http.MetadataText;
 import io.registry.server.http.Mount;
 import io.registry.server.http.MultipartForm;
 import io.registry.server.http.Params;
@@ -329,7 +329,7 @@ public final class ApiServlet extends HttpServlet {
         }
         return type == null
                 ? text
-                : text + " The body was not read, its type is " + MetadataText.abbreviate(type)
+                : text + " The body was not read, its type is " + UntrustedText.truncate(type)
                         + " (expected: application/x-www-form-urlencoded, or all of it in the address)";
     }
 
