@@ -56,6 +56,7 @@ import io.registry.server.metrics.PushMetrics;
 import io.registry.server.mirror.MirrorFeature;
 import io.registry.server.peer.http.DatumServlet;
 import io.registry.server.raft.RaftLog;
+import io.registry.server.settings.HeapShares;
 import io.registry.server.settings.RegistryProperties;
 import io.registry.server.settings.StartupException;
 import io.registry.server.storage.BackupSchedule;
@@ -191,6 +192,7 @@ final class RegistryNode {
         GrpcCounters grpcCounters = new GrpcCounters();
         NodeCapacity capacity = new NodeCapacity(properties, threads, clock, grpcCounters);
         RegistryProperties.Limits limits = properties.limits();
+        HeapShares heap = HeapShares.ofThisJvm();
         boolean alone = properties.cluster().alone();
 
         // The state, and the timers that look after it.
@@ -264,7 +266,8 @@ final class RegistryNode {
         UdpFeature udp =
                 new UdpFeature(context, properties.address(), properties.push().settle());
         DnsFeature dns = new DnsFeature(context, properties.dns(), info.ip());
-        ConfigFeature config = new ConfigFeature(context, limits.longPollBytes(), capacity.httpLimits.pollBytes());
+        ConfigFeature config = new ConfigFeature(
+                context, limits.longPollBytes(), capacity.httpLimits.pollBytes(), heap.encodedChars());
         MemberLoads loads = loads(core, members);
         rebalancer = new Rebalancer(
                 loop,
@@ -295,19 +298,20 @@ final class RegistryNode {
                 config,
                 health,
                 new NamingFeature(context, udp.subscriptions(), subscribers),
-                new EurekaFeature(context, Math::random),
+                new EurekaFeature(context, Math::random, heap.allInstances()),
                 new MonitoringFeature(
                         context,
                         new MonitoringFeature.Config(
                                 info,
                                 alone,
                                 access.clients() == AccessConfig.Login.REQUIRED,
-                                properties.prometheusDiscovery()),
+                                properties.prometheusDiscovery(),
+                                heap.allInstances()),
                         problems,
                         progress::problem,
                         subscribers,
                         pushMetrics),
-                new MirrorFeature(context, properties.mirror(), properties.massLoss()),
+                new MirrorFeature(context, properties.mirror(), properties.massLoss(), heap.mirrorLists()),
                 new ClusterFeature(context, info, raft.changes(), state.sampler(), loads, rebalancer),
                 new AccountFeature(
                         context, auth.accounts(), auth.logins(), auth.tokens(), auth.secrets(), auth.denials()),
@@ -316,6 +320,7 @@ final class RegistryNode {
                         context,
                         setLogLevel,
                         new Restore(raft, local.store(), properties.history().bytes()),
+                        heap.restore(log.stateBytesMax()),
                         backupSource,
                         properties.dataDir(),
                         properties.raft().diskReserve()),

@@ -33,6 +33,7 @@ import io.registry.server.peer.PeerCounters;
 import io.registry.server.peer.http.DatumServlet;
 import io.registry.server.peer.http.HttpLinks;
 import io.registry.server.raft.RaftLog;
+import io.registry.server.settings.HeapShares;
 import io.registry.server.settings.RegistryProperties;
 import io.registry.server.settings.StartupException;
 import io.registry.server.storage.NodeIdentity;
@@ -91,6 +92,7 @@ final class ReplicatedState {
         Consumer<PersistentChange> index = local.services()::changed;
         raft = new RaftLog(
                 properties.raftConfig(identity.id(), tls.raft()),
+                HeapShares.ofThisJvm().largeProposals(),
                 identity,
                 loop,
                 clock::nanos,

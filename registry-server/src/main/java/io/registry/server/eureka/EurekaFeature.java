@@ -2,7 +2,6 @@ package io.registry.server.eureka;
 
 import io.registry.server.feature.Feature;
 import io.registry.server.feature.NodeContext;
-import io.registry.server.http.PageBody;
 import io.registry.server.http.Routes;
 import io.registry.server.metrics.Meters;
 import java.util.function.DoubleSupplier;
@@ -16,7 +15,7 @@ public final class EurekaFeature implements Feature {
     private final EurekaApi api;
 
     /** {@code random} gives numbers from 0 to 1, on any thread. */
-    public EurekaFeature(NodeContext node, DoubleSupplier random) {
+    public EurekaFeature(NodeContext node, DoubleSupplier random, long listBytesMax) {
         api = new EurekaApi(
                 node.discovery(),
                 node.operators().instances(),
@@ -24,7 +23,7 @@ public final class EurekaFeature implements Feature {
                 node.policy(),
                 node.nanos(),
                 random,
-                PageBody.ALL_INSTANCES_BYTES_MAX);
+                listBytesMax);
     }
 
     @Override

@@ -15,10 +15,6 @@ public final class PageBody {
     /** The limit for a page or an unpaged list: a fraction of the smallest heap. */
     public static final int BYTES_MAX = 16 * 1024 * 1024;
 
-    /** The limit for a list of all instances, in a protocol that has no pages. */
-    public static final long ALL_INSTANCES_BYTES_MAX =
-            Math.max(BYTES_MAX, Runtime.getRuntime().maxMemory() / 16);
-
     private PageBody() {}
 
     /** Rejects the call if the page already exceeds the limit. */

@@ -67,9 +67,6 @@ final class Mirror {
 
     private static final Duration CLOSE_MAX = Duration.ofSeconds(1);
 
-    /** The share of the heap for the JSON of the other side's lists. */
-    private static final int LIST_SHARE = 8;
-
     /** The empty request of every call between the members' mirrors. */
     record Query() {}
 
@@ -91,7 +88,7 @@ final class Mirror {
     private final ClientRuntime runtime = new ClientThreads();
     private final ClientLoop loop = runtime.loop();
     private final LocalMember local;
-    private final Totals totals = new Totals(Runtime.getRuntime().maxMemory() / LIST_SHARE);
+    private final Totals totals;
     private final NamespaceMirror.Shared shared;
     private final GrpcConfig grpc;
     private final Login login;
@@ -115,16 +112,18 @@ final class Mirror {
     private boolean askingMembers;
     private boolean closed;
 
-    /** Starts no thread and opens no connection. */
+    /** Starts no thread and opens no connection. {@code listBytesMax} bounds the JSON of the other side's lists. */
     Mirror(
             MirrorConfig config,
             MassLossConfig guard,
+            long listBytesMax,
             Discovery discovery,
             ImportOperator imports,
             Readiness readiness,
             Members members,
             LongSupplier wallMillis) {
         this.config = config;
+        this.totals = new Totals(listBytesMax);
         this.members = members;
         this.wallMillis = wallMillis;
         this.local = new LocalMember(loop, discovery, imports, readiness);

@@ -19,12 +19,13 @@ public final class MirrorFeature implements Feature {
     private final ReportRoutes report;
 
     /** {@code config} is null unless this member mirrors; {@code guard} says what a sharp drop is. */
-    public MirrorFeature(NodeContext node, @Nullable MirrorConfig config, MassLossConfig guard) {
+    public MirrorFeature(NodeContext node, @Nullable MirrorConfig config, MassLossConfig guard, long listBytesMax) {
         Mirror made = config == null
                 ? null
                 : new Mirror(
                         config,
                         guard,
+                        listBytesMax,
                         node.discovery(),
                         node.operators().imports(),
                         node.readiness(),

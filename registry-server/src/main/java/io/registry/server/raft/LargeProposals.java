@@ -16,14 +16,11 @@ final class LargeProposals {
 
     static final int SMALL_BYTES_MAX = 16 << 10;
 
-    /** More than an import or a restore has in flight. */
-    private static final long LIMIT_MIN = 8 << 20;
-
     private final long bytesMax;
     private final AtomicLong pending = new AtomicLong();
 
-    LargeProposals(long heapBytes) {
-        this.bytesMax = Math.max(LIMIT_MIN, heapBytes / 32);
+    LargeProposals(long bytesMax) {
+        this.bytesMax = bytesMax;
     }
 
     /** Makes a proposal of so many bytes, or throws {@code OVERLOADED}. */

@@ -71,7 +71,7 @@ public final class RaftLog implements PersistentLog {
     private final DiskBudget disk;
     private final Admission admission;
     private final HistoryRoom historyRoom;
-    private final LargeProposals large = new LargeProposals(Runtime.getRuntime().maxMemory());
+    private final LargeProposals large;
     private final LogContinuity continuity;
     private final GroupMembership membership;
     private final @Nullable GroupParts group;
@@ -99,6 +99,7 @@ public final class RaftLog implements PersistentLog {
     /**
      * Creates a closed log; {@link #start} opens it.
      *
+     * @param largeBytesMax the memory for large entries that wait for their commit
      * @param listener receives each change on the event loop
      * @param blocking a serial executor for opening and closing files
      * @param peers runs blocking calls between members
@@ -107,6 +108,7 @@ public final class RaftLog implements PersistentLog {
      */
     public RaftLog(
             RaftConfig config,
+            long largeBytesMax,
             LogMark mark,
             RegistryLoop loop,
             LongSupplier nanos,
@@ -118,6 +120,7 @@ public final class RaftLog implements PersistentLog {
             Consumer<String> unusable)
             throws IOException {
         this.config = config;
+        this.large = new LargeProposals(largeBytesMax);
         this.loop = loop;
         this.nanos = nanos;
         this.store = store;

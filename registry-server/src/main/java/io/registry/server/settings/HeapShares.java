@@ -1,6 +1,8 @@
 package io.registry.server.settings;
 
+import io.registry.server.http.PageBody;
 import io.registry.server.http.servlet.HttpLimits;
+import io.registry.server.storage.RestoreLimit;
 
 /** Lowers the limits on connections and their buffers to what a heap of so many bytes can hold. */
 public record HeapShares(long heapBytes) {
@@ -11,6 +13,9 @@ public record HeapShares(long heapBytes) {
     private static final int HEAP_PER_TEXT_BYTE = 45;
 
     private static final long BODIES_BYTES_MAX = 64L << 20;
+
+    /** More than an import or a restore has in flight. */
+    private static final long PROPOSALS_BYTES_MIN = 8L << 20;
 
     /** The heap for a gRPC connection with its stream, as measured. */
     private static final int GRPC_CONNECTION_BYTES = 12 * 1024;
@@ -26,6 +31,30 @@ public record HeapShares(long heapBytes) {
     /** The memory for request bodies in flight, and as much again for responses. */
     public long httpBodies() {
         return Math.min(BODIES_BYTES_MAX, heapBytes / 16);
+    }
+
+    /** The limit for a list of all instances, in a protocol that has no pages. */
+    public long allInstances() {
+        return Math.max(PageBody.BYTES_MAX, heapBytes / 16);
+    }
+
+    /** The characters of long configuration texts that are encoded for responses at once. */
+    public int encodedChars() {
+        return (int) Math.min(Integer.MAX_VALUE, heapBytes / 128);
+    }
+
+    /** The memory for large Raft entries that wait for their commit. */
+    public long largeProposals() {
+        return Math.max(PROPOSALS_BYTES_MIN, heapBytes / 32);
+    }
+
+    /** The memory for the JSON of the mirrored registry's lists. */
+    public long mirrorLists() {
+        return heapBytes / 8;
+    }
+
+    public RestoreLimit restore(long stateBytesMax) {
+        return RestoreLimit.of(heapBytes, stateBytesMax);
     }
 
     /** Rejects a limit for configuration texts that this heap could not take in, store and send. The default always passes. */

@@ -10,7 +10,7 @@ class LargeProposalsTest {
 
     private static final int MB = 1 << 20;
 
-    private final LargeProposals proposals = new LargeProposals(256 * MB);
+    private final LargeProposals proposals = new LargeProposals(8 * MB);
 
     @Test
     void oneLargeProposalAlwaysPassesAndKeepsOutOnlyOtherLargeOnes() {

@@ -14,6 +14,7 @@ import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.settings.HeapShares;
 import io.registry.server.storage.LogMark;
 import io.registry.server.testkit.Await;
 import java.io.File;
@@ -58,6 +59,7 @@ final class LogFixture implements AutoCloseable {
         RegistryLoop loop = new RegistryLoop(loopThread, 100_000);
         log = new RaftLog(
                 config,
+                HeapShares.ofThisJvm().largeProposals(),
                 mark,
                 loop,
                 System::nanoTime,

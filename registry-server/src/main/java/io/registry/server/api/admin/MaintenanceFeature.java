@@ -23,13 +23,13 @@ public final class MaintenanceFeature implements Feature {
             NodeContext node,
             BiConsumer<String, Level> setLogLevel,
             Restore restore,
+            RestoreLimit limit,
             Supplier<BackupSource> source,
             Path dataDir,
             long diskReserve) {
         this.node = node;
         this.setLogLevel = setLogLevel;
-        RestoreLimit limit =
-                RestoreLimit.of(Runtime.getRuntime().maxMemory(), node.log().stateBytesMax());
+
         BackupRoutes.Place place = new BackupRoutes.Place(dataDir, diskReserve, limit);
         backups = new BackupRoutes(
                 node.log(), node.core().local().store(), restore, node.readiness(), source::get, node.nanos(), place);

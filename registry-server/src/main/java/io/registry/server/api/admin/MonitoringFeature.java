@@ -9,7 +9,6 @@ import io.registry.server.diagnostics.ClusterProblems;
 import io.registry.server.diagnostics.ProblemWatch;
 import io.registry.server.feature.Feature;
 import io.registry.server.feature.NodeContext;
-import io.registry.server.http.PageBody;
 import io.registry.server.http.Routes;
 import io.registry.server.metrics.Meters;
 import io.registry.server.metrics.PushMetrics;
@@ -20,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 public final class MonitoringFeature implements Feature {
 
     /** The settings that these calls show or obey. */
-    public record Config(NodeInfo self, boolean standalone, boolean loginRequired, boolean prometheusDiscovery) {}
+    public record Config(
+            NodeInfo self, boolean standalone, boolean loginRequired, boolean prometheusDiscovery, long listBytesMax) {}
 
     private final NodeContext node;
     private final Config config;
@@ -68,7 +68,7 @@ public final class MonitoringFeature implements Feature {
         new ProblemRoutes(everywhere, starting).addTo(routes);
         new ServerStateRoutes(config.self(), config.loginRequired(), config.standalone()).addTo(routes);
         if (config.prometheusDiscovery()) {
-            new PrometheusRoutes(node.discovery(), PageBody.ALL_INSTANCES_BYTES_MAX).addTo(routes);
+            new PrometheusRoutes(node.discovery(), config.listBytesMax()).addTo(routes);
         }
     }
 

@@ -12,10 +12,12 @@ public final class ConfigFeature implements Feature {
     private final NodeContext node;
     private final ConfigPolls polls;
     private final ListenerQueries listeners;
+    private final LongTexts longTexts;
 
-    /** The limits are those of {@link ConfigPolls}. */
-    public ConfigFeature(NodeContext node, long heldMax, long requestBytesMax) {
+    /** The limits are those of {@link ConfigPolls} and {@link LongTexts}. */
+    public ConfigFeature(NodeContext node, long heldMax, long requestBytesMax, int encodedCharsMax) {
         this.node = node;
+        longTexts = new LongTexts(encodedCharsMax);
         polls = new ConfigPolls(node.configuration(), node.policy(), node.loop(), heldMax, requestBytesMax);
         listeners = new ListenerQueries(
                 node.configuration(), node.core().configListeners(), polls, node.members(), node.policy());
@@ -27,7 +29,7 @@ public final class ConfigFeature implements Feature {
 
     @Override
     public void routes(Routes routes) {
-        LongTexts longTexts = new LongTexts(Runtime.getRuntime().maxMemory());
+
         new ConfigRoutes(node.configuration(), polls, longTexts, node.policy(), node.audit()).addTo(routes);
         listeners.addTo(routes);
         new SyntaxRoutes(node.nanos(), node.configuration().textBytesMax()).addTo(routes);

@@ -22,8 +22,8 @@ final class LongTexts {
     private final int charsMax;
     private final Semaphore room;
 
-    LongTexts(long heapBytes) {
-        this.charsMax = (int) Math.min(Integer.MAX_VALUE, heapBytes / 128);
+    LongTexts(int charsMax) {
+        this.charsMax = charsMax;
         this.room = new Semaphore(charsMax, true);
     }
 

@@ -40,7 +40,7 @@ class ConfigCallsTest {
     private final Routes routes = NacosRoutes.open();
 
     ConfigCallsTest() {
-        new ConfigRoutes(member.configuration, member.polls, new LongTexts(256 << 20), member.policy(), event -> {
+        new ConfigRoutes(member.configuration, member.polls, new LongTexts(2 << 20), member.policy(), event -> {
                     RegistryEvent.Operated write = (RegistryEvent.Operated) event;
                     audited.add(write.action() + " " + write.detail());
                 })
